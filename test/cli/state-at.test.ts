@@ -47,7 +47,9 @@ describe('tocsin snapshot show at a point of the log', () => {
       expect(shown.exit).toBe(0);
       expect(shown.stdout).toContain(roots[index - 1]);
     }
-    expect((await show(folder, '3')).stderr).toContain('from the beginning of the log');
+    expect((await show(folder, '3', '--verbose')).stderr).toContain(
+      'from the beginning of the log',
+    );
     expect((await show(folder, '7')).stderr).toContain('from the snapshot at 4');
     expect((await show(folder, '3')).stderr).toContain(
       'is proved by the whole log before it and the snapshot at 4',
@@ -73,7 +75,7 @@ describe('tocsin snapshot show at a point of the log', () => {
     await record(folder, { batches: desk.log, snapshotsAt: [4] });
     const diffed = await snapshot('diff', folder, '2026-01-05T00:03:10', 'latest', '--tz', 'UTC');
     expect(diffed).toMatchObject({ exit: 0 });
-    expect(diffed.stdout).toMatch(/removed|added|changed/);
+    expect(diffed.stdout).toContain('Down on h3: firing → ended');
     const json = await snapshot('diff', folder, '1', '3', '-o', 'json');
     expect(JSON.parse(json.stdout).changes).toContainEqual(
       expect.objectContaining({ change: 'added', table: 'alerts' }),
@@ -95,7 +97,7 @@ describe('a data directory with a log and without snapshots', () => {
     expect(shown).toMatchObject({ exit: 0, stdout: expect.stringContaining(roots[2] ?? '-') });
     expect(shown.stderr).toContain('states are folded from the log alone');
     expect((await show(folder)).stdout).toContain(roots.at(-1));
-    expect((await snapshot('diff', folder, '1', '3')).stdout).toContain('added');
+    expect((await snapshot('diff', folder, '1', '3')).stdout).toContain('ok → firing');
     expect(await show(folder, 'previous')).toMatchObject({ exit: 1, stdout: '' });
     expect((await show(folder, '2020-01-01')).stderr).toContain(
       'the first known state is at entry 1',

@@ -94,7 +94,7 @@ describe('tocsin snapshot show', () => {
   });
 
   it.each([
-    [['--table', 'alert'], /there is no table "alert"\. Write some of config, .*alerts, .*groups/],
+    [['--table', 'alert'], /there is no table "alert"\.\nYou may mean --table alerts\n/],
     [['--table', ''], /there is no table ""/],
     [['--table', 'alerts,series', '--where', 'Disk'], /series has none; these have: breaches, /],
     [['--where', '{'], /this brace is not closed/],
@@ -110,13 +110,13 @@ describe('tocsin snapshot diff', () => {
     ['two points', () => ['2', String(folded)]],
   ])('compares the selected rows of %s', async (_, points) => {
     const args = [...points(), '--table', 'alerts,silences', '--where', 'host=db-2'];
-    const { exit, stderr, stdout } = await snapshot('diff', folder, ...args);
-    const rows = stdout.trimEnd().split('\n').slice(1);
-    expect(rows).toEqual([
-      expect.stringMatching(/^added +alerts .*host="db-2"/),
-      expect.stringMatching(/^added +silences +s-all/),
+    const { exit, stdout } = await snapshot('diff', folder, ...args);
+    expect(stdout.trimEnd().split('\n')).toEqual([
+      'Disk on db-2: ok → firing',
+      expect.stringMatching(/^silence s-all .*: added/),
+      '',
+      expect.stringContaining(': 2 rows differ'),
     ]);
-    expect(stderr).toContain(': 2 rows differ');
     expect(exit).toBe(0);
   });
 });

@@ -287,7 +287,9 @@ describe('tocsin snapshot', () => {
       at('01:05'),
     );
 
-    expect(lines.slice(1)).toEqual(['changed | instances | 1:["lisbon"] | no breach → pending']);
+    expect(lines.filter((line) => line.includes('→'))).toEqual([
+      'ErrorRatio on dc=lisbon: ok → pending',
+    ]);
   });
 });
 

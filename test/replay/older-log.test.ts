@@ -7,6 +7,8 @@ import { replay } from '../../src/io/cli/history/replay.ts';
 import { exportRange } from '../../src/io/replay/export/export.ts';
 import { copiesIn, OLDER_LOG_FOLDER } from '../../src/io/replay/recording/older-log.ts';
 import { openOwnRecording, openRecording } from '../../src/io/replay/recording/recording.ts';
+import { decodeBatch } from '../../src/log/codec.ts';
+import { inProcess } from '../blackbox/in-process.ts';
 import { Captured, flipByte, record, temporaryFolder } from '../cli/recording.ts';
 import { stagedIncident } from '../support/staged-incident.ts';
 
@@ -55,6 +57,18 @@ describe('copies of the older log', () => {
       expect(code).toBe(0);
     }
     expect((await replayed(young)).talk).toMatch(/; ([6-9]) of \1 root hashes match/);
+  });
+
+  it('are reached by tocsin snapshot', async () => {
+    const { old, young } = await members([1, 120], [121, 320]);
+    const snapshot = async (subcommand: string, ...args: readonly string[]) =>
+      (await inProcess('snapshot', subcommand, ...args)).stdout;
+    expect(await snapshot('ls', young)).toMatch(/^30 .* good$/m);
+    const time = new Date(decodeBatch(LOG[150] as Uint8Array).at).toISOString();
+    expect(await snapshot('show', young, time)).toBe(await snapshot('show', old, time));
+    const changes = await snapshot('diff', young, '30', time);
+    expect(changes).toContain('rows differ');
+    expect(changes).toBe(await snapshot('diff', old, '30', time));
   });
 
   it('can be loaded by segment, and are no part of the own log', async () => {

@@ -26,7 +26,7 @@ afterEach(removeTemporaryFolders);
 describe('tocsin snapshot ls', () => {
   it('lists the newest first, with what each added', async () => {
     const { dataDir, manifests } = await twoSnapshots();
-    const { code, stdout, stderr } = await run('ls', dataDir);
+    const { code, stdout, stderr } = await run('ls', dataDir, '--verbose');
     const [titles, newest, oldest, ...rest] = stdout.trimEnd().split('\n');
     expect(titles).toMatch(/^INDEX +TERM +AT +CHUNKS +BYTES +NEW-BYTES +ROOT +STATE$/);
     expect(newest).toContain(manifests[1]?.root.slice(0, 16));
@@ -113,7 +113,7 @@ describe('what a person may mistype', () => {
     expect(await run(command, file)).toMatchObject({
       code: 1,
       stdout: '',
-      stderr: `error: ${file} is a file: give the directory that was passed to \`tocsin start --data-dir\`\n`,
+      stderr: `error: ${file} is a file: give the directory that was passed to \`tocsin start --data-dir\`, or an uncompressed file of \`tocsin backup\`\n`,
     });
     const nowhere = path.join(folder, 'nowhere');
     expect(await run(command, nowhere)).toMatchObject({
@@ -211,9 +211,11 @@ describe('tocsin snapshot show', () => {
       expect(stdout).not.toContain('hunter2hunter2');
       expect(stdout).not.toContain('T000/B000');
     }
-    const { stdout } = await run('diff', dataDir, '-o', 'json');
-    expect(stdout).toContain('tocsin.yml');
-    expect(stdout).not.toContain('hunter2hunter2');
+    for (const format of ['json', 'table', 'wide', 'md']) {
+      const { stdout } = await run('diff', dataDir, '-o', format);
+      expect(stdout).toContain('tocsin.yml');
+      expect(stdout).not.toMatch(/hunter2|T000/);
+    }
   });
 
   it('lets no label move the cursor', async () => {
@@ -231,11 +233,12 @@ describe('tocsin snapshot show', () => {
 describe('tocsin snapshot diff', () => {
   it('names the rows that differ, and their fields', async () => {
     const { dataDir } = await twoSnapshots();
-    const { stdout, stderr, code } = await run('diff', dataDir);
-    expect(stdout).toMatch(/^CHANGE +TABLE +KEY +WHAT\n/);
-    expect(stdout).toMatch(/\nadded +series +3 +"servers.c.cpu"\n/);
+    const { stdout, code } = await run('diff', dataDir, '-o', 'wide');
+    expect(stdout).toContain('\nseries added: servers.c.cpu\n');
+    expect(stdout).toMatch(/\nCHANGE +TABLE +KEY +WHAT\n/);
+    expect(stdout).toMatch(/\nadded +series +3 +servers.c.cpu\n/);
     expect(stdout).toMatch(/\nchanged +facts +facts +audited: 2 → 3, .*, seriesCount: 3 → 4\n/);
-    expect(stderr).toMatch(/from \d+ to \d+: \d+ rows differ/);
+    expect(stdout).toMatch(/from entry \d+ .* to entry \d+ .*: \d+ rows differ/);
     expect(code).toBe(0);
   });
 
@@ -344,7 +347,7 @@ describe('tocsin snapshot verify', () => {
     const [, hash = ''] = manifests[1]?.chunks.find(([each]) => each === 'facts') ?? [];
     await overwrite(dataDir, chunkKey(hash));
     const { stdout, stderr, code } = await run('diff', dataDir);
-    expect(stdout).toMatch(/\nunreadable +facts +- +1 page cannot be compared\n/);
+    expect(stdout).toContain('\nfacts: 1 page cannot be compared\n');
     expect(stderr).toContain('rows differ, and 1 page that differs cannot be compared');
     expect(code).toBe(5);
     const { changes } = JSON.parse((await run('diff', dataDir, '-o', 'json')).stdout);

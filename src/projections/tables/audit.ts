@@ -59,7 +59,7 @@ export const AUDIT = {
     { title: 'AT', cell: ({ at }, timeText) => timeText(at) },
     { title: 'ACTION', cell: ({ action }) => action },
     { title: 'ACTOR', cell: ({ actor }) => actorText(actor) },
-    { title: 'SUBJECT', cell: ({ subject }) => subject },
+    { title: 'SUBJECT', cell: ({ subject }, _, names) => names.silence(names.member(subject)) },
     { title: 'DETAIL', cell: ({ detail }) => detail },
     // Only some actions, such as creating a silence, have an author.
     { title: 'CREATED-BY', cell: ({ createdBy }) => createdBy ?? '' },

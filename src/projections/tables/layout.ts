@@ -70,14 +70,29 @@ export function timers(): TimersLayout {
 }
 
 /**
- * Formats a log time in UTC, where 0 means "not set". The caller supplies it, because the pure folders have no date
+ * Formats a log time, where 0 means "not set". The caller supplies it, because the pure folders have no date
  * formatting.
  */
 export type TimeText = (epochMs: number) => string;
 
+/** Turns times and ids into text for people. An id whose name is not known is returned as it is. */
+export interface Names {
+  readonly time: TimeText;
+  alert(fingerprint: string): string;
+  /** Names the alerts of a notification. */
+  notified(
+    alerts: Readonly<Record<'firing' | 'resolved' | 'groupLabels', readonly string[]>>,
+  ): string;
+  member(id: string): string;
+  rule(id: string): string;
+  silence(id: string): string;
+  /** Says what a timer is about, and what happens at its time. */
+  timer(table: string, key: string): string;
+}
+
 export interface Column<Row> {
   readonly title: string;
-  readonly cell: (row: Row, timeText: TimeText) => string;
+  readonly cell: (row: Row, timeText: TimeText, names: Names) => string;
 }
 
 /** Describes how a table is printed as text. `Needed` is the part of the state that printing reads. */
@@ -86,7 +101,7 @@ export interface Section<Needed> {
   /** The titles of the columns; null if each row is a name with its value. */
   readonly columns: readonly string[] | null;
   /** Returns the cells of the first `max` rows, and the total number of rows. */
-  readonly print: (state: Needed, max: number, timeText: TimeText) => SectionRows;
+  readonly print: (state: Needed, max: number, names: Names) => SectionRows;
 }
 
 export interface SectionRows {
@@ -100,9 +115,11 @@ export function section<Needed, Row>(
   rowsOf: (state: Needed) => Iterable<Row>,
   columns: readonly Column<Row>[],
 ): Section<Needed> {
-  const print = (state: Needed, max: number, timeText: TimeText): SectionRows => {
+  const print = (state: Needed, max: number, names: Names): SectionRows => {
     const all = [...rowsOf(state)];
-    const rows = all.slice(0, max).map((row) => columns.map(({ cell }) => cell(row, timeText)));
+    const rows = all
+      .slice(0, max)
+      .map((row) => columns.map(({ cell }) => cell(row, names.time, names)));
     return { rows, count: all.length };
   };
   return { title, columns: columns.map((column) => column.title), print };

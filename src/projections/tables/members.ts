@@ -1,6 +1,7 @@
 /** The table of the cluster's members, keyed by node id. It also has the most recently removed members. */
 
-import { keyed } from './layout.ts';
+import { entries, type Table } from '../store/table.ts';
+import { keyed, section } from './layout.ts';
 
 export interface Member {
   readonly name: string;
@@ -18,4 +19,19 @@ export interface Member {
 }
 
 /** A single node that was never part of a cluster has no rows here, so a count of 0 is not printed. */
-export const MEMBERS = { ...keyed<Member>(), counted: 'with rows', section: null } as const;
+export const MEMBERS = {
+  ...keyed<Member>(),
+  counted: 'with rows',
+  section: section(
+    'MEMBERS',
+    ({ members }: { readonly members: Table<Member> }) => entries(members),
+    [
+      { title: 'NAME', cell: ([, { name }]) => name },
+      { title: 'PEER', cell: ([, { peer }]) => peer },
+      { title: 'VERSION', cell: ([, { version }]) => version },
+      { title: 'JOINED', cell: ([, { since }], timeText) => timeText(since) },
+      { title: 'REMOVED', cell: ([, { removedAt }], timeText) => timeText(removedAt) },
+      { title: 'ID', cell: ([id]) => id },
+    ],
+  ),
+} as const;

@@ -210,6 +210,7 @@ export const NOTIFICATIONS = {
       { title: 'DECIDED', cell: ([, row], timeText) => timeText(row.decidedAt) },
       { title: 'REASON', cell: ([, row]) => row.reason },
       { title: 'LAST-RESULT', cell: ([, row]) => row.lastResult },
+      { title: 'ALERTS', cell: ([, row], _, names) => names.notified(row) },
     ],
   ),
 } as const;

@@ -98,7 +98,7 @@ export const ALERTING_RULES = {
     'ALERTING RULES',
     ({ alertingRules }: { readonly alertingRules: Table<RuleRow> }) => entries(alertingRules),
     [
-      { title: 'ID', cell: ([id]) => id },
+      { title: 'RULE', cell: ([id], _, names) => names.rule(id) },
       { title: 'EVALUATED', cell: ([, row], timeText) => timeText(row.evaluatedAt) },
       { title: 'LABEL-SETS', cell: ([, { sets }]) => String(sets.flat().length) },
       { title: 'ERROR', cell: ([, { error }]) => error ?? '' },
@@ -111,7 +111,7 @@ export const LABEL_SETS = {
   ...keyed<LabelSet>(),
   counted: 'with rows',
   section: section('LABEL SETS', alertsOfRules, [
-    { title: 'RULE', cell: ({ rule }) => rule },
+    { title: 'RULE', cell: ({ rule }, _, names) => names.rule(rule) },
     { title: 'STATE', cell: ({ phase }) => phase },
     { title: 'ACTIVE', cell: ({ activeAt }, timeText) => timeText(activeAt) },
     { title: 'VALUE', cell: ({ absentSince, value }) => (absentSince === null ? value : '') },

@@ -32,8 +32,7 @@ export const ATTEMPT_TIMERS = {
   counted: 'never',
   section: section('TIMERS', allTimers, [
     { title: 'AT', cell: ({ at }, timeText) => timeText(at) },
-    { title: 'INDEX', cell: ({ index }) => index },
-    { title: 'KEY', cell: ({ key }) => key },
+    { title: 'WHAT', cell: ({ index, key }, _, names) => names.timer(index, key) },
   ]),
 } as const;
 

@@ -36,7 +36,7 @@ export const WITHHELD = {
     'WITHHELD BY SILENCES',
     ({ withheld }: { readonly withheld: Table<Withheld> }) => entries(withheld),
     [
-      { title: 'SILENCE', cell: ([id]) => id },
+      { title: 'SILENCE', cell: ([id], _, names) => names.silence(id) },
       { title: 'ALERTS', cell: ([, { alerts }]) => String(alerts) },
       { title: 'DECISIONS', cell: ([, { decisions }]) => String(decisions) },
       { title: 'FIRST', cell: ([, { firstAt }], timeText) => timeText(firstAt) },

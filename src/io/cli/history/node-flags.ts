@@ -28,7 +28,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   review: [...PERIOD, ...OUTPUT, '--team', '--table'],
   config: [...OUTPUT, '--tz'],
   report: [...RANGE, ...OUTPUT, '--title', '--what-if', '--verbose'],
-  snapshot: [...OUTPUT, '--tz', '--path', '--table', '--where'],
+  snapshot: [...OUTPUT, '--tz', '--path', '--table', '--where', '--verbose'],
 };
 
 /**

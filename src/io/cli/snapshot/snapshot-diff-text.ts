@@ -1,155 +1,49 @@
-/**
- * Formats the rows that differ between two states for `tocsin snapshot diff`. It names the alert, silence or series of
- * each row, and prints times readably.
- */
+/** Prints the differences between two states for people: first the sentences, and then the count of the bookkeeping. */
 
-import { labelsText } from '../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { isSameData } from '../../../log/codec.ts';
-import type { Instance, Track } from '../../../projections/tables/conditions.ts';
-import { timeText } from '../../lib/time/time-text.ts';
-import { listLines, type Column, type Format } from '../shared/render-table.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { cellText, listLines, type Column, type Format } from '../shared/render-table.ts';
+import type { Change } from './snapshot-change.ts';
+import type { StateNames } from './snapshot-names.ts';
+import type { Described } from './snapshot-sentences.ts';
 
-export interface Change {
-  /** `unreadable` stands for pages of a table that differ but cannot be compared, because one side cannot be read. */
-  readonly change: 'added' | 'removed' | 'changed' | 'unreadable';
-  readonly table: string;
-  /** The key of the row. Empty if `change` is `unreadable`. */
-  readonly key: string;
-  /** The number of unreadable pages, if `change` is `unreadable`. */
-  readonly pages?: number;
-  /** The row in the first state. Absent if the row was added. */
-  readonly before?: unknown;
-  /** The row in the second state. Absent if the row was removed. */
-  readonly after?: unknown;
+interface TextOptions {
+  readonly format: Format;
+  /** Whether the user has named tables with `--table`, and so has asked for their bookkeeping. */
+  readonly hasNamedTables: boolean;
+  /** The last line, which names the two states. */
+  readonly summary: string;
 }
 
-/**
- * Returns the output lines for `changes`. The `table` format omits routine changes, such as timers, and counts them in
- * `leftOut`. `seriesName` returns the name of a series by its id, if it is known.
- */
-export function changeLines(
+export function diffLines(
   changes: readonly Change[],
-  format: Format,
-  seriesName: (id: number) => string | undefined = () => undefined,
-): { readonly lines: readonly string[]; readonly leftOut: number } {
-  const shown = format === 'table' ? changes.filter((change) => !isRoutineChange(change)) : changes;
-  const lines = listLines('changes', columnsWith(seriesName), shown, format);
-  return { lines, leftOut: changes.length - shown.length };
+  { bookkeeping, names, sentences }: Described,
+  { format, hasNamedTables, summary }: TextOptions,
+): readonly string[] {
+  const table = (rows: readonly Change[]): readonly string[] =>
+    listLines('changes', columnsWith(names), rows, format);
+  if (format === 'md') return table(changes);
+  const first = sentences.length > 0 ? sentences.map(cellText) : ['Nothing changed for a user.'];
+  const listed = format === 'wide' ? changes : bookkeeping;
+  if (listed.length === 0) return [...first, '', summary];
+  if (format === 'wide' || hasNamedTables) return [...first, '', ...table(listed), '', summary];
+  const counts = [...groupBy(bookkeeping, (change) => change.table)]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .map(([name, rows]) => `${name} ${rows.length}`);
+  const hidden = `bookkeeping: ${counted(listed.length, 'row')} (${counts.join(', ')})`;
+  return [...first, '', summary, `${hidden}; -o wide lists every row`];
 }
 
-/** Tables whose keys are ids of series. */
-const BY_SERIES: ReadonlySet<string> = new Set(['breaches', 'deferred', 'seen', 'tracks']);
-
-function columnsWith(seriesName: (id: number) => string | undefined): readonly Column<Change>[] {
-  const nameIn = ({ key, table }: Change): string | undefined =>
-    BY_SERIES.has(table) ? seriesName(Number(key)) : undefined;
+function columnsWith(names: StateNames): readonly Column<Change>[] {
+  const what = ({ after, before, change, pages = 0, table }: Change): string => {
+    if (change === 'unreadable') return `${counted(pages, 'page')} cannot be compared`;
+    if (change === 'changed') return names.differences(table, before, after);
+    return names.row(table, before ?? after);
+  };
   return [
-    { title: 'CHANGE', text: (row) => row.change },
-    { title: 'TABLE', text: (row) => row.table },
-    { title: 'KEY', text: (row) => row.key },
-    {
-      title: 'WHAT',
-      text: (row) => [nameIn(row), detailOf(row)].filter((text) => (text ?? '') !== '').join(', '),
-    },
+    { title: 'CHANGE', text: ({ change }) => change },
+    { title: 'TABLE', text: ({ table }) => table },
+    { title: 'KEY', text: ({ key, table }) => key && names.key(table, key) },
+    { title: 'WHAT', text: what },
   ];
-}
-
-/** The fields of an alert that change each time its sender pushes it again. */
-const REFRESHED_FIELDS: ReadonlySet<string> = new Set(['endsAt', 'updatedAt', 'wakeAt']);
-
-function isRoutineChange({ after, before, change, table }: Change): boolean {
-  if (table.endsWith('Timers')) return true;
-  if (EXPRESSION_TABLES.has(table) && change !== 'unreadable')
-    return phasesIn(before) === phasesIn(after);
-  if (table !== 'alerts' || change !== 'changed' || !isRecord(before) || !isRecord(after)) {
-    return false;
-  }
-  return changedFields(before, after).every((field) => REFRESHED_FIELDS.has(field));
-}
-
-/** The tables of expression checks. Their rows change with every reading. */
-const EXPRESSION_TABLES: ReadonlySet<string> = new Set(['tracks', 'instances']);
-
-/** Describes which levels are pending or firing in a row of `tracks` or `instances`. */
-function phasesIn(row: unknown): string {
-  const instances = Array.isArray(row)
-    ? (row as readonly Track[]).map(({ instance }) => instance)
-    : [row as Instance | undefined];
-  const phases = instances
-    .flatMap((instance) => (typeof instance === 'object' ? instance.alerts : []))
-    .filter(({ phase }) => phase !== 'clear')
-    .map(({ level, phase }) => (level === 0 ? phase : `level ${level + 1} ${phase}`));
-  return phases.join(' and ') || 'no breach';
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-
-function detailOf({ change, before, after, pages, table }: Change): string {
-  if (change === 'unreadable') return `${counted(pages ?? 0, 'page')} cannot be compared`;
-  if (EXPRESSION_TABLES.has(table)) return `${phasesIn(before)} → ${phasesIn(after)}`;
-  if (change !== 'changed') return rowText(before ?? after);
-  if (!isRecord(before) || !isRecord(after)) return `${valueText(before)} → ${valueText(after)}`;
-  const changes = changedFields(before, after).map(
-    (field) => `${field}: ${fieldText(field, before)} → ${fieldText(field, after)}`,
-  );
-  return [...nameOf(after), ...changes].join(', ');
-}
-
-function changedFields(before: Fields, after: Fields): readonly string[] {
-  const fields = new Set([...Object.keys(before), ...Object.keys(after)]);
-  return [...fields].filter((field) => !isSameData(before[field], after[field]));
-}
-
-/** Describes a row that was added or removed, by its name and its scalar fields. */
-function rowText(row: unknown): string {
-  if (!isRecord(row)) return valueText(row);
-  const fields = Object.keys(row).filter(
-    (field) => field !== 'labels' && isWorthPrinting(row[field]),
-  );
-  return [...nameOf(row), ...fields.map((field) => `${field}: ${fieldText(field, row)}`)].join(
-    ', ',
-  );
-}
-
-/** Returns whether a field is worth printing, which means that it is a scalar and not null, false, '' or 0. */
-function isWorthPrinting(value: unknown): boolean {
-  const isSet = value !== null && value !== false && value !== '' && value !== 0;
-  return isSet && typeof value !== 'object';
-}
-
-/**
- * Returns a readable name for a row: the labels of an alert, or the matchers of a silence. The keys of such rows mean
- * nothing to a reader.
- */
-function nameOf({ labels, matchers }: Fields): readonly string[] {
-  if (Array.isArray(matchers))
-    return [(matchers as readonly Matcher[]).map(matcherText).join(', ')];
-  const isNamed = Array.isArray(labels) && labels.every((each) => typeof each === 'string');
-  return isNamed ? [labelsText(labels)] : [];
-}
-
-/**
- * A number in this range is printed as a time, because rows store times as epoch milliseconds. The field `value` is
- * exempt: it holds a reading, which may be just as large.
- */
-const TIMES = { from: Date.parse('2001-09-09'), to: Date.parse('2200-01-01') } as const;
-
-function fieldText(field: string, row: Fields): string {
-  const value = row[field];
-  if (typeof value !== 'number' || field === 'value') return valueText(value);
-  return value > TIMES.from && value < TIMES.to ? timeText(value) : valueText(value);
-}
-
-/** A value that is longer than this is shown as `…` in the table. JSON output has the whole value. */
-const VALUE_CHARACTERS_MAX = 40;
-
-function valueText(value: unknown): string {
-  const text = JSON.stringify(value) ?? '-';
-  return text.length <= VALUE_CHARACTERS_MAX ? text : '…';
-}
-
-function isRecord(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null;
 }

@@ -1,6 +1,6 @@
 /**
- * `tocsin snapshot diff` lists the rows that were added, removed or changed between two snapshots. Pages that both
- * snapshots share are not read, so the cost depends on how much has changed.
+ * `tocsin snapshot diff` says what has changed between two states. Pages that two snapshots share are not compared, and
+ * are read only if text for people needs their names.
  */
 
 import { pagesOf, stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
@@ -9,12 +9,16 @@ import { rowAt } from '../../../projections/store/pages.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf, worstOf } from '../history/replay-summary.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
-import type { Format } from '../shared/render-table.ts';
+import { listLines, type Format } from '../shared/render-table.ts';
 import type { RowFilter } from './snapshot-filter.ts';
-import { changeLines, type Change } from './snapshot-diff-text.ts';
+import type { Change } from './snapshot-change.ts';
+import { csvColumns } from './snapshot-diff-csv.ts';
+import { diffLines } from './snapshot-diff-text.ts';
+import { describeChanges } from './snapshot-sentences.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import {
@@ -58,44 +62,61 @@ export function diffCommand(args: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
     }
     const { changes, unreadable } = await changesOf(session, from, to, filter);
     const rows = changes.map((change) => redactChange(change, io.redact));
-    const shown = [...rows, ...unreadableRows(unreadable)];
-    const which = `from ${from.index} to ${to.index}`;
-    await session.printNotice(
-      unreadable.length === 0
-        ? `${which}: ${rowsText(rows)}`
-        : `${which}: ${rowsText(rows)}, and ${counted(unreadable.length, 'page that differs', 'pages that differ')} cannot be compared`,
-    );
-    await printChanges(session, shown, args.format);
+    if (unreadable.length > 0) {
+      const pages = counted(unreadable.length, 'page that differs', 'pages that differ');
+      await session.printNotice(
+        `from ${from.index} to ${to.index}: ${rowsText(rows)}, and ${pages} cannot be compared`,
+      );
+    }
+    await printChanges(session, args, {
+      changes: [...rows, ...unreadableRows(unreadable)],
+      ends: [from, to],
+      states: async () => [await session.namingState(from), await session.namingState(to)],
+    });
     return EXIT.ok;
   });
 }
 
-function rowsText({ length }: readonly Change[]): string {
+function rowsText(changes: readonly Change[]): string {
+  const { length } = changes.filter(({ change }) => change !== 'unreadable');
   return counted(length, 'row differs', 'rows differ');
+}
+
+interface Compared {
+  readonly changes: readonly Change[];
+  readonly ends: readonly Pick<Manifest, 'at' | 'index'>[];
+  /** Returns the two states, with at least the tables that give names to ids. */
+  readonly states: () => Promise<readonly [State, State]>;
+  /** The series names for CSV output, which has them only for states that were folded from the log. */
+  readonly series?: State['series'];
 }
 
 async function printChanges(
   session: Session,
-  changes: readonly Change[],
-  format: Format,
-  seriesName?: (id: number) => string | undefined,
+  { clock, filter, format }: DiffArgs,
+  { changes, ends, series = {}, states }: Compared,
 ): Promise<void> {
-  const { leftOut, lines } = changeLines(changes, format, seriesName);
-  await session.out.lines(lines);
-  if (leftOut > 0) {
-    await session.printNotice(
-      `note: ${leftOut} are timers, windows, and alerts that were only confirmed: -o wide shows them`,
-    );
+  const [from, to] = ends.map(({ at, index }) => `entry ${index} (${timeTextIn(at, clock.zone)})`);
+  const summary = `from ${from} to ${to}: ${rowsText(changes)}`;
+  if (format === 'json' || format === 'jsonl' || format === 'csv') {
+    await session.printDetail(summary);
+    const columns = csvColumns((id) => rowAt(series, id));
+    await session.out.lines(listLines('changes', columns, changes, format));
+    return;
   }
+  const described = describeChanges(changes, await states(), clock.zone);
+  const { hasNamedTables } = filter;
+  await session.out.lines(diffLines(changes, described, { format, hasNamedTables, summary }));
 }
 
 /** Prints the rows that differ between two states that were folded from the log. */
 async function diffPoints(
   session: Session,
   [from, to]: readonly FoldedPoint[],
-  { filter, format }: DiffArgs,
+  args: DiffArgs,
   redact: Redact,
 ): Promise<ExitCode> {
+  const { filter } = args;
   if (from === undefined || to === undefined) return EXIT.refused;
   for (const { state } of [from, to]) filter.select(state);
   const [before, after] = [from, to].map(
@@ -113,8 +134,12 @@ async function diffPoints(
     .filter((path) => filter.shows(path))
     .flatMap((path) => changesBetween(rowsAtPath(before, path), rowsAtPath(after, path)))
     .filter((change) => filter.has(change));
-  await session.printNotice(`from ${from.index} to ${to.index}: ${rowsText(changes)}`);
-  await printChanges(session, changes, format, (id) => rowAt(to.state.series, id));
+  await printChanges(session, args, {
+    changes,
+    ends: [from, to],
+    states: () => Promise.resolve([from.state, to.state]),
+    series: to.state.series,
+  });
   return worstOf([from, to].map(({ replay }) => exitOf(replay)));
 }
 

@@ -27,11 +27,10 @@ import {
 import type { Notification, State } from '../../../projections/state.ts';
 import { runToCompletion } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
-import { TABLES, type TableName } from '../../../projections/tables.ts';
+import type { TableName } from '../../../projections/tables.ts';
 import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { valueOf } from '../shared/flag-values.ts';
-
-const NAMES = Object.keys(TABLES) as readonly TableName[];
+import { TABLE_NAMES, tableListLines, tablesAbout } from './snapshot-table-list.ts';
 
 /** The tables whose rows concern alerts. `--where` selects no row of any other table. */
 const ABOUT_ALERTS = [
@@ -62,9 +61,10 @@ export interface FilterFlags {
 
 export function filterOptions(): readonly Option[] {
   return [
-    new Option('--table <names>', 'show only these tables, such as alerts,groups').argParser(
-      parseTables,
-    ),
+    new Option(
+      '--table <names>',
+      'show only these tables, such as alerts,groups; see tocsin snapshot tables',
+    ).argParser(parseTables),
     new Option(
       '--where <alert>',
       'show only the rows that concern the alerts with this name or fingerprint, or that match these matchers',
@@ -74,10 +74,15 @@ export function filterOptions(): readonly Option[] {
 
 function parseTables(text: string): readonly TableName[] {
   const names = text.split(',').map((name) => name.trim());
-  const unknown = names.find((name) => !(NAMES as readonly string[]).includes(name));
-  if (unknown === undefined) return NAMES.filter((name) => names.includes(name));
+  const unknown = names.find((name) => !(TABLE_NAMES as readonly string[]).includes(name));
+  if (unknown === undefined) return TABLE_NAMES.filter((name) => names.includes(name));
+  const meant = tablesAbout(unknown);
+  const advice =
+    meant.length === 0
+      ? ['These are the tables:', ...tableListLines()]
+      : [`You may mean --table ${meant.join(',')}`, ...tableListLines(meant)];
   throw new InvalidArgumentError(
-    `there is no table ${JSON.stringify(unknown)}. Write some of ${NAMES.join(', ')}.`,
+    `there is no table ${JSON.stringify(unknown)}.\n${advice.join('\n')}`,
   );
 }
 
@@ -107,6 +112,8 @@ export interface ShownRows {
 export class RowFilter {
   /** The tables to show, in the order in which they are printed. Null means all tables. */
   readonly tables: readonly TableName[] | null;
+  /** Whether the user has chosen the tables with `--table`. */
+  readonly hasNamedTables: boolean;
   readonly #where: AlertQuery | null;
   readonly #read: ReadonlySet<string> | null;
   readonly #closed: readonly string[];
@@ -126,6 +133,7 @@ export class RowFilter {
 
   constructor({ table, where }: FilterFlags, closed: readonly string[] = []) {
     this.#closed = closed;
+    this.hasNamedTables = table !== undefined;
     this.tables = table ?? (where === undefined ? null : ABOUT_ALERTS);
     this.#where = where ?? null;
     if (this.tables === null) this.#read = null;

@@ -19,6 +19,8 @@ export type FoldedPoint = StateAt;
 interface Where {
   readonly dataDir: string;
   readonly clock: Clock;
+  /** Whether to print the result of the proof even without `--verbose`. A failed proof is always printed. */
+  readonly showsProof?: boolean;
 }
 
 const SNAPSHOT_NAMES: readonly string[] = ['latest', 'previous'];
@@ -43,7 +45,7 @@ export function indexOf(listed: readonly ListedSnapshot[], name: string): string
  */
 export async function atPoints(
   session: Session,
-  { clock, dataDir }: Where,
+  { clock, dataDir, showsProof = false }: Where,
   names: readonly string[],
   run: (points: readonly FoldedPoint[]) => Promise<ExitCode>,
 ): Promise<ExitCode | null> {
@@ -65,7 +67,8 @@ export async function atPoints(
     }
     const exit = await run(points);
     const proofs: ExitCode[] = [];
-    for (const point of points) proofs.push(await printProof(session, recording, point));
+    for (const point of points)
+      proofs.push(await printProof(session, recording, point, showsProof));
     return exit === EXIT.ok ? worstOf(proofs) : exit;
   } finally {
     await recording.close();
@@ -80,6 +83,7 @@ async function printProof(
   session: Session,
   recording: Recording,
   { index, replay, state }: FoldedPoint,
+  showsProof: boolean,
 ): Promise<ExitCode> {
   const { result, snapshot } = await proveByNextSnapshot(recording, { index, state });
   const [before] = replay.resumedAt;
@@ -90,6 +94,7 @@ async function printProof(
     );
     return EXIT.refused;
   }
+  if (!showsProof && session.isVerbose !== true) return EXIT.ok;
   const from = before === undefined ? 'the whole log before it' : `the snapshot at ${before}`;
   await session.printNotice(
     result === 'same'
@@ -124,6 +129,6 @@ async function foldTo(
   }
   const [snapshot] = found.replay.resumedAt;
   const from = snapshot === undefined ? 'the beginning of the log' : `the snapshot at ${snapshot}`;
-  await session.printNotice(`folded from ${from}, up to entry ${found.index}`);
+  await session.printDetail(`folded from ${from}, up to entry ${found.index}`);
   return found;
 }

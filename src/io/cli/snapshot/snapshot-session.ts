@@ -3,6 +3,8 @@
  * found, and derives the exit code from it.
  */
 
+import type { State } from '../../../projections/state.ts';
+import { stateFrom, tableOf } from '../../../projections/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { snapshotsWithCheckpoints, type Checkpoint } from '../../replay/recording/checkpoints.ts';
 import { directoriesIn } from '../../replay/recording/directories.ts';
@@ -14,6 +16,7 @@ import { Output, type Streams } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { DamageReport, type LostPage } from './snapshot-damage.ts';
+import { NAMING_TABLES } from './snapshot-names.ts';
 import type { Redact } from './snapshot-redact.ts';
 
 export interface SnapshotIo extends Streams {
@@ -23,6 +26,8 @@ export interface SnapshotIo extends Streams {
   /** The index of the last log entry that may be shown. If undefined, the whole log may be shown. */
   readonly lastIndex?: number | undefined;
   readonly checkpoint?: Checkpoint | undefined;
+  /** Whether to say on stderr what is read, even if nothing is unknown. */
+  readonly isVerbose?: boolean | undefined;
 }
 
 /** Opens the snapshot store of a data directory, calls `run`, and returns the exit code. */
@@ -67,17 +72,15 @@ async function inOpened(
   const snapshots = snapshotsWithCheckpoints(opened.snapshots, io.checkpoint);
   try {
     const session = new Session(
-      { snapshots, lastIndex: io.lastIndex, checkpoint: io.checkpoint },
+      { snapshots, lastIndex: io.lastIndex, checkpoint: io.checkpoint, isVerbose: io.isVerbose },
       new Output(io.stdout),
       diagnostics,
     );
     await diagnostics.lines(await exportNotesOf(directories));
     if (lacks?.isDamage === true) session.damage.addSentence(lacks.message);
-    await session.printNotice(
-      lacks === null
-        ? `reading ${snapshots.folder} as of ${timeText(io.now())}`
-        : `${lacks.message}: states are folded from the log alone`,
-    );
+    await (lacks === null
+      ? session.printDetail(`reading ${snapshots.folder} as of ${timeText(io.now())}`)
+      : session.printNotice(`${lacks.message}: states are folded from the log alone`));
     const code = await run(session);
     await diagnostics.lines(session.damage.lines());
     return !session.damage.isEmpty && code !== EXIT.usage ? EXIT.corrupt : code;
@@ -114,19 +117,28 @@ export class Session {
   readonly snapshots: ReadOnlySnapshots;
   readonly lastIndex: SnapshotIo['lastIndex'];
   readonly checkpoint: SnapshotIo['checkpoint'];
+  readonly isVerbose: SnapshotIo['isVerbose'];
   readonly out: Output;
   /** The damage that was found; it is printed at the end of the command. */
   readonly damage = new DamageReport();
   readonly #diagnostics: Output;
+  /** The pages that {@link namingState} has read, by hash. Two snapshots share most of these pages. */
+  readonly #namingPages = new Map<string, object>();
 
   constructor(
-    { checkpoint, lastIndex, snapshots }: Pick<Session, 'checkpoint' | 'lastIndex' | 'snapshots'>,
+    {
+      checkpoint,
+      isVerbose,
+      lastIndex,
+      snapshots,
+    }: Pick<Session, 'checkpoint' | 'isVerbose' | 'lastIndex' | 'snapshots'>,
     out: Output,
     diagnostics: Output,
   ) {
     this.snapshots = snapshots;
     this.lastIndex = lastIndex;
     this.checkpoint = checkpoint;
+    this.isVerbose = isVerbose;
     this.out = out;
     this.#diagnostics = diagnostics;
   }
@@ -134,6 +146,25 @@ export class Session {
   /** Prints a line on stderr. */
   printNotice(sentence: string): Promise<void> {
     return this.#diagnostics.lines([sentence]);
+  }
+
+  /** Prints a line on stderr, but only with `--verbose`. */
+  async printDetail(sentence: string): Promise<void> {
+    if (this.isVerbose === true) await this.printNotice(sentence);
+  }
+
+  /** Reads the tables of a snapshot that give names to ids. A damaged page only costs its names, and is not reported. */
+  async namingState(manifest: Manifest): Promise<State> {
+    const wanted = manifest.chunks.filter(([path]) => NAMING_TABLES.includes(tableOf(path)));
+    const chunks = wanted.filter(([, hash]) => !this.#namingPages.has(hash));
+    for await (const read of this.snapshots.pages({ ...manifest, chunks }))
+      if (read.ok) this.#namingPages.set(read.hash, read.page);
+    return stateFrom(
+      wanted.flatMap(([path, hash]) => {
+        const page = this.#namingPages.get(hash);
+        return page === undefined ? [] : [{ path, page }];
+      }),
+    );
   }
 
   /** Records an unreadable page, which also affects the exit code. */

@@ -14,6 +14,7 @@ import type { Manifest } from '../../ports/snapshots.ts';
 import type { Format } from '../shared/render-table.ts';
 import { damageOf, type LostPage } from './snapshot-damage.ts';
 import type { RowFilter } from './snapshot-filter.ts';
+import { StateNames } from './snapshot-names.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
 import { redactedPage, redactedState, type Redact } from './snapshot-redact.ts';
 import { rowsOfPage } from '../../../projections/store/page-rows.ts';
@@ -39,7 +40,12 @@ export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
         folded === undefined
           ? Promise.resolve(EXIT.refused)
           : showFolded(session, folded, args, io.redact);
-      const exit = await atPoints(session, args, [indexOf(listed, args.index)], show);
+      const exit = await atPoints(
+        session,
+        { ...args, showsProof: true },
+        [indexOf(listed, args.index)],
+        show,
+      );
       // Null means that there is no log. Continue with the snapshot store alone.
       if (exit !== null) return exit;
     }
@@ -55,9 +61,10 @@ export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
 async function showFolded(
   session: Session,
   folded: FoldedPoint,
-  { filter, format, index: name, path }: ShowArgs,
+  args: ShowArgs,
   redact: Redact,
 ): Promise<ExitCode> {
+  const { filter, index: name, path } = args;
   const { at, index, replay, root } = folded;
   const state = redactedState(folded.state, redact);
   const head = { index, at, root, folded: true, chain: replay.chain };
@@ -68,41 +75,43 @@ async function showFolded(
     await session.printNotice(`error: the state at ${name} has no page ${path}`);
     return EXIT.refused;
   }
-  await session.out.lines(
-    linesOf({ head, lines: pointLines(folded, filter.about), state }, filter, format),
-  );
+  const heading = (names: StateNames) => pointLines(folded, filter.about, names);
+  await session.out.lines(linesOf({ head, heading, state, named: state }, args));
   return exitOf(replay);
 }
 
 async function showState(
   session: Session,
   manifest: Manifest,
-  { filter, format }: ShowArgs,
+  args: ShowArgs,
   redact: Redact,
 ): Promise<ExitCode> {
+  const { filter, format } = args;
   const chunks = manifest.chunks.filter(([path]) => filter.reads(path));
   const read = { ...manifest, chunks };
   const { pages, bytes, lost } = await goodPages(session, read, redact);
   const state = stateFrom(pages);
   const head = summaryOf(read, bytes, lost);
-  await session.out.lines(
-    linesOf({ head, lines: summaryLines(head, filter.about), state }, filter, format),
-  );
+  const lacksNames = format === 'table' && filter.tables !== null;
+  const named = lacksNames ? await session.namingState(manifest) : state;
+  const heading = (names: StateNames) => summaryLines(head, filter.about, names);
+  await session.out.lines(linesOf({ head, heading, state, named }, args));
   return EXIT.ok;
 }
 
 interface Shown {
   readonly head: object;
-  /** The same information as `head`, as lines for text output. */
-  readonly lines: readonly string[];
+  /** Returns the same information as `head`, as lines for text output. */
+  readonly heading: (names: StateNames) => readonly string[];
   readonly state: State;
+  /** A state with all tables that give names to ids. `state` may lack some of these tables. */
+  readonly named: State;
 }
 
 /** Returns the output lines for the rows of the state that `filter` selects. */
 function linesOf(
-  { head, lines, state }: Shown,
-  filter: RowFilter,
-  format: Format,
+  { head, heading, named, state }: Shown,
+  { clock, filter, format }: ShowArgs,
 ): Iterable<string> {
   filter.select(state);
   const selected = filter.narrow(state);
@@ -112,8 +121,10 @@ function linesOf(
       return documentLines(about, selected, filter);
     case 'jsonl':
       return objectLines(about, selected, filter);
-    default:
-      return concatenated(lines, stateLines(selected, filter.about));
+    default: {
+      const names = new StateNames([named], clock.zone);
+      return concatenated(heading(names), stateLines(selected, filter.about, names));
+    }
   }
 }
 

@@ -10,7 +10,8 @@ import type { Damage } from './snapshot-damage.ts';
 import type { ShownRows } from './snapshot-filter.ts';
 import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import type { StateNames } from './snapshot-names.ts';
+import { TABLE_CONTENTS } from './snapshot-table-list.ts';
 
 /** The maximum number of rows printed for one table. `-o jsonl` prints all rows. */
 const ROWS_SHOWN_MAX = 1_000;
@@ -26,16 +27,20 @@ export type Summary = Omit<Manifest, 'chunks'> & {
 };
 
 /** Returns the heading for a snapshot, with one line for each field of its manifest. */
-export function summaryLines(summary: Summary, shown: ShownRows | null): readonly string[] {
+export function summaryLines(
+  summary: Summary,
+  shown: ShownRows | null,
+  names: StateNames,
+): readonly string[] {
   const { index, term, at, root, clusterId, config, chain, reducerVersion, format } = summary;
   return pairLines([
     ['INDEX', String(index)],
     ['TERM', String(term)],
-    ['AT', timeText(at)],
+    ['AT', names.time(at)],
     ['ROOT', root],
     ['CHAIN', chain],
     ['CLUSTER', clusterId],
-    ...memberPairs(config.confState),
+    ...memberPairs(config.confState, names),
     ['FOLD', `version ${reducerVersion}`],
     ['FORMAT', String(format)],
     ['CHUNKS', `${summary.chunks}, ${bytesText(summary.bytes)}`],
@@ -48,10 +53,11 @@ export function summaryLines(summary: Summary, shown: ShownRows | null): readonl
 export function pointLines(
   { at, index, root }: Pick<Manifest, 'at' | 'index' | 'root'>,
   shown: ShownRows | null,
+  names: StateNames,
 ): readonly string[] {
   return pairLines([
     ['INDEX', String(index)],
-    ['AT', timeText(at)],
+    ['AT', names.time(at)],
     ['ROOT', root],
     ...wherePairs(shown),
   ]);
@@ -70,67 +76,85 @@ function damagePairs({ state, damagedChunks, damage }: Summary): readonly Pair[]
   return [['DAMAGED', `${damagedChunks} chunks, whose rows are omitted (${pages})`]];
 }
 
-/** Returns a line with the node ids of the voters, and a line for each other role that has members. */
-function memberPairs({
-  voters,
-  votersOutgoing,
-  learners,
-  learnersNext,
-}: ConfState): readonly Pair[] {
+/** Returns a line with the names of the voters, and a line for each other role that has members. */
+function memberPairs(
+  { voters, votersOutgoing, learners, learnersNext }: ConfState,
+  names: StateNames,
+): readonly Pair[] {
   const others: readonly (readonly [string, readonly string[]])[] = [
     ['VOTERS-OUTGOING', votersOutgoing],
     ['LEARNERS', learners],
     ['LEARNERS-NEXT', learnersNext],
   ];
+  // The state has no name for a node that has never had another member beside it.
+  const [only = '', ...more] = voters;
+  if (more.length === 0 && learners.length === 0 && names.member(only) === only)
+    return [['VOTERS', `a single node, with the id ${only}`]];
   const filled = others.filter(([, nodes]) => nodes.length > 0);
-  return [['VOTERS', voters] as const, ...filled].map(([name, nodes]) => [name, nodes.join(', ')]);
+  return [['VOTERS', voters] as const, ...filled].map(([name, nodes]) => [
+    name,
+    nodes.map((id) => names.member(id)).join(', '),
+  ]);
 }
 
 /**
  * Yields a section for each table of the state that has rows. If `shown` is given, yields a section for each table in
  * it, even an empty one, so that the user sees that it has no rows.
  */
-export function* stateLines(state: State, shown: ShownRows | null = null): Generator<string> {
+export function* stateLines(
+  state: State,
+  shown: ShownRows | null,
+  names: StateNames,
+): Generator<string> {
   if (shown !== null) {
-    yield* shownLines(state, shown);
+    yield* shownLines(state, shown, names);
     return;
   }
-  const sizes = Object.entries(sizesOf(state)).map(([table, rows]) => [table, String(rows)]);
-  yield* sectionLines('SIZES', ['TABLE', 'ROWS'], { rows: sizes, count: sizes.length });
+  const sizes = Object.entries(sizesOf(state)).map(([table, rows]) => [
+    table,
+    String(rows),
+    TABLE_CONTENTS[table as TableName],
+  ]);
+  yield* sectionLines('SIZES', ['TABLE', 'ROWS', 'CONTENT'], { rows: sizes, count: sizes.length });
   for (const { section } of Object.values(TABLES)) {
     if (section === null) continue;
     const { columns, print, title } = section;
-    yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, timeText));
+    yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, names));
   }
 }
 
-function* shownLines(state: State, { tables }: ShownRows): Generator<string> {
+function* shownLines(state: State, { tables }: ShownRows, names: StateNames): Generator<string> {
   for (const name of tables) {
     const { section } = TABLES[name];
     if (section === null || TABLES[name].layout === 'timers') {
-      yield* sectionLines(name.toUpperCase(), ['KEY', 'ROW'], rowsAsStored(state, name), true);
+      yield* sectionLines(
+        name.toUpperCase(),
+        ['KEY', 'ROW'],
+        rowsAsStored(state, name, names),
+        true,
+      );
     } else {
       const { columns, print, title } = section;
       // `--where` also selects the tables of expression checks, which most configurations do not have. Omit those
       // tables if they are empty.
       const isAskedFor =
         (name !== 'tracks' && name !== 'instances') || !tables.includes('breaches');
-      yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, timeText), isAskedFor);
+      yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, names), isAskedFor);
     }
   }
 }
 
 /**
- * Returns the rows of a table as keys and raw JSON. This serves tables that have no section, or that share one with
+ * Returns the rows of a table as names and fields. This serves tables that have no section, or that share one with
  * other tables.
  */
-function rowsAsStored(state: State, name: TableName): SectionRows {
+function rowsAsStored(state: State, name: TableName, names: StateNames): SectionRows {
   const rows: (readonly string[])[] = [];
   let count = 0;
   for (const { page, path } of pagesOf(state)) {
     if (tableOf(path) !== name) continue;
     for (const { key, row } of rowsOfPage(path, page)) {
-      if (count++ < ROWS_SHOWN_MAX) rows.push([key, JSON.stringify(row)]);
+      if (count++ < ROWS_SHOWN_MAX) rows.push([names.key(name, key), names.row(name, row)]);
     }
   }
   return { rows, count };

@@ -7,17 +7,20 @@ import { Command, Option } from 'commander';
 import { redactSecrets } from '../../config/redact.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { clockOf, POINT_HELP, zoneOption, type ZoneFlag } from '../history/range-options.ts';
+import { Output } from '../shared/render-output.ts';
 import { FORMATS, outputOption, type Format } from '../shared/render-table.ts';
 import { diffCommand } from './snapshot-diff.ts';
 import { filterOf, filterOptions, type FilterFlags, type RowFilter } from './snapshot-filter.ts';
 import { listCommand } from './snapshot-ls.ts';
 import type { SnapshotIo } from './snapshot-session.ts';
 import { showCommand } from './snapshot-show.ts';
+import { tableListLines } from './snapshot-table-list.ts';
 import { verifyCommand } from './snapshot-verify.ts';
 
 interface Flags extends ZoneFlag, FilterFlags {
   readonly output: Format;
   readonly path?: string;
+  readonly verbose?: true;
 }
 
 export function snapshotCommand({
@@ -28,14 +31,15 @@ export function snapshotCommand({
   stderr,
   stdout,
 }: CommandIo): Command {
-  const io: SnapshotIo = {
+  const ioFor = ({ verbose }: Flags): SnapshotIo => ({
     stdout,
     stderr,
     lastIndex,
     checkpoint,
+    isVerbose: verbose,
     now: Date.now,
     redact: redactSecrets,
-  };
+  });
   const filterFor = (flags: Flags, command: Command): RowFilter => {
     const filter = filterOf(flags, command, closedTables);
     if (closedTables.length > 0 && filter.tables === null && flags.path === undefined)
@@ -47,7 +51,9 @@ export function snapshotCommand({
   const ls = sub('ls', 'list the snapshots, newest first')
     .argument('<data-dir>', DATA_DIR)
     .addOption(zoneOption())
-    .action(async (dataDir: string, flags: Flags) => finish(await listCommand(dataDir, flags, io)));
+    .action(async (dataDir: string, flags: Flags) =>
+      finish(await listCommand(dataDir, flags, ioFor(flags))),
+    );
   const show: Command = sub(
     'show',
     'show a snapshot, or the state at any point of the log',
@@ -65,11 +71,11 @@ export function snapshotCommand({
     .action(async (dataDir: string, index: string, flags: Flags) => {
       const { output: format, path = null } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, show)];
-      finish(await showCommand({ dataDir, index, path, filter, format, clock }, io));
+      finish(await showCommand({ dataDir, index, path, filter, format, clock }, ioFor(flags)));
     });
   const diff: Command = sub(
     'diff',
-    'list the rows that differ between two snapshots, or between two points of the log',
+    'say what has changed between two snapshots, or between two points of the log',
   )
     .argument('<data-dir>', DATA_DIR)
     .argument('[from]', WHICH, 'previous')
@@ -78,16 +84,19 @@ export function snapshotCommand({
     .action(async (dataDir: string, from: string, to: string, flags: Flags) => {
       const { output: format } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, diff)];
-      finish(await diffCommand({ dataDir, from, to, filter, format, clock }, io));
+      finish(await diffCommand({ dataDir, from, to, filter, format, clock }, ioFor(flags)));
     });
   for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);
   const verify = sub('verify', 'read every snapshot completely, and report any damage')
     .argument('<data-dir>', DATA_DIR)
     .addOption(zoneOption())
     .action(async (dataDir: string, flags: Flags) =>
-      finish(await verifyCommand(dataDir, flags, io)),
+      finish(await verifyCommand(dataDir, flags, ioFor(flags))),
     );
-  return [ls, show, diff, verify].reduce(
+  const tables = new Command('tables')
+    .description('say what each table of the state holds')
+    .action(() => new Output(stdout).lines(tableListLines()));
+  return [ls, show, diff, verify, tables].reduce(
     (parent, each) => parent.addCommand(each),
     new Command('snapshot').addHelpText('after', HELP),
   );
@@ -104,6 +113,9 @@ const HELP = `${POINT_HELP}
 fingerprint. The output then has those alerts, the breaches of their checks, their groups and their
 notifications. It also has the silences that match one of the alerts or that have the given
 matchers. Tables that do not concern alerts are omitted.
+
+diff begins with what has changed for a user. It only counts the bookkeeping, such as timers.
+-o wide lists every row that differs, and --table lists the bookkeeping of the named tables.
 
 The store is only read, so the node may be running. Secrets of the configuration are hidden.
 Damage is shown in the row of each affected snapshot, and on stderr with one line for each cause.
@@ -131,6 +143,7 @@ function sub(name: string, description: string, formats: readonly Format[] = FOR
   return new Command(name)
     .description(description)
     .addOption(outputOption(formats))
+    .option('--verbose', 'also say on stderr what was read')
     .showHelpAfterError('(add --help for the flags)')
     .exitOverride();
 }

@@ -33,7 +33,7 @@ export const ACKS = {
   ...keyed<Ack>(),
   counted: 'with rows',
   section: section('ACKNOWLEDGEMENTS', ({ acks }: { readonly acks: Table<Ack> }) => entries(acks), [
-    { title: 'FINGERPRINT', cell: ([fingerprint]) => fingerprint },
+    { title: 'ALERT', cell: ([fingerprint], _, names) => names.alert(fingerprint) },
     { title: 'AUTHOR', cell: ([, ack]) => ack.author },
     { title: 'AT', cell: ([, ack], timeText) => timeText(ack.at) },
     { title: 'EXPIRES', cell: ([, ack], timeText) => timeText(ack.expiresAt) },

@@ -20,7 +20,7 @@ export const NOTES = {
   ...keyed<AlertNotes>(),
   counted: 'with rows',
   section: section('NOTES', allNotes, [
-    { title: 'FINGERPRINT', cell: ([fingerprint]) => fingerprint },
+    { title: 'ALERT', cell: ([fingerprint], _, names) => names.alert(fingerprint) },
     { title: 'AT', cell: ([, { at }], timeText) => timeText(at) },
     { title: 'AUTHOR', cell: ([, { author }]) => author },
     { title: 'TEXT', cell: ([, { text }]) => text },

@@ -1,0 +1,269 @@
+/**
+ * Says in sentences what has changed for a user between two states.
+ *
+ * Only what this file lists can count as bookkeeping. A table that it does not list gets a line with the changed fields,
+ * so a new table is shown until somebody decides otherwise.
+ */
+
+import { actorText } from '../../../commands/actor.ts';
+import { singular } from '../../../commands/config/definitions.ts';
+import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { isSameData } from '../../../log/codec.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
+import { get, type Table } from '../../../projections/store/table.ts';
+import type { State, TableName } from '../../../projections/tables.ts';
+import type { Pages } from '../../../projections/store/pages.ts';
+import type { Alert } from '../../../projections/tables/alerts.ts';
+import type { Group } from '../../../projections/tables/groups.ts';
+import { heartbeatState } from '../../../projections/tables/heartbeats.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { ENDING_WORDS, endingOf } from '../../lib/text/endings.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
+import { COMMENT_MAX, listText, oneLine } from '../../lib/text/message-words.ts';
+import { readableReason } from '../../queries/wording/names.ts';
+import { changesBetween } from '../../replay/timeline/configuration-changes.ts';
+import type { Change } from './snapshot-change.ts';
+import { StateNames } from './snapshot-names.ts';
+import { phasesIn, phasesOf } from './snapshot-phases.ts';
+
+export interface Described {
+  readonly sentences: readonly string[];
+  /** The changes that no sentence describes. */
+  readonly bookkeeping: readonly Change[];
+  readonly names: StateNames;
+}
+
+/** The tables whose changes mean nothing to a user, or show in the sentences about another table. */
+const BOOKKEEPING: ReadonlySet<string> = new Set([
+  ...(['generations', 'values', 'deferred', 'seen', 'readTimes', 'undecided'] as const),
+  ...(['newestPoints', 'checkEdits', 'ruleGroups', 'withheld', 'followed', 'messages'] as const),
+  ...(['answers', 'digests', 'allowances', 'requests', 'foldTimers', 'flushTimers'] as const),
+  ...(['scheduleTimers', 'reviewTimers', 'attemptTimers'] as const),
+  // The phases of their alerts are described.
+  ...(['breaches', 'tracks', 'instances', 'labelSets', 'intakeAlerts'] as const),
+] satisfies readonly TableName[]);
+
+/** For some tables, matches the fields that change in the ordinary course of things. */
+const ROUTINE_FIELDS: Readonly<Partial<Record<string, RegExp>>> = {
+  alerts:
+    /^(endsAt|endsByTimeout|updatedAt|wakeAt|groups|origin\.value|generatorUrl|annotations|dip|continuesUntil|ackEndOwedTo|awaitedBy|hasPausedEscalation)\b/,
+  facts:
+    /^(seriesCount|forgotten|checkIds|nextCheckId|editReadTime|audited|keptBrieflyAt|room|checkAlerts|notesSize|defineRequests|resumedAt|listeningSince|gaps)\b/,
+  heartbeats:
+    /^(since|lastPingAt|cronDueAt|started|openRuns|recentPings|lastRun|wakeAt|scheduleAt)\b/,
+  intakes: /^(open|lastEvent)\b/,
+  senders: /^(heardAt|since|holdsUntil|readyAt|wakeAt)\b/,
+  alertingRules: /^(evaluatedAt|clock|hasMore|tookMs|generatorUrl|resultAt|wakeAt|sets)\b/,
+  polls: /^polledAt\b/,
+  scheduleWatches:
+    /^(version|reviewAt|announced|changes|notices|beforeEdit|duty\.(changesAt|told))\b/,
+} satisfies Partial<Record<TableName, RegExp>>;
+
+type RowOf<Rows> = Rows extends Table<infer Row> ? Row : Rows extends Pages<infer Row> ? Row : Rows;
+
+/** A row in both states. It is undefined in the state that lacks it. */
+interface Sides<Row> {
+  readonly key: string;
+  readonly before?: Row | undefined;
+  readonly after?: Row | undefined;
+}
+
+/** Returns the sentences about a row. No sentence means bookkeeping, and null means that the changed fields are listed. */
+type Describe<Row> = (row: Sides<Row>, names: StateNames) => readonly string[] | null;
+
+/** The tables that have sentences of their own. The sentences are printed in this order. */
+const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> } = {
+  alerts: ({ after, before, key }, names) => {
+    if (after === undefined) return [];
+    if (before?.resolved === false && !after.resolved && before.startsAt !== after.startsAt)
+      return [`${names.alert(key)}: ended, and fires again since ${names.time(after.startsAt)}`];
+    if (before?.resolved !== false && after.resolved && before?.startsAt !== after.startsAt)
+      return [`${names.alert(key)}: fired and ${endingText(after)} in between`];
+    return before?.resolved === after.resolved ? null : [];
+  },
+  acks: ({ after, before, key }, names) => {
+    const alert = names.alert(key);
+    if (after === undefined) return [`${alert}: no longer acknowledged by ${before?.author}`];
+    if (
+      before?.author === after.author &&
+      before.expiresAt === after.expiresAt &&
+      before.at === after.at
+    )
+      return [];
+    const how = after.isHeld === true ? 'held for' : 'acknowledged by';
+    const until = after.expiresAt === 0 ? '' : ` until ${names.time(after.expiresAt)}`;
+    return [`${alert}: ${how} ${after.author}${until}${quoted(after.comment)}`];
+  },
+  notes: ({ after, before, key }, names) =>
+    missingIn(before?.notes, after?.notes).map(
+      ({ author, text }) => `${names.alert(key)}: note by ${author}${quoted(text)}`,
+    ),
+  groups: ({ after, before, key }, names) => {
+    const [old, now] = [stepText(before), stepText(after)];
+    const policy = (after?.escalation ?? before?.escalation)?.name;
+    return old === now ? [] : [`${names.group(key)}: escalation ${policy}: ${old} → ${now}`];
+  },
+  silences: ({ after, before, key }, names) => {
+    const silence = `silence ${names.silence(key)}`;
+    if (after === undefined) return [`${silence}: has ended, and was removed`];
+    const { comment, createdBy, endsAt, startsAt, updatedAt } = after;
+    const period = `from ${names.time(startsAt)} to ${names.time(endsAt)}`;
+    if (before === undefined)
+      return [`${silence}: added by ${createdBy}, ${period}${quoted(comment)}`];
+    return endsAt <= updatedAt ? [`${silence}: expired early, at ${names.time(endsAt)}`] : null;
+  },
+  overrides: ({ after, before, key }, names) =>
+    [
+      ...missingIn(after?.list, before?.list).map((each) => ['removed', each] as const),
+      ...missingIn(before?.list, after?.list).map((each) => ['added', each] as const),
+    ].map(([verb, override]) => {
+      const { absence, author, comment, endsAt, startsAt } = override;
+      const what = key === '' ? `absence of ${absence?.person}` : `override of ${key}`;
+      const people = peopleOfOverride(override).join(', ');
+      const period = `from ${names.time(startsAt)} to ${names.time(endsAt)}`;
+      const cover = people === '' ? period : `${people} on call ${period}`;
+      return `${what} ${verb}: ${cover}, created by ${author}${quoted(comment)}`;
+    }),
+  scheduleWatches: ({ after, before, key }) => {
+    const [old, now] = [before, after].map(
+      (row) => row?.duty && (row.duty.people.join(', ') || 'nobody'),
+    );
+    return old && now && old !== now ? [`on call in ${key}: ${old} → ${now}`] : null;
+  },
+  config: ({ after, before }) => {
+    // A change through the API keeps the index, and shows in the table `definitions`.
+    if (!after || before?.index === after.index) return [];
+    const changes = before ? changesBetween(before.command, after.command) : [];
+    const { origin } = after.command;
+    return [`${origin} was applied`, ...changes].map((text) => `configuration: ${text}`);
+  },
+  definitions: ({ after, before }, names) => {
+    const row = after ?? before;
+    if (row === undefined) return [];
+    const what = `${singular(row.kind)} ${row.name}`;
+    if (before === undefined || after === undefined)
+      return [`${what}: definition ${after === undefined ? 'deleted' : 'added'}`];
+    const fields = names.differences('', jsonObject(before.text), jsonObject(after.text));
+    return [`${what}: definition changed${fields && `: ${fields}`}`];
+  },
+  members: ({ after, before }) => {
+    if (after === undefined) return before?.removed === true ? [] : null;
+    if (after.removed && before?.removed !== true) return [`member ${after.name}: removed`];
+    return before === undefined ? [`member ${after.name}: joined, at ${after.peer}`] : null;
+  },
+  heartbeats: ({ after, before, key }) => {
+    const [old, now] = [before, after].map((row) => (row ? heartbeatState(row) : 'not defined'));
+    const reason = after?.down ? ` (${after.down.reason})` : '';
+    return old === now ? null : [`heartbeat ${key}: ${old} → ${now}${reason}`];
+  },
+  failures: ({ after, before, key }, names) => {
+    if (after === undefined || after.count === 0)
+      return (before?.count ?? 0) > 0 ? [`integration ${key}: no longer fails`] : [];
+    const attempts = `${counted(after.count, 'attempt')}, last result: ${after.lastResult}`;
+    return [`integration ${key}: fails since ${names.time(after.since)} (${attempts})`];
+  },
+  notifications: ({ after, before, key }, names) => {
+    if (after === undefined || before?.status === after.status) return [];
+    const about = [names.notified(after), readableReason(after.reason)].filter(Boolean).join('; ');
+    const status = before === undefined ? after.status : `${before.status} → ${after.status}`;
+    return [`notification ${key} to ${after.integration} (${about}): ${status}`];
+  },
+  audit: ({ after }, names) => {
+    if (after === undefined) return [];
+    const { action, actor, at, createdBy, subject } = after;
+    const author = createdBy ?? (actor === null ? null : actorText(actor));
+    const by = author === null ? '' : ` by ${author}`;
+    return [`audit: ${action} ${names.silence(names.member(subject))}${by} at ${names.time(at)}`];
+  },
+  sessions: ({ after, before }) => [
+    `session of ${(after ?? before)?.name}: ${after === undefined ? 'ended' : 'signed in'}`,
+  ],
+  channelCodes: ({ after, key }) =>
+    after === undefined ? [] : [`${key}: is verifying a new channel`],
+  facts: ({ after, before }, names) => {
+    const gaps = missingIn(before?.gaps, after?.gaps).map(
+      ({ ms, until }) => `no node listened from ${names.time(until - ms)} to ${names.time(until)}`,
+    );
+    return gaps.length > 0 ? gaps : null;
+  },
+};
+
+/** Describes `changes`. Of the two states, only the tables in `NAMING_TABLES` are read. */
+export function describeChanges(
+  changes: readonly Change[],
+  [from, to]: readonly [State, State],
+  zone: string | null,
+): Described {
+  const [old, now] = [phasesOf(changes, 'before', from), phasesOf(changes, 'after', to)];
+  const alerts = new Map([...old, ...now].map(([key, [labels]]) => [key, labels]));
+  const names = new StateNames([to, from], zone, alerts);
+  const phases = [...alerts.keys()].flatMap((key) => {
+    const [before = 'ok', after] = [old.get(key)?.[1], now.get(key)?.[1]];
+    const end = before === 'firing' ? endingText(get(to.alerts, key)) : 'ok';
+    return before === after ? [] : [`${names.alert(key)}: ${before} → ${after ?? end}`];
+  });
+  const byTable = groupBy(changes, ({ table }) => table);
+  const sentences = [phases.sort()];
+  const bookkeeping: Change[] = [];
+  for (const table of new Set([...Object.keys(DESCRIBERS), ...byTable.keys()])) {
+    // The keys of notifications and audit events are numbers in the order of the log.
+    const rows = (byTable.get(table) ?? []).toSorted((a, b) => Number(a.key) - Number(b.key));
+    for (const change of rows) {
+      if (table === 'series' && change.change !== 'unreadable') continue;
+      const own = sentencesOf(change, names);
+      const [a, b] = [phasesIn(change, change.before, from), phasesIn(change, change.after, to)];
+      if (own.length > 0) sentences.push([...own]);
+      else if (isSameData(a, b)) bookkeeping.push(change);
+    }
+  }
+  sentences.push(seriesSentences(byTable.get('series') ?? []));
+  return { sentences: sentences.flat(), bookkeeping, names };
+}
+
+function sentencesOf(change: Change, names: StateNames): readonly string[] {
+  const { after, before, key, pages, table } = change;
+  if (pages !== undefined) return [`${table}: ${counted(pages, 'page')} cannot be compared`];
+  if (BOOKKEEPING.has(table)) return [];
+  const describe = DESCRIBERS[table as TableName] as Describe<unknown> | undefined;
+  const own = describe?.(change, names) ?? null;
+  if (own !== null) return own;
+  const subject = key === table ? table : `${table} ${names.key(table, key)}`;
+  if (after === undefined) return [`${subject}: removed`];
+  const routine = ROUTINE_FIELDS[table];
+  if (before === undefined && routine === undefined)
+    return [`${subject}: added: ${names.row(table, after)}`];
+  const fields = names.differences(table, before, after, routine);
+  return fields === '' ? [] : [`${table === 'alerts' ? names.alert(key) : subject}: ${fields}`];
+}
+
+/** Up to this many new or forgotten series are named, because a new rack of hosts brings thousands. */
+const SERIES_NAMED_MAX = 5;
+
+function seriesSentences(changes: readonly Change[]): string[] {
+  return (['after', 'before'] as const).flatMap((side) => {
+    const all = changes.flatMap((change) => (change[side] as string | undefined) ?? []);
+    const list = listText(all.slice(0, SERIES_NAMED_MAX), all.length);
+    return all.length === 0 ? [] : [`series ${side === 'after' ? 'added' : 'forgotten'}: ${list}`];
+  });
+}
+
+/** Says how an alert has ended. If the state no longer has the alert, it is not known whether the alert has recovered. */
+function endingText(alert: Alert | undefined): string {
+  if (alert?.replacedBy !== undefined) return 'replaced';
+  return ENDING_WORDS[endingOf(alert?.resolved === true ? alert : undefined)];
+}
+
+function stepText(group: Group | undefined): string {
+  if (group?.escalation === undefined) return 'not running';
+  const { pause, round, step } = group.escalation;
+  return `step ${step}${round > 1 ? ` of round ${round}` : ''}${pause ? ', paused' : ''}`;
+}
+
+/** Returns the items of `items` that `list` does not have. */
+function missingIn<Item>(list: readonly Item[] = [], items: readonly Item[] = []): readonly Item[] {
+  return items.filter((item) => !list.some((each) => isSameData(each, item)));
+}
+
+function quoted(comment: string): string {
+  return comment === '' ? '' : `: "${oneLine(comment, COMMENT_MAX)}"`;
+}

@@ -1,0 +1,165 @@
+/** `tocsin snapshot` speaks of alerts, series and people, and not of ids and numbers. */
+
+import { describe, expect, it } from 'vitest';
+import { describeChanges } from '../../src/io/cli/snapshot/snapshot-sentences.ts';
+import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { TABLES } from '../../src/projections/tables.ts';
+import { inProcess } from '../blackbox/in-process.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
+import { A, ack, fingerprintOf, onCall } from '../projections/on-call/desk.ts';
+import { check, config, heartbeat } from '../support/scenario-config.ts';
+import { define, put } from '../support/scenario-definitions.ts';
+import { Desk } from '../support/scenario.ts';
+import { override } from '../support/schedules.ts';
+
+const CHECKS = [check({ for: '1m' }), check({ name: 'Quiet', series: 'jobs.*', missing: '1h' })];
+const EPOCH_MS = /\b1[78]\d{11}\b/;
+
+/** Records what `act` adds to a desk. The returned function runs a subcommand on the two snapshots around it. */
+async function around(desk: Desk, act: () => unknown) {
+  const from = desk.log.length;
+  act();
+  const folder = await temporaryFolder();
+  await record(folder, { batches: desk.log, snapshotsAt: [from, desk.log.length] });
+  return (subcommand: string, ...flags: readonly string[]) =>
+    inProcess('snapshot', subcommand, folder, ...flags);
+}
+
+function aMinuteInWhichAnAlertFires() {
+  const desk = new Desk({ config: config({ checks: CHECKS }) });
+  desk.readings({ 'servers.web1.cpu': 99, 'servers.web2.cpu': 1, 'jobs.mail': 1 });
+  return around(desk, () => desk.at('7:00').readings({ 'servers.web2.cpu': 95, 'jobs.mail': 2 }));
+}
+
+describe('tocsin snapshot diff', () => {
+  it('begins with the alerts, counts the bookkeeping, and says nothing on stderr', async () => {
+    const run = await aMinuteInWhichAnAlertFires();
+    const { code, stderr, stdout } = await run('diff');
+    expect(stdout.split('\n').slice(0, 3)).toEqual([
+      'HighCpu on servers.web1.cpu: pending → firing',
+      'HighCpu on servers.web2.cpu: ok → pending',
+      expect.stringMatching(/^notification .* \(HighCpu on servers.web1.cpu; first .*: delivered$/),
+    ]);
+    expect(stdout).toMatch(/\nbookkeeping: \d+ rows \(.*seen 1.*-o wide/);
+    expect([code, stderr]).toEqual([0, '']);
+    expect((await run('diff', '--verbose')).stderr).toContain('reading ');
+  });
+
+  it.each([
+    ['-o', 'wide'],
+    ['--table', 'seen'],
+  ])('lists the bookkeeping with %s %s', async (...flags) => {
+    const { stdout } = await (await aMinuteInWhichAnAlertFires())('diff', ...flags);
+    expect(stdout).toMatch(/\nchanged +seen +jobs\.mail +2026-\S+Z → 2026-\S+Z\n/);
+    expect(stdout).not.toMatch(EPOCH_MS);
+  });
+
+  it('says what people have done, and lets their texts not control the terminal', async () => {
+    const desk = new Desk({ config: onCall() }).push(A).push({ alertname: 'B' }).at('1:00');
+    const run = await around(desk, () => {
+      ack(desk, A, 'ana');
+      desk
+        .append({
+          kind: 'note',
+          alerts: [fingerprintOf(A)],
+          author: 'ben',
+          text: 'a\u001b[2Jb',
+          before: 2 ** 40,
+        })
+        .silence('5b9e3a52-0000-4000-8000-000000000001', ['host="db\u001b"'], { until: '9:00:00' })
+        .append(override('o1', 'cy', desk.now, desk.now + 3_600_000))
+        .append(define(put(check({ name: 'Load' }))))
+        .at('30:00');
+    });
+    const { stdout } = await run('diff');
+    for (const sentence of [
+      /^A: acknowledged by ana/m,
+      /^A: note by ben: "a \[2Jb"$/m,
+      /^B, A for team: escalation ops: step 1 → step 2$/m,
+      /^silence 5b9e3a52 \(host="db.*"\): added by \w+, from 2026-\S+ to 2026-/m,
+      /^override of primary added: cy on call from 2026-/m,
+      /^check Load: definition added$/m,
+    ])
+      expect(stdout).toMatch(sentence);
+    expect(stdout).not.toContain('\u001b');
+  });
+
+  it('tells a recovery from an expiry, and names the changes of the configuration', async () => {
+    const desk = new Desk({ config: config({ checks: [check()] }) });
+    desk.reading('servers.a.cpu', 99).push({ alertname: 'Disk', host: 'db1' }, { until: '2:00' });
+    const run = await around(desk, () =>
+      desk
+        .at('3:00')
+        .reading('servers.a.cpu', 1)
+        .config(config({ checks: [check({ for: '5m' })], heartbeats: [heartbeat()] })),
+    );
+    const { stdout } = await run('diff');
+    expect(stdout).toContain('HighCpu on servers.a.cpu: firing → resolved\n');
+    expect(stdout).toMatch(/^Disk on db1: firing → (resolved|expired)\n/);
+    expect(stdout).toMatch(/^configuration: check HighCpu: for .*5m$/m);
+    expect(stdout).toContain('heartbeat backup: not defined → new\n');
+  });
+
+  it('does not take an unknown table, or an unknown field of an alert, for bookkeeping', () => {
+    const alert = { labels: ['alertname', 'A'], resolved: false, startsAt: 1 };
+    const { bookkeeping, sentences } = describeChanges(
+      [
+        { change: 'added', table: 'holidays', key: 'easter', after: { at: 1_767_571_200_000 } },
+        {
+          change: 'changed',
+          table: 'alerts',
+          key: 'f',
+          before: alert,
+          after: { ...alert, owner: 'cy' },
+        },
+      ],
+      [INITIAL_STATE, INITIAL_STATE],
+      null,
+    );
+    expect(sentences).toEqual([
+      'f: owner: - → cy',
+      'holidays easter: added: at: 2026-01-05T00:00:00.000Z',
+    ]);
+    expect(bookkeeping).toEqual([]);
+  });
+});
+
+describe('tocsin snapshot show', () => {
+  it('names the series, checks and alerts of timers, also if only the timers are asked for', async () => {
+    const run = await aMinuteInWhichAnAlertFires();
+    for (const flags of [[], ['--table', 'foldTimers,seen']]) {
+      const { stderr, stdout } = await run('show', ...flags);
+      expect(stdout).toContain('HighCpu on servers.web2.cpu: fire if still in breach');
+      expect(stdout).toContain('Quiet on jobs.mail: look for missing readings');
+      expect(stdout).not.toMatch(EPOCH_MS);
+      expect(stderr).toBe('');
+    }
+  });
+
+  it('prints times in the zone of --tz', async () => {
+    const { stdout } = await (await aMinuteInWhichAnAlertFires())('show', '--tz', 'Asia/Tokyo');
+    expect(stdout).toMatch(/\nAT +2026-01-05T09:07:00.000\+09:00\n/);
+  });
+
+  it.each([
+    [
+      'checks',
+      /--table config,breaches,.*tracks,instances\n[^]*\nbreaches +The pending and firing/,
+    ],
+    ['alert', /--table alerts\n/],
+    ['acknowledgements', /--table acks\n/],
+    ['people', /--table config,notes,overrides\n/],
+    ['timers', /--table foldTimers,flushTimers,/],
+    ['nodes', /--table .*members/],
+    ['zzz', /These are the tables:\n[^]*\nsessions +The users who are signed in/],
+  ])('leads from --table %s to the right tables', async (guess, advice) => {
+    const { code, stderr } = await inProcess('snapshot', 'show', '.', '--table', guess);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(advice)]);
+  });
+});
+
+it('tocsin snapshot tables has a sentence for each table', async () => {
+  const { stdout } = await inProcess('snapshot', 'tables');
+  for (const name of Object.keys(TABLES))
+    expect(stdout).toMatch(new RegExp(`^${name} +[A-Z].*\\.$`, 'm'));
+});
