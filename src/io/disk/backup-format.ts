@@ -15,6 +15,9 @@
  */
 
 import { createHash, type Hash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
 import { MalformedCommand, record, text, time, whole, type TypeOf } from '../../commands/schema.ts';
 import {
@@ -66,12 +69,14 @@ export class BackupDamaged extends Error {
 
 /** A closed file of the journal, or a warning that the backup lacks a part of the journal. */
 export type JournalPart =
-  | { readonly kind: 'journal'; readonly bytes: Buffer }
-  | { readonly kind: 'warning'; readonly text: string };
+  /** A reader sets `offset`, the position of the bytes in the backup. */
+  | { readonly kind: 'journal'; readonly bytes: Buffer; readonly offset?: number }
+  /** A reader sets `damage` if the backup itself is damaged. It names the problem and its position. */
+  | { readonly kind: 'warning'; readonly text: string; readonly damage?: string };
 
 export type BackupPart =
   | { readonly kind: 'head'; readonly head: BackupHead }
-  | { readonly kind: 'page'; readonly page: StatePage }
+  | { readonly kind: 'page'; readonly page: StatePage; readonly bytes: Uint8Array }
   /** The state is complete and verified, and the journal follows. */
   | { readonly kind: 'journal-start' }
   | JournalPart;
@@ -126,6 +131,17 @@ function* stateBytes(
   yield frame(KIND.end, encodeCanonical([pages, sum.digest()]));
 }
 
+/** Returns whether a path names a regular file that begins like a backup. */
+export async function isBackup(file: string): Promise<boolean> {
+  try {
+    // Opening a named pipe would wait for its writer.
+    if (!(await stat(file)).isFile()) return false;
+    return MAGIC.equals(await buffer(createReadStream(file, { end: MAGIC.length - 1 })));
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Reads a backup from its beginning to its end. Throws {@link BackupDamaged}. If `journalDamage` is `warn`, damage after
  * the state yields a warning instead.
@@ -149,7 +165,8 @@ export async function* readBackup(
       if (journalDamage === 'throw' || !(error instanceof BackupDamaged)) throw error;
       damaged = reader.isExhausted ? DAMAGED_FRAMES_MAX : damaged + 1;
       const lost = damaged < DAMAGED_FRAMES_MAX ? 'a file' : 'the rest';
-      yield { kind: 'warning', text: `${lost} of the journal is not restored: ${error.message}` };
+      const damage = error.message;
+      yield { kind: 'warning', text: `${lost} of the journal is not restored: ${damage}`, damage };
     }
   }
 }
@@ -158,7 +175,8 @@ export async function* readBackup(
 async function readJournalPart(reader: Reader): Promise<JournalPart | null> {
   const at = reader.offset;
   const { kind, payload } = await readFrame(reader, JOURNAL_COPY_BYTES_MAX);
-  if (kind === KIND.journal) return { kind: 'journal', bytes: payload };
+  if (kind === KIND.journal)
+    return { kind: 'journal', bytes: payload, offset: at + FRAME_HEAD_BYTES };
   if (kind === KIND.warning) return { kind: 'warning', text: payload.toString() };
   if (kind === KIND.end) return null;
   throw damagedAt(at, `unexpected frame of kind ${kind}`);
@@ -174,7 +192,7 @@ async function* readState(reader: Reader): AsyncGenerator<BackupPart> {
     if (kind === KIND.end) return verifyEnd({ at, before, fields, pages });
     pages++;
     if (kind === KIND.head && pages === 0) yield { kind: 'head', head: headOf(fields, at) };
-    else if (kind === KIND.page && pages > 0) yield { kind: 'page', page: pageOf(fields, at) };
+    else if (kind === KIND.page && pages > 0) yield pageOf(fields, at);
     else throw damagedAt(at, `unexpected frame of kind ${kind}`);
   }
 }
@@ -272,13 +290,17 @@ function headOf(fields: unknown, at: number): BackupHead {
   );
 }
 
-function pageOf(fields: unknown, at: number): StatePage {
+function pageOf(fields: unknown, at: number): BackupPart {
   const [path, bytes] = Array.isArray(fields) ? (fields as readonly unknown[]) : [];
   const page = bytes instanceof Uint8Array ? fieldsOf(bytes, at) : null;
   if (typeof path !== 'string' || typeof page !== 'object' || page === null) {
     throw damagedAt(at, 'malformed page');
   }
-  return { path, page: restoredPage(path, page) };
+  return {
+    kind: 'page',
+    page: { path, page: restoredPage(path, page) },
+    bytes: bytes as Uint8Array,
+  };
 }
 
 interface End {

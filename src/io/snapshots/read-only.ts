@@ -71,7 +71,7 @@ function refusal(directory: string, error: NodeJS.ErrnoException): OpenedReadOnl
       return {
         ok: false,
         code: 'failed',
-        message: `${directory} is a file: give the directory that was passed to \`tocsin start --data-dir\``,
+        message: `${directory} is a file: give the directory that was passed to \`tocsin start --data-dir\`, or an uncompressed file of \`tocsin backup\``,
       };
     case 'EMFILE':
       return {

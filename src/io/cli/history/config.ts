@@ -89,7 +89,7 @@ export function configCommand(io: CommandIo): Command {
   return command;
 }
 
-const DATA_DIR = 'data directory of a node; it is only read, so the node may be running';
+const DATA_DIR = 'data directory of a node, which may be running, or a backup file';
 const POINT = 'which configuration: latest, previous, config:N, or any other point in the history';
 
 const HELP = `${POINT_HELP}
@@ -126,7 +126,7 @@ function inSession(
 ): Promise<ExitCode> {
   const { stderr, stdout } = io;
   const diagnostics = new Output(stderr);
-  return inRecording(directory, io, async (recording) => {
+  return inRecording(directory, { ...io, acceptsBackup: true }, async (recording) => {
     const damages: string[] = [];
     const clock = clockOf(flags);
     const session = { recording, read: { damages }, out: new Output(stdout), diagnostics, clock };

@@ -46,7 +46,7 @@ interface Flags extends RangeFlags {
 
 export function explainCommand(io: CommandIo): Command {
   const command: Command = new Command('explain')
-    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
     .argument('<alert>', `the alert to explain: ${ALERT_FORMS}`)
     .option('--receiver <name>', 'show only the notifications to this receiver')
     .option('--why-not <receiver>', 'explain why this receiver or person was not notified')
@@ -64,7 +64,9 @@ export function explainCommand(io: CommandIo): Command {
     const where = { directory, written: range };
     const args = { ...flags, text, query: query.ok ? query.value : nameQuery(text), syntaxError };
     io.finish(
-      await inRange(where, io, (recording, at) => explainRecording(recording, at, args, io)),
+      await inRange(where, { ...io, acceptsBackup: true }, (recording, at) =>
+        explainRecording(recording, at, args, io),
+      ),
     );
   });
 }

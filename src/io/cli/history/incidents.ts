@@ -48,7 +48,7 @@ type Flags = RangeFlags & {
 
 export function incidentsCommand(io: CommandIo): Command {
   const command: Command = new Command('incidents')
-    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
     .addArgument(alertArgument());
   const collect = (text: string, earlier: readonly string[] = []) => [...earlier, text];
   for (const [name, value, help] of TERMS) command.option(`--${name} <${value}>`, help, collect);
@@ -72,7 +72,7 @@ export function incidentsCommand(io: CommandIo): Command {
       const alerts = [...terms.value.alerts, ...named];
       return printIncidents(recording, range, { ...flags, terms: { ...terms.value, alerts } }, io);
     };
-    io.finish(await inRange({ directory, written }, io, run));
+    io.finish(await inRange({ directory, written }, { ...io, acceptsBackup: true }, run));
   });
 }
 

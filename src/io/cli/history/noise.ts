@@ -34,7 +34,7 @@ interface Flags extends RangeFlags {
 
 export function noiseCommand(io: CommandIo): Command {
   const command: Command = new Command('noise')
-    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
     .addOption(
       new Option(
         '--group-by, --by <what>',
@@ -53,7 +53,7 @@ export function noiseCommand(io: CommandIo): Command {
     await new Output(io.stderr).lines(remarks);
     const run = (recording: Recording, range: Range): Promise<ExitCode> =>
       printNoise(recording, range, flags, io);
-    io.finish(await inRange({ directory, written }, io, run));
+    io.finish(await inRange({ directory, written }, { ...io, acceptsBackup: true }, run));
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { withTimes } from '../../replay/reader/times.ts';
+import { openRecordingOrBackup } from '../../replay/recording/backup-recording.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
@@ -10,17 +11,22 @@ import type { Terminals } from '../shared/command-io.ts';
 import { sentenceOf } from './range-options.ts';
 import { Output } from '../shared/render-output.ts';
 
+interface ReaderIo extends Omit<Terminals, 'stdout'> {
+  /** True if the command can answer from the journal. It then accepts a backup file in place of a directory. */
+  readonly acceptsBackup?: boolean;
+}
+
 /**
  * Opens the recording, calls `run`, and closes the recording. If the directory cannot be opened, prints the reason and
  * returns its exit code. With `range`, only the times in that range are certain to be converted to the wall clock.
  */
 export async function inRecording(
   directory: string,
-  { behind, checkpoint, lastIndex, stderr }: Omit<Terminals, 'stdout'>,
+  { acceptsBackup = false, behind, checkpoint, lastIndex, stderr }: ReaderIo,
   run: (recording: Recording) => Promise<ExitCode>,
   range?: WrittenRange,
 ): Promise<ExitCode> {
-  const opened = await openRecording(directory);
+  const opened = await (acceptsBackup ? openRecordingOrBackup : openRecording)(directory);
   if (!opened.ok) return new Output(stderr).fail(EXIT[opened.code], opened.message);
   const recording = withCheckpoints(opened.recording, checkpoint);
   await new Output(stderr).lines(recording.notes);
@@ -42,7 +48,7 @@ interface RangeInDirectory {
 /** Like {@link inRecording}, but also resolves the range that the user wrote. An invalid range is a usage error. */
 export function inRange(
   { directory, readsOutside = false, written }: RangeInDirectory,
-  io: Omit<Terminals, 'stdout'>,
+  io: ReaderIo,
   run: (recording: Recording, range: Range) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const runInRange = async (recording: Recording): Promise<ExitCode> => {

@@ -48,7 +48,7 @@ interface Flags extends RangeFlags {
 
 export function reportCommand(io: CommandIo): Command {
   const command: Command = new Command('report')
-    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
     .addOption(
       new Option(
         '-o, --output <format>',
@@ -107,8 +107,10 @@ export async function report(args: ReportArgs, io: Terminals): Promise<ExitCode>
   if (refused !== null) return refused;
   const notes = args.incident === undefined ? good(null) : await notesIn(args.incident);
   if (!notes.ok) return new Output(io.stderr).fail(EXIT.usage, sentenceOf(notes));
-  return inRange({ directory: args.directory, written: args.range }, io, (recording, range) =>
-    write(recording, range, { ...args, notes: notes.value }, io),
+  return inRange(
+    { directory: args.directory, written: args.range },
+    { ...io, acceptsBackup: args.whatIf !== true },
+    (recording, range) => write(recording, range, { ...args, notes: notes.value }, io),
   );
 }
 

@@ -35,7 +35,7 @@ interface Flags extends RangeFlags {
 
 export function reviewCommand(io: CommandIo): Command {
   const command: Command = new Command('review')
-    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
     .option('--since, --from <point>', 'start of the period (default: 30 days before its end)')
     .option(
       '--until, --to <point>',
@@ -57,7 +57,13 @@ export function reviewCommand(io: CommandIo): Command {
     await new Output(io.stderr).lines(remarks);
     const run = (recording: Recording, range: Range): Promise<ExitCode> =>
       printReview(recording, range, flags, io);
-    io.finish(await inRange({ directory, written, readsOutside: true }, io, run));
+    io.finish(
+      await inRange(
+        { directory, written, readsOutside: true },
+        { ...io, acceptsBackup: true },
+        run,
+      ),
+    );
   });
 }
 

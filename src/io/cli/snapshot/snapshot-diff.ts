@@ -3,11 +3,13 @@
  * are read only if text for people needs their names.
  */
 
+import { createReadStream } from 'node:fs';
 import { pagesOf, stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
 import { isSameData } from '../../../log/codec.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { isBackup, readBackup } from '../../disk/backup-format.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import type { Clock } from '../../replay/recording/point.ts';
@@ -41,7 +43,8 @@ export interface DiffArgs {
   readonly clock: Clock;
 }
 
-export function diffCommand(args: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
+export async function diffCommand(given: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
+  const args = await withSecondBackup(given);
   return inSessionOrLog(args.dataDir, io, async (session) => {
     const listed = await session.listed();
     if (![args.from, args.to].every((name) => isSnapshot(listed, name))) {
@@ -75,6 +78,28 @@ export function diffCommand(args: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
     });
     return EXIT.ok;
   });
+}
+
+/** In `tocsin snapshot diff OLDER NEWER`, both arguments are backup files. They are then read as one store. */
+async function withSecondBackup(args: DiffArgs): Promise<DiffArgs> {
+  const files = [args.dataDir, args.from];
+  if (args.to !== 'latest') return args;
+  // The directory is tested first, so that the client of a node cannot make the node open a file.
+  for (const file of files) if (!(await isBackup(file))) return args;
+  const [from = '', to = ''] = await Promise.all(files.map(indexOfBackup));
+  return { ...args, dataDir: files.join(), from, to };
+}
+
+/** Returns the index of a backup's state. If the head is damaged, returns any name, because opening the backup will fail. */
+async function indexOfBackup(file: string): Promise<string> {
+  const source = createReadStream(file);
+  const first = await readBackup(source)
+    .next()
+    .catch(() => null);
+  source.destroy();
+  return first?.done === false && first.value.kind === 'head'
+    ? String(first.value.head.index)
+    : 'latest';
 }
 
 function rowsText(changes: readonly Change[]): string {

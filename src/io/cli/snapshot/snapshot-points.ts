@@ -4,10 +4,12 @@
  */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { isBackup } from '../../disk/backup-format.ts';
+import { openRecordingOrBackup } from '../../replay/recording/backup-recording.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
 import { assumptionOf, parsePoint, type Clock } from '../../replay/recording/point.ts';
 import { proveByNextSnapshot } from '../../replay/recording/next-snapshot-proof.ts';
-import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
+import { limitedTo, type Recording } from '../../replay/recording/recording.ts';
 import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
 import { sentenceOf } from '../history/range-options.ts';
@@ -49,7 +51,7 @@ export async function atPoints(
   names: readonly string[],
   run: (points: readonly FoldedPoint[]) => Promise<ExitCode>,
 ): Promise<ExitCode | null> {
-  const opened = await openRecording(dataDir);
+  const opened = await openRecordingOrBackup(dataDir);
   if (!opened.ok) {
     if (opened.code === 'refused') return null;
     await session.printNotice(`error: ${opened.message}`);
@@ -95,6 +97,10 @@ async function printProof(
     return EXIT.refused;
   }
   if (!showsProof && session.isVerbose !== true) return EXIT.ok;
+  if (before === index) {
+    await session.printNotice(`the state is the snapshot at ${index}, whose hashes are verified`);
+    return EXIT.ok;
+  }
   const from = before === undefined ? 'the whole log before it' : `the snapshot at ${before}`;
   await session.printNotice(
     result === 'same'
@@ -122,9 +128,11 @@ async function foldTo(
   const found = await stateAt(recording, point.value, { damages });
   if (found === null) {
     for (const damage of damages) session.damage.addSentence(damage);
-    await session.printNotice(
-      `error: the state at ${name} is not known: ${await whyUnknown(recording, point.value)}`,
-    );
+    const file = recording.logFolder;
+    const why = (await isBackup(file))
+      ? `a backup has no log, and so only the state at its own time (hint: tocsin snapshot show ${file} prints that state; tocsin report ${file} --around ${name} reads the journal)`
+      : await whyUnknown(recording, point.value);
+    await session.printNotice(`error: the state at ${name} is not known: ${why}`);
     return EXIT.unknown;
   }
   const [snapshot] = found.replay.resumedAt;

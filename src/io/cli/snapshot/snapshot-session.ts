@@ -10,7 +10,9 @@ import { snapshotsWithCheckpoints, type Checkpoint } from '../../replay/recordin
 import { directoriesIn } from '../../replay/recording/directories.ts';
 import { exportNotesOf } from '../../replay/recording/export-note.ts';
 import { openSnapshotsOf, openSnapshotsOrNone } from '../../replay/recording/joined-snapshots.ts';
-import type { ReadOnlySnapshots } from '../../snapshots/read-only.ts';
+import { copiesIn } from '../../replay/recording/older-log.ts';
+import { openRecording } from '../../replay/recording/recording.ts';
+import type { OpenedReadOnlySnapshots, ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
 import { Output, type Streams } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
@@ -30,18 +32,26 @@ export interface SnapshotIo extends Streams {
   readonly isVerbose?: boolean | undefined;
 }
 
-/** Opens the snapshot store of a data directory, calls `run`, and returns the exit code. */
+/** Opens the snapshots of a data directory and of its copies of the older log, calls `run`, and returns the exit code. */
 export async function inSession(
   dataDir: string,
   io: SnapshotIo,
   run: (session: Session) => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  const found = { opened: await openSnapshotsOf(dataDir), lacks: null };
+  const found = { opened: await openWithCopies(dataDir), lacks: null };
   return inOpened({ ...found, directories: directoriesIn(dataDir) }, io, run);
 }
 
+async function openWithCopies(dataDir: string): Promise<OpenedReadOnlySnapshots> {
+  const copies = await Promise.all(directoriesIn(dataDir).map(copiesIn));
+  const opened = copies.flat().length > 0 ? await openRecording(dataDir) : null;
+  // Closing a recording closes nothing but its snapshots.
+  const snapshots = opened?.ok === true ? opened.recording.snapshots : null;
+  return snapshots === null ? openSnapshotsOf(dataDir) : { ok: true, snapshots };
+}
+
 /**
- * Like {@link inSession}, for subcommands that can also answer from the log. It tolerates a missing or unreadable store
+ * Like {@link inSession}, for subcommands that can also answer from the log, and reach the copies through it. It tolerates a missing or unreadable store
  * if the directory has a log.
  */
 export async function inSessionOrLog(
@@ -230,7 +240,7 @@ export class Session {
       const { folder } = this.snapshots;
       return listed.length === 0
         ? `no snapshot has been saved in ${folder}`
-        : `${folder} has one snapshot, ${indexes.join()}, and none before it`;
+        : `${folder} has one snapshot, ${indexes.join()}, and none before it (hint: give two points of the log, or two backup files)`;
     }
     const some = indexes.slice(0, INDEXES_NAMED_MAX).join(', ') || 'none';
     const more = indexes.length - INDEXES_NAMED_MAX;

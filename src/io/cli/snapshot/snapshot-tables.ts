@@ -38,7 +38,8 @@ export function summaryLines(
     ['TERM', String(term)],
     ['AT', names.time(at)],
     ['ROOT', root],
-    ['CHAIN', chain],
+    // A backup has no chain hash, and no voters.
+    ...(chain === '' ? [] : [['CHAIN', chain] as const]),
     ['CLUSTER', clusterId],
     ...memberPairs(config.confState, names),
     ['FOLD', `version ${reducerVersion}`],
@@ -87,7 +88,8 @@ function memberPairs(
     ['LEARNERS-NEXT', learnersNext],
   ];
   // The state has no name for a node that has never had another member beside it.
-  const [only = '', ...more] = voters;
+  const [only, ...more] = voters;
+  if (only === undefined) return [];
   if (more.length === 0 && learners.length === 0 && names.member(only) === only)
     return [['VOTERS', `a single node, with the id ${only}`]];
   const filled = others.filter(([, nodes]) => nodes.length > 0);

@@ -1,5 +1,5 @@
 /**
- * `tocsin snapshot` inspects the snapshots in a data directory. It never writes, so a node may be running on the
+ * `tocsin snapshot` inspects the snapshots in a data directory or a backup. It never writes, so a node may be running on the
  * directory, and the store may be damaged or on read-only media.
  */
 
@@ -102,7 +102,7 @@ export function snapshotCommand({
   );
 }
 
-const DATA_DIR = 'data directory of a node, or the snapshot store inside it';
+const DATA_DIR = 'data directory of a node, the snapshot store inside it, or a backup file';
 /** Commander's names for the flags `--table` and `--where`, which conflict with `--path`. */
 const FILTERS = ['table', 'where'];
 const WHICH = 'which state: latest, previous, the index of a snapshot, or any point of the log';
@@ -116,6 +116,8 @@ matchers. Tables that do not concern alerts are omitted.
 
 diff begins with what has changed for a user. It only counts the bookkeeping, such as timers.
 -o wide lists every row that differs, and --table lists the bookkeeping of the named tables.
+
+A backup has one snapshot, and no log. To compare two backups, give both files to diff.
 
 The store is only read, so the node may be running. Secrets of the configuration are hidden.
 Damage is shown in the row of each affected snapshot, and on stderr with one line for each cause.
@@ -134,6 +136,8 @@ Examples:
   tocsin snapshot show data 03:12 --table alerts,groups --where team=db
   tocsin snapshot diff data 1200 latest
   tocsin snapshot diff data 03:10 03:12
+  tocsin snapshot show tocsin-monday.backup
+  tocsin snapshot diff tocsin-monday.backup tocsin-tuesday.backup
   tocsin snapshot verify data`;
 
 /** The output formats for a state. CSV is not offered, because a state consists of several tables. */

@@ -56,6 +56,8 @@ export interface JournalFile extends Head {
   readonly path: string;
   /** The intact bytes of an open file when it was listed; null for a closed file. */
   readonly openBytes: Buffer | null;
+  /** Present if the file is a part of a backup: the backup's path, and the byte at which the file begins there. */
+  readonly inBackup?: { readonly file: string; readonly offset: number };
 }
 
 /** A file that cannot be used. Its name says that it had the entries `from` to `to`. */
@@ -234,9 +236,11 @@ export function loadChunks(
     for await (const chunk of chunksIn(read, head.bytes, isWanted)) chunks.push(chunk);
     return chunks;
   };
-  return file.openBytes === null
-    ? withReader(file.path, READ_BYTES_MIN, load)
-    : load(readerOf(file.openBytes));
+  if (file.openBytes !== null) return load(readerOf(file.openBytes));
+  const place = file.inBackup ?? { file: file.path, offset: 0 };
+  return withReader(place.file, READ_BYTES_MIN, (read) =>
+    load((offset, length) => read(place.offset + offset, length)),
+  );
 }
 
 /** Returns the size of some sections of a file, without reading these sections. Rejects as {@link loadChunks} does. */

@@ -60,7 +60,7 @@ export async function withTimes(
   const { directories } = recording;
   const [fromAt, toAt] = boundsOf(recording, range);
   const fromIndex = readsOnlyLog ? await lastIndexBefore(directories, fromAt - NEARBY_MS) : 0;
-  const journal = await listJournal(directories, fromIndex);
+  const journal = recording.journal ?? (await listJournal(directories, fromIndex));
   const stretches = stretchesOf(journal.files);
   const newestAt = stretches.at(-1)?.fromAt ?? 0;
   const nearby = stretches.filter(

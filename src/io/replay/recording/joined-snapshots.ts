@@ -8,28 +8,37 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { epochOf } from '../../../log/epoch.ts';
+import { isBackup } from '../../disk/backup-format.ts';
 import type { ManifestHead } from '../../ports/snapshots.ts';
 import {
   openSnapshotsReadOnly,
   type OpenedReadOnlySnapshots,
   type ReadOnlySnapshots,
 } from '../../snapshots/read-only.ts';
+import { openBackup } from './backup.ts';
 import { directoriesIn } from './directories.ts';
 
 /**
- * Opens the snapshots of all directories in the comma-separated list `given`. It succeeds if at least one directory has
- * snapshots.
+ * Opens the snapshots of all directories in the comma-separated list `given`. A backup file can stand for a
+ * directory. It succeeds if at least one directory has snapshots, and no backup is unreadable.
  */
 export async function openSnapshotsOf(given: string): Promise<OpenedReadOnlySnapshots> {
-  const all = await Promise.all(directoriesIn(given).map(openSnapshotsReadOnly));
+  const all: OpenedReadOnlySnapshots[] = [];
+  let unreadable: OpenedReadOnlySnapshots | null = null;
+  for (const each of directoriesIn(given)) {
+    const backup = (await isBackup(each)) ? await openBackup(each) : null;
+    if (backup?.ok === false) unreadable = backup;
+    all.push(backup ?? (await openSnapshotsReadOnly(each)));
+  }
   const stores = all.flatMap((each) => (each.ok ? [each.snapshots] : []));
   const ids = new Set<string>();
   if (stores.length > 1)
     for (const store of stores) for (const id of await clusterOf(store)) ids.add(id);
   const message = clustersProblem(ids);
-  if (message !== null) {
+  const failure = message === null ? unreadable : ({ ok: false, code: 'failed', message } as const);
+  if (failure !== null) {
     for (const store of stores) await store.close();
-    return { ok: false, code: 'failed', message };
+    return failure;
   }
   const snapshots = joinSnapshots(stores);
   if (snapshots !== null) return { ok: true, snapshots };

@@ -23,6 +23,7 @@ import { stateFrom, type StatePage } from '../../../projections/tables/snapshot-
 import { REDUCERS_MAX } from '../../../projections/reducers.ts';
 import type { State } from '../../../projections/state.ts';
 import type { TableName } from '../../../projections/tables.ts';
+import { isBackup } from '../../disk/backup-format.ts';
 import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import type { PageHashes } from '../../snapshots/root.ts';
 import { headOf, type ManifestHead } from '../../ports/snapshots.ts';
@@ -50,7 +51,7 @@ export interface Recording {
   readonly clock: BelievedClock;
   /** The times in which the cluster may have acted, although the log lacks no index. `withTimes` finds them. */
   readonly unrecorded: readonly Unknown[];
-  /** The journal's files, if `withTimes` has listed all of them. A query then needs no second listing. */
+  /** The journal's files, if they are in a backup, or if `withTimes` has listed all of them. A query then needs no second listing. */
   readonly journal?: Journal;
   /** Yields the entries of a range, and any damage between them. */
   read(range: LogRange): AsyncGenerator<LogItem, void, undefined>;
@@ -345,6 +346,12 @@ async function segmentsIn(log: ReadModules, directory: string): Promise<FoundSeg
 }
 
 async function nothingRecorded(directory: string, isMissing: boolean): Promise<FoundSegments> {
+  if (await isBackup(directory)) {
+    const message =
+      `${directory} is a backup, which has the state and the journal, but not the log that this command needs ` +
+      `(hint: try tocsin incidents ${directory}; explain, report, noise, review, config and snapshot also read a single backup)`;
+    return { ok: false, code: 'refused', message };
+  }
   const what = isMissing ? await whatIsThere(directory) : 'the log is empty';
   const message =
     `${directory}: ${what}, so there is nothing to replay. ` +

@@ -32,7 +32,7 @@ export async function stateAt(
   }: { readonly damages?: string[]; readonly onProgress?: () => void } = {},
 ): Promise<StateAt | null> {
   const entry = await entryUpTo(recording, point);
-  if (entry === null) return point.kind === 'time' ? snapshotAt(recording, point.at) : null;
+  if (entry === null) return snapshotAt(recording, point);
   const exact = { kind: 'index', index: entry.index } as const;
   const range = { from: exact, to: exact };
   const replay = new Replay(recording, {
@@ -52,14 +52,14 @@ export async function stateAt(
 }
 
 /**
- * Returns the state at a time after the snapshot that precedes a log, but before the log's first entry. An export
- * begins with such a snapshot.
+ * Returns the state at a point from the snapshot that precedes a log until the log's first entry. An export begins with
+ * such a snapshot, and a backup has nothing else.
  */
-async function snapshotAt(recording: Recording, time: number): Promise<StateAt | null> {
+async function snapshotAt(recording: Recording, point: Point): Promise<StateAt | null> {
   const manifest = manifestBeforeLog(recording);
-  if (manifest === undefined || manifest.at > time) return null;
+  if (manifest === undefined || isBefore(point, manifest.index, manifest.at)) return null;
   const { at, index, term } = manifest;
-  // If the start of the log is missing or damaged, a lost entry may lie before `time`.
+  // If the start of the log is missing or damaged, a lost entry may lie before the point.
   if (!(await beginsIntact(recording, index + 1))) return null;
   const range = {
     from: { kind: 'index', index: index + 1 },
@@ -75,14 +75,14 @@ function manifestBeforeLog({ manifests, segments }: Recording): ManifestHead | u
   return manifests.find(({ index }) => index + 1 === segments[0]);
 }
 
-/** Returns whether the log is intact from the index `first` to the first entry with commands. */
+/** Returns whether the log is intact from the index `first` to the first entry with commands, or to its end. */
 async function beginsIntact(recording: Recording, first: number): Promise<boolean> {
   let next = first;
   for await (const item of recording.read({ from: first })) {
     if (item.kind !== 'entry' || item.entry.index !== next++) return false;
     if (item.entry.type === COMMANDS) return true;
   }
-  return false;
+  return true;
 }
 
 /**

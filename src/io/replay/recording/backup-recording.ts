@@ -1,0 +1,45 @@
+/** Opens the history for a tool that can answer from the journal, and so also accepts a backup file. */
+
+import path from 'node:path';
+import { isBackup } from '../../disk/backup-format.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { headOf } from '../../ports/snapshots.ts';
+import { openBackup } from './backup.ts';
+import { BelievedClock } from './believed-clock.ts';
+import { openRecording, type OpenedRecording } from './recording.ts';
+
+/** Like `openRecording`, but `given` may also be a backup. Its recording has an empty log that begins after its state. */
+export async function openRecordingOrBackup(given: string): Promise<OpenedRecording> {
+  if (!(await isBackup(given))) return openRecording(given);
+  const file = path.resolve(given);
+  const opened = await openBackup(file);
+  if (!opened.ok) return { ...opened, code: opened.code === 'damaged' ? 'corrupt' : 'refused' };
+  const { journal, manifest, snapshots } = opened;
+  const { at, clusterId, index } = manifest;
+  const onlyState = `note: this backup has no journal, only the state at ${timeText(at)} (hint: tocsin snapshot show ${given})`;
+  return {
+    ok: true,
+    recording: {
+      logFolder: file,
+      directories: [],
+      lastIndex: Infinity,
+      clock: new BelievedClock(),
+      unrecorded: [],
+      journal,
+      async *read() {},
+      load: () => Promise.resolve(null),
+      commitIndex: () => Promise.resolve(index),
+      healed: new Set(),
+      clusterId,
+      segments: [index + 1],
+      manifests: [headOf(manifest)],
+      snapshots,
+      problems: [],
+      exportedFrom: null,
+      exportedLeader: null,
+      remarks: [],
+      notes: journal.files.length + journal.damaged.length === 0 ? [onlyState] : [],
+      close: () => snapshots.close(),
+    },
+  };
+}
