@@ -3,10 +3,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { writeSample } from '../../../src/io/sample/sample.ts';
+import { Page } from '../manual-page.ts';
 import { command, PROGRAM, scratch, until } from '../program.ts';
 
 const FREE_PORTS = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
@@ -34,7 +35,21 @@ async function startDemo(folder: string, flags: readonly string[], env = {}) {
   await until(() => printed.text.includes('its log') || child.exitCode !== null);
   const url = /look +(\S+)/.exec(printed.text)?.[1];
   const get = async (route: string) => (await fetch(`${url}${route}`)).json();
-  return { get, printed, stop };
+  return { get, printed, stop, url };
+}
+
+/** Runs the commands of the guide on the sample in `folder`, whose node listens on `port`. */
+async function followInspectTheState(folder: string, port: string): Promise<void> {
+  const page = await Page.open('guides/inspect-the-state.md', { 9093: port });
+  await symlink(path.join(folder, '.tocsin'), path.join(page.folder, '.tocsin'));
+  expect(await page.follow('Show one moment')).toMatch(/^RaidDegraded on archive-1 +\w+ .*Disk 3/m);
+  expect(await page.follow('Find the right table')).toMatch(/^breaches +The [^]*RaidDegraded/m);
+  const changes = await page.follow('See what has changed');
+  expect(changes).toContain('CheckoutDown on checkout-1: ok → firing\n');
+  expect(changes).toMatch(/^RaidDegraded on archive-1: acknowledged by \w+: "Disk 3/m);
+  expect(await page.follow('Look into a backup')).toMatch(
+    / good\n[^]*Disk 3 has[^]*^silence \w+ \(alertname="CheckoutDown"\): added by ana/m,
+  );
 }
 
 /** Leaves out what differs between two runs: numbers, and the width of columns. */
@@ -89,6 +104,7 @@ it(
     expect(await advice('what if')).toEqual({ code: 0, text: expect.stringMatching(/^30m /m) });
     const { teams } = await first.get('tocsin/v1/history/review');
     expect(teams.map(({ current }) => current.incidents > 5)).toEqual([true, true, true, true]);
+    await followInspectTheState(folder, new URL(first.url ?? '').port);
     expect(first.printed.text).not.toContain('work only on this machine');
     expect(await first.stop()).toBe(0);
 
