@@ -59,7 +59,7 @@ it.each([['explain', 'DiskFull'], ['incidents'], ['noise'], ['review'], ['report
     const restored = path.join(await temporaryFolder(), 'data');
     await inProcess('restore', pinned(2), restored);
     const own = await inProcess(tool, pinned(2), ...args);
-    expect(own.code, own.stderr).toBe(0);
+    expect(own).toMatchObject({ code: 0 });
     expect(own.stdout).toContain(tool === 'review' ? 'Review of 2026-12-30' : 'DiskFull');
     // A report and a review also describe the log, which a restore begins anew.
     if (tool !== 'report' && tool !== 'review')
