@@ -11,9 +11,10 @@ import type { AlertingState } from '../../../projections/state.ts';
 import type { Outage } from '../../api/common-schemas.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
-import { damageOf, type DamagedFile, type JournalFile } from '../journal/files.ts';
+import { damageOf, loadChunks, type DamagedFile, type JournalFile } from '../journal/files.ts';
+import { recordsIn } from '../journal/records.ts';
 import { isThin } from '../journal/sections.ts';
-import type { Stretch } from '../journal/stretches.ts';
+import { stretchesOf, type Stretch } from '../journal/stretches.ts';
 import { isAfter, isBefore } from '../recording/point.ts';
 import { earliestKnown } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -77,6 +78,21 @@ export class HistoryReader {
   /** The outages that overlap the range. The question must ask for `leader` events. */
   get outages(): readonly Outage[] {
     return this.cursor.outages.within(this.cursor.range, this.recording.clock);
+  }
+
+  /** Returns the outages of the range, and the outages that ended at most `marginMs` before it. Read the range first. */
+  async outagesWithMargin(marginMs: number): Promise<readonly Outage[]> {
+    const { first, outages, range } = this.cursor;
+    const at = (first?.at ?? Infinity) - marginMs;
+    for (const stretch of stretchesOf(this.#files)) {
+      const { file, to, toAt } = stretch;
+      if (file === null || toAt < at || to >= (first?.index ?? 0)) continue;
+      if (beginsEpoch(stretch, this.#files)) outages.recoveries.push(stretch);
+      // The file lies outside of the range, so its damage is not reported.
+      const chunks = await loadChunks(file, (name) => name === 'events.leader').catch(() => []);
+      for (const { events } of recordsIn(chunks)) outages.take(events);
+    }
+    return outages.within({ from: { kind: 'time', at }, to: range.to }, this.recording.clock);
   }
 
   /** Whether no unknown part reaches the end of the range. */

@@ -6,6 +6,7 @@ import { intakeOriginOf } from '../../../projections/intakes/open-alerts.ts';
 import type { StateView } from '../../../projections/sources/source.ts';
 import { runToCompletion } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
+import { RETURN_MS } from '../../../projections/time/gaps.ts';
 import type { Stories, Story } from '../../api/stories.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { explainedChecks } from '../../queries/explain/explained-checks.ts';
@@ -73,7 +74,7 @@ export async function explain(
   }
   const { more, stories: told } = collector.finish(whyNot, moment, endsAt);
   // An outage that ended just before the range may have delayed an alert in the range.
-  const outages = reader.cursor.outages.within({ from: null, to: null }, recording.clock);
+  const outages = await reader.outagesWithMargin(RETURN_MS);
   const found = told.map((story) => withOutages(story, outages));
   const end = reader.isEndKnown ? folded : null;
   const hasNoStory = found.length === 0 && isKnown && end !== null && query.kind === 'matchers';
