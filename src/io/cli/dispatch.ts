@@ -35,6 +35,7 @@ Examples:
   tocsin alert ls                                    list the firing alerts
   tocsin silence add host=db1 -d 2h -c upgrade       mute the alerts of one host for two hours
   tocsin explain HighCpu                             find out who was notified of an alert, and when
+  tocsin log --series 'servers.*.cpu' --from 1h      see which readings have arrived, and when
   tocsin reload                                      apply the edited configuration file
   tocsin help silence                                read more about one command`;
 

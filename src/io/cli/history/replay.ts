@@ -333,7 +333,7 @@ async function journalNotes({ unknown }: Replay, { directories }: Recording): Pr
     files.some(({ base, reach }) => reach.index >= from && base.index < (to ?? Infinity)),
   );
   const note =
-    'note: a replay reads only the log; the journal has more, which tocsin explain, tocsin report and History in the web interface show';
+    'note: a replay reads only the log; the journal has more: with the same range, tocsin incidents lists its alerts, tocsin explain ALERT tells their stories, and tocsin report writes a postmortem';
   return isInJournal ? [note] : [];
 }
 

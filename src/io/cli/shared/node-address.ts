@@ -3,7 +3,7 @@
  * history tool can offer the flags and still start quickly when it reads a data directory.
  */
 
-import type { Option } from 'commander';
+import { Option } from 'commander';
 import { envOption } from './environment.ts';
 
 /** The value of `--url` if it lists several members. */
@@ -23,7 +23,8 @@ export function urlOption(): Option {
 /** Returns the flags of a history command that asks a node. `readNodeFlags` parses their values. */
 export function historyNodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
   // The default is long because the node may answer another query first, and may read a long log before it prints.
-  const timeout = envOption(
+  // TOCSIN_TIMEOUT does not apply, because people set it to the few seconds that suit other commands.
+  const timeout = new Option(
     '--timeout <duration>',
     "how long to wait for each part of the node's answer",
   ).default('5m');

@@ -5,6 +5,7 @@ import { get } from '../../../projections/store/table.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import { alertTitle } from '../../lib/text/alert-title.ts';
 import { numberText } from '../../lib/text/evaluation-text.ts';
+import { preciseSpanText } from '../../lib/time/time-text.ts';
 import { reasonWithoutRecovery, unrecoveredIn } from '../../queries/wording/endings.ts';
 import {
   causeName,
@@ -121,6 +122,9 @@ function sentenceOf(event: TimelineEvent, state: Replay['state']): string {
     case 'resumed':
     case 'stopped':
       return onCallText(event);
+    case 'gap':
+      if (event.cause !== 'nobody listened') break;
+      return `Tocsin saw nothing for ${preciseSpanText(event.quietMs)}: it was not running, or had no leader`;
     case 'moved':
       return `escalation ${event.escalation} ${definitionOf(event).shortText?.(event)}`;
     default:
