@@ -39,9 +39,13 @@ export class Page {
     return new Page(moved(text), folder, moved(prelude));
   }
 
-  /** Runs the `sh` blocks of a section and puts its `yaml` blocks into tocsin.yml. Returns the output. */
-  async follow(heading: string): Promise<string> {
-    const section = this.text.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
+  /**
+   * Runs the `sh` blocks of a section and puts its `yaml` blocks into tocsin.yml. Returns the output. `copied` has the
+   * values that a reader copies from an earlier output, each under the value that the page shows.
+   */
+  async follow(heading: string, copied: Readonly<Record<string, string>> = {}): Promise<string> {
+    let section = this.text.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
+    for (const [shown, real] of Object.entries(copied)) section = section.replaceAll(shown, real);
     const blocks = [...section.matchAll(/^```(sh|yaml)\n(.*?)\n```/gms)];
     if (blocks.length === 0) throw new Error(`no section "${heading}" with code`);
     let output = '';

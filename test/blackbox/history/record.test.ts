@@ -57,12 +57,13 @@ describe('after an incident', { timeout: 120_000 }, () => {
     expect(commands.length).toBeGreaterThan(12);
     for (const command of commands) {
       const real = command
-        .replaceAll('/var/lib/tocsin', dataDir)
+        .replace(' DIR', '')
+        .replaceAll("'", '')
         .replace('silence:2a6e', `silence:${silence.slice(0, 8)}`)
         .replace('45.0', notification)
         .replace('03:10', '5')
         .replace('03:12', 'now');
-      const { code, stderr, stdout } = await inProcess(...real.split(' '));
+      const { code, stderr, stdout } = await inProcess(...real.split(' '), '--data-dir', dataDir);
       expect({ real, stderr, isEmpty: stdout === '' }).toMatchObject({
         stderr: expect.not.stringMatching(/^error/m),
         isEmpty: false,
