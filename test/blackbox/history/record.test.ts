@@ -76,7 +76,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
     const hot = await tocsin('explain', dataDir, 'series=servers.web-07.cpu');
     expect(hot.stdout).toMatch(/web was not reached by webhook: 503/);
     expect(hot.stdout).toMatch(
-      /web was notified by webhook · first notification .* = \d+\.\d+ for/,
+      /web was notified by webhook · first notification .* after it began = .*receiver/,
     );
     expect(hot.stdout).toMatch(/new configuration: goes to chat instead of web/);
     const said = await tocsin('message', dataDir, notification);

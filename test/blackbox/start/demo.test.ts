@@ -52,6 +52,33 @@ async function followInspectTheState(folder: string, port: string): Promise<void
   );
 }
 
+/** Like {@link followInspectTheState}, for the guide to the history. */
+async function followAfterAnIncident(folder: string, port: string): Promise<void> {
+  const page = await Page.open('guides/history.md', { 9093: port });
+  await symlink(path.join(folder, '.tocsin'), path.join(page.folder, '.tocsin'));
+  const [, started = ''] =
+    /^(\S+) +27m +resolved/m.exec(await page.follow('Find the incident')) ?? [];
+  const story = await page.follow('See who was paged, and why');
+  const [, index = '', second] = /#(\d+) +(\w+) was paged .*step 2/.exec(story) ?? [];
+  expect(story).toMatch(/^why not pia: /m);
+  const copied = { 7956: index, '2026-12-31T15:30:05.314Z': started };
+  expect(await page.follow('Look at one moment', copied)).toMatch(
+    /has lost a disk[^]* firing [^]* outcome /,
+  );
+  expect(await page.follow('See what else happened', copied)).toMatch(
+    new RegExp(`^${index} .* ${second} was paged[^]*^replayed `, 'm'),
+  );
+  const [whatIf = ''] = /^tocsin what-if \.tocsin.*/m.exec(page.text) ?? [];
+  expect(await page.attempt(whatIf)).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(new RegExp(`only A +${second}/ntfy.*RaidDegraded`)),
+  });
+  expect(await page.follow('Write it down', copied)).toContain(`${second} acknowledged`);
+  expect(await readFile(path.join(page.folder, 'incident.html'), 'utf8')).toContain(
+    'Disk 2 failed',
+  );
+}
+
 /** Leaves out what differs between two runs: numbers, and the width of columns. */
 const shapeOf = (line: string) => line.replaceAll(/\d+(\.\d+)?/g, '0').replaceAll(/ +/g, ' ');
 
@@ -104,6 +131,7 @@ it(
     expect(await advice('what if')).toEqual({ code: 0, text: expect.stringMatching(/^30m /m) });
     const { teams } = await first.get('tocsin/v1/history/review');
     expect(teams.map(({ current }) => current.incidents > 5)).toEqual([true, true, true, true]);
+    await followAfterAnIncident(folder, new URL(first.url ?? '').port);
     await followInspectTheState(folder, new URL(first.url ?? '').port);
     expect(first.printed.text).not.toContain('work only on this machine');
     expect(await first.stop()).toBe(0);

@@ -15,6 +15,7 @@ import {
   readableReason,
 } from '../../queries/wording/names.ts';
 import { deliverySentence, recipientWords, worded } from '../../queries/wording/sentences.ts';
+import { OUTAGE_REASONS } from '../reader/outages.ts';
 import type { Replay } from '../recording/run.ts';
 import { firingLine, resolvedLine } from '../story/alert-lines.ts';
 import { onCallText } from '../story/escalation-trail.ts';
@@ -124,7 +125,7 @@ function sentenceOf(event: TimelineEvent, state: Replay['state']): string {
       return onCallText(event);
     case 'gap':
       if (event.cause !== 'nobody listened') break;
-      return `Tocsin saw nothing for ${preciseSpanText(event.quietMs)}: it was not running, or had no leader`;
+      return `Tocsin saw nothing for ${preciseSpanText(event.quietMs)}: ${OUTAGE_REASONS['no leader']}`;
     case 'moved':
       return `escalation ${event.escalation} ${definitionOf(event).shortText?.(event)}`;
     default:
