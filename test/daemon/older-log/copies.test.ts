@@ -199,6 +199,7 @@ it('a removal names the log that no other member has, also of a member of 0.5.0'
 
   expect(removalWarnings(reported('n1', old), [reported('n2', short)])[0]).toBe(lost);
   expect(removalWarnings(reported('n1', released), [reported('n2', short)])[0]).toBe(lost);
+  expect(removalWarnings(reported('n1', old), [])[0]).toContain(`from ${textOf(1)} to now`);
   expect(removalWarnings(reported('n2', short), [reported('n1', old)])).toEqual([]);
   expect(removalWarnings(reported('n1', old), [reported('n2', released)])).toEqual([]);
 });

@@ -98,9 +98,7 @@ function lostLogWarnings(
   others: readonly Reported[],
 ): readonly string[] {
   const kept = rowsOf(others).flatMap((row) => logTimesOf(row));
-  const alone = kept.reduce(without, history ? logTimesOf(history) : []);
-  // The other members have the newest entries, even if they have not reported them.
-  const lost = alone.filter(({ to }) => to !== null);
+  const lost = kept.reduce(without, history ? logTimesOf(history) : []);
   if (lost.length === 0) return [];
   return [
     `warning: no other member that answers has the log ${rangesText(lost, lost.length)}`,
@@ -114,11 +112,13 @@ function lostLogWarnings(
  * the time at which their log begins.
  */
 function logTimesOf({ logFrom, logRanges }: HistoryReach): HistoryRange[] {
-  return (logRanges ?? [{ from: logFrom, to: null }]).flatMap(({ from, to }) =>
-    from === null
-      ? []
-      : { from, to, fromIndex: Date.parse(from), toIndex: to === null ? Infinity : Date.parse(to) },
-  );
+  const ranges = logRanges ?? (logFrom === null ? [] : [{ from: logFrom, to: null }]);
+  return ranges.map(({ from, to }) => ({
+    from,
+    to: to ?? 'now',
+    fromIndex: from === null ? 0 : Date.parse(from),
+    toIndex: to === null ? Number.MAX_SAFE_INTEGER : Date.parse(to),
+  }));
 }
 
 function lostJournalWarnings(
