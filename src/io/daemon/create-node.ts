@@ -81,13 +81,15 @@ export async function createNode(
     { index: start.appliedIndex, at: start.appliedAt, term: start.restored.snapshot?.term ?? 0 },
     members.length > 0 || (!founds && storedIndex === 0),
   );
+  const waitMs = await finalizeInMs(storage.file, options.finalizeAfterMs, realClock.now());
   const own = { dataDirectory: options.dataDirectory, log, snapshots: storage.snapshots };
+  // Nothing may be awaited between this call and `new Node`, because a request for the status then asks for the peers.
   await modules.olderLog.open(own, () => node.journalPeers());
   const node: Node = new Node(
     {
       name,
       startDelayMs,
-      finalizeInMs: await finalizeInMs(storage.file, options.finalizeAfterMs, realClock.now()),
+      finalizeInMs: waitMs,
       sendConcurrency,
       sendsMax: Math.min(connectionShares(options).sends, memory.sends),
       queueBytesMax: memory.queueBytes,
