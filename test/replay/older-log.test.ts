@@ -7,6 +7,7 @@ import { replay } from '../../src/io/cli/history/replay.ts';
 import { exportRange } from '../../src/io/replay/export/export.ts';
 import { copiesIn, OLDER_LOG_FOLDER } from '../../src/io/replay/recording/older-log.ts';
 import { openOwnRecording, openRecording } from '../../src/io/replay/recording/recording.ts';
+import { stateAt } from '../../src/io/replay/recording/state-at.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
 import { inProcess } from '../blackbox/in-process.ts';
 import { Captured, flipByte, record, temporaryFolder } from '../cli/recording.ts';
@@ -69,6 +70,23 @@ describe('copies of the older log', () => {
     const changes = await snapshot('diff', young, '30', time);
     expect(changes).toContain('rows differ');
     expect(changes).toBe(await snapshot('diff', old, '30', time));
+  });
+
+  it('give no state for a point in a hole between two copies', async () => {
+    const { old, young } = await members([1, 120], [201, 300]);
+    const timeOf = (entry: number) =>
+      new Date(decodeBatch(LOG[entry - 1] as Uint8Array).at).toISOString();
+    for (const point of ['150', timeOf(150)]) {
+      const { code, stderr } = await inProcess('snapshot', 'show', young, point);
+      expect(stderr).toContain(`the state at ${point} is not known`);
+      expect(code).toBe(3);
+    }
+    const rootAt = async (directory: string, entry: number) => {
+      const recording = await opened(directory);
+      return (await stateAt(recording, index(entry)).finally(() => recording.close()))?.root;
+    };
+    for (const entry of [120, 200, 201])
+      expect(await rootAt(young, entry)).toBe(await rootAt(old, entry));
   });
 
   it('can be loaded by segment, and are no part of the own log', async () => {

@@ -73,17 +73,29 @@ function reversed(index: number, at: number, other: Point, flag: '--from' | '--t
     : `${entry} is before --from ${time}: the range would end before it begins`;
 }
 
+interface EntryBefore extends End {
+  /** Present if entries between this entry and the point may be missing: the first index after that gap. */
+  readonly resumesAt?: number;
+}
+
 /**
  * Returns the last entry with commands at or before a point. Returns null if the log is empty or begins after the
  * point.
  */
-export async function entryUpTo(recording: Recording, point: Point): Promise<End | null> {
+export async function entryUpTo(recording: Recording, point: Point): Promise<EntryBefore | null> {
   const { segments } = recording;
   const starts = await startOf(recording, point);
-  let found: End | null = null;
+  let found: EntryBefore | null = null;
+  let next = starts;
   for await (const item of recording.read({ from: starts })) {
     if (item.kind !== 'entry') continue;
     const { data, index, term, type } = item.entry;
+    if (found !== null && index > next) {
+      const isAfterGapStart: boolean =
+        point.kind === 'index' ? point.index >= next : point.at > found.at;
+      if (isAfterGapStart) found = { ...(found as End), resumesAt: index };
+    }
+    next = index + 1;
     if (point.kind === 'index' && index > point.index) break;
     if (type !== COMMANDS) continue;
     const { at } = decodeBatch(data);

@@ -32,7 +32,8 @@ export async function stateAt(
   }: { readonly damages?: string[]; readonly onProgress?: () => void } = {},
 ): Promise<StateAt | null> {
   const entry = await entryUpTo(recording, point);
-  if (entry === null) return snapshotAt(recording, point);
+  if (entry === null) return snapshotAt(recording, point, recording.segments[0]);
+  if (entry.resumesAt !== undefined) return snapshotAt(recording, point, entry.resumesAt);
   const exact = { kind: 'index', index: entry.index } as const;
   const range = { from: exact, to: exact };
   const replay = new Replay(recording, {
@@ -52,11 +53,15 @@ export async function stateAt(
 }
 
 /**
- * Returns the state at a point from the snapshot that precedes a log until the log's first entry. An export begins with
- * such a snapshot, and a backup has nothing else.
+ * Returns the state at a point from the snapshot directly before the entry `first`, at which the log begins or resumes
+ * after a gap. An export begins with such a snapshot, and a backup has nothing else.
  */
-async function snapshotAt(recording: Recording, point: Point): Promise<StateAt | null> {
-  const manifest = manifestBeforeLog(recording);
+async function snapshotAt(
+  recording: Recording,
+  point: Point,
+  first: number | undefined,
+): Promise<StateAt | null> {
+  const manifest = manifestBefore(recording, first);
   if (manifest === undefined || isBefore(point, manifest.index, manifest.at)) return null;
   const { at, index, term } = manifest;
   // If the start of the log is missing or damaged, a lost entry may lie before the point.
@@ -71,8 +76,11 @@ async function snapshotAt(recording: Recording, point: Point): Promise<StateAt |
   return state === null || root === null ? null : { state, root, index, term, at, replay };
 }
 
-function manifestBeforeLog({ manifests, segments }: Recording): ManifestHead | undefined {
-  return manifests.find(({ index }) => index + 1 === segments[0]);
+function manifestBefore(
+  { manifests }: Recording,
+  first: number | undefined,
+): ManifestHead | undefined {
+  return manifests.find(({ index }) => index + 1 === first);
 }
 
 /** Returns whether the log is intact from the index `first` to the first entry with commands, or to its end. */
@@ -93,7 +101,7 @@ export async function stateBeforeLog(
   recording: Recording,
   from: number,
 ): Promise<Pick<StateAt, 'state' | 'index' | 'at'> | null> {
-  const manifest = manifestBeforeLog(recording);
+  const manifest = manifestBefore(recording, recording.segments[0]);
   if (manifest === undefined || manifest.at > from) return null;
   if ((await entryUpTo(recording, { kind: 'time', at: from - 1 })) !== null) return null;
   const state = await recordedState(recording, manifest, new PageHashes());
