@@ -76,6 +76,30 @@ it('a member that was caught up by a snapshot reports the hole, and fills it', a
   expect(logWarnings([reported('n2', member)])).toEqual([]);
 });
 
+describe('a member that does not answer', () => {
+  it('causes a warning until it has passed on its log', async () => {
+    const source = await founder(30);
+    source.isDown = true;
+    const member = await newcomer(source);
+    expect(logWarnings([reported('n2', member)])).toEqual([
+      expect.stringContaining('n2 cannot copy the older log: a member that may have it is down'),
+    ]);
+
+    source.isDown = false;
+    await until(() => member.reach.logFrom === textOf(1));
+    expect(logWarnings([reported('n2', member)])).toEqual([]);
+  });
+
+  it('causes no warning if it has said before that it lacks the entries', async () => {
+    const source = await founder(100, { retentionMs: HOUR_MS });
+    const member = await newcomer(source);
+    source.isDown = true;
+    member.asked.length = 0;
+    await until(() => member.asked.length > 1);
+    expect(logWarnings([reported('n2', member)])).toEqual([]);
+  });
+});
+
 describe('retention', () => {
   it('limits the copies by age, and deletes the oldest copy first', async () => {
     const member = await newcomer(await founder(200), { retentionMs: 1.5 * HOUR_MS });
@@ -117,6 +141,8 @@ describe('retention', () => {
 
   it('deletes copies when the disk is nearly full', async () => {
     const member = await newcomer(await founder(100));
+    // The free space is fixed here, so a check of retention in the background would delete one more copy.
+    await member.olderLog.close();
     member.freeBytes = 2e6 - 1;
     await member.retention.enforce();
     expect(await member.copies()).toEqual(['29-100']);

@@ -54,6 +54,8 @@ export class Member {
   /** May change each answer on its way to this member. */
   onWire = (bytes: Uint8Array, _what: string): Uint8Array => bytes;
   freeBytes = Infinity;
+  /** Whether this member answers no other member. */
+  isDown = false;
   olderLog!: OlderLog;
   readonly directory: string;
   readonly log: Log;
@@ -138,7 +140,9 @@ export class Member {
       askOlderLog: async (name, request) => {
         const { what } = JSON.parse(request.query) as { what: string };
         this.asked.push(what);
-        const piece = await (this.others[Number(name)] as Member).olderLog.serve('new', request);
+        const other = this.others[Number(name)] as Member;
+        if (other.isDown) return null;
+        const piece = await other.olderLog.serve('new', request);
         return { ...piece, bytes: this.onWire(piece.bytes, what) };
       },
     };

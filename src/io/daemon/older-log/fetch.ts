@@ -47,11 +47,14 @@ export class CopyFetcher {
     this.#modules = modules;
   }
 
-  /** Returns null if the member lacks the last entry of the gap, or does not answer. */
-  async plan(bytesMax: number): Promise<Plan | null> {
+  /** Returns `lacking` if the member lacks the last entry of the gap, and `silent` if it does not answer. */
+  async plan(bytesMax: number): Promise<Plan | 'lacking' | 'silent'> {
     const { from, to, toAt } = this.#gap;
-    const answer = await this.#ask({ what: 'plan', from, to, toAt, bytesMax }).catch(() => null);
-    if (answer === null) return null;
+    const answer = await this.#ask({ what: 'plan', from, to, toAt, bytesMax }).catch(
+      () => undefined,
+    );
+    if (answer === undefined) return 'silent';
+    if (answer === null) return 'lacking';
     const plan = planSchema.parse(JSON.parse(answer.toString()));
     const isInGap = (start: number, i: number): boolean =>
       start > (plan.starts[i - 1] ?? from - 1) && start <= to;

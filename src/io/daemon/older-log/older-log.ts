@@ -27,7 +27,7 @@ import { OlderLogServer, type OwnData } from './serve.ts';
 
 /** How often the node looks for work. Looking reads no file. */
 const ROUND_MS = 500;
-/** The wait before a gap is tried again. It doubles with each attempt that brings nothing. */
+/** The wait before a gap is tried again. It doubles with each attempt that brings nothing, unless a member is silent. */
 const RETRY = { firstMs: 2_000, maxMs: 5 * MINUTE_MS } as const;
 /** The files of each copy are verified after a start, and then this often. */
 const SCRUB_MS = DAY_MS;
@@ -43,6 +43,19 @@ const REST = { factor: 8, minMs: 10, maxMs: 10_000 } as const;
  * below the first figure, and fetched only above the second, so that no copy is fetched and deleted in turn.
  */
 const RESERVES = { toKeep: 2, toFetch: 4 } as const;
+
+const SILENT_MEMBER = 'a member that may have it is down, does not answer, or runs release 0.5.0';
+
+/** An attempt that brought no copy, for the gap that ends at `to`. */
+interface Failure {
+  readonly to: number;
+  readonly waitMs: number;
+  readonly dueAtMs: number;
+  /** Null if every member lacks the entry `to`. */
+  readonly problem: string | null;
+  /** The members that have said that they lack the entry `to`, in this attempt or in an earlier attempt. */
+  readonly lacking: ReadonlySet<string>;
+}
 
 export interface OlderLogModules extends Pick<FetchModules, 'storeSegment'> {
   readonly clock: Clock;
@@ -62,8 +75,7 @@ export class OlderLog implements OlderLogKeeper {
   #limits: OlderLogLimits | null = null;
   /** Entries up to this index are not fetched, because retention would delete them. */
   #unwantedUpTo = 0;
-  /** The latest attempt that brought no copy, for the gap that ends at `to`. */
-  #failure: { to: number; waitMs: number; dueAtMs: number; problem: string | null } | null = null;
+  #failure: Failure | null = null;
   /** When each copy is verified next, in monotonic milliseconds. */
   readonly #scrubAtMs = new WeakMap<Copy, number>();
   #pace = { stepFromMs: 0, busyPart: 0 };
@@ -241,12 +253,15 @@ export class OlderLog implements OlderLogKeeper {
       storeSegment: (order) => unlessAborted(storeSegment(order), signal),
       rest: () => this.#rest().then(() => this.#checkDisk(0)),
     };
+    const before = this.#failure?.to === gap.to ? this.#failure : null;
+    const [members, lacking] = [peers.members(), new Set(before?.lacking)];
     let problem: string | null = null;
-    for (const member of peers.members()) {
+    for (const member of members) {
       try {
         const fetcher = new CopyFetcher(member, gap, modules);
         const plan = await fetcher.plan(Math.floor(this.#retentionBytes * COPY_PART));
-        if (plan === null) continue;
+        if (plan === 'lacking') lacking.add(member);
+        if (typeof plan === 'string') continue;
         // Copies before the gap do not count, because they are older, and retention deletes them first.
         const newer = this.#copies.all.filter(({ firstIndex }) => firstIndex > gap.to);
         if (bytesOf(newer) + plan.bytes > (this.#limits?.bytesMax ?? 0)) {
@@ -263,9 +278,11 @@ export class OlderLog implements OlderLogKeeper {
         await this.#copies.abandon();
       }
     }
-    const waitedMs = this.#failure?.to === gap.to ? this.#failure.waitMs : 0;
+    const isWaiting = problem === null && members.some((member) => !lacking.has(member));
+    if (isWaiting) problem = SILENT_MEMBER;
+    const waitedMs = isWaiting ? 0 : (before?.waitMs ?? 0);
     const waitMs = Math.min(RETRY.maxMs, Math.max(RETRY.firstMs, 2 * waitedMs));
-    this.#failure = { to: gap.to, waitMs, dueAtMs: clock.monotonicMs() + waitMs, problem };
+    this.#failure = { to: gap.to, waitMs, dueAtMs: clock.monotonicMs() + waitMs, problem, lacking };
   }
 
   /** Returns the free bytes of the disk beyond a multiple of the journal's reserve. The result may be negative. */
