@@ -5,6 +5,7 @@
  */
 
 import { eventJson } from '../../replay/timeline/event-json.ts';
+import { collapseRepeats, type Repeated } from '../../replay/timeline/repeats.ts';
 import type { TableRow } from '../../replay/timeline/table-rows.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import {
@@ -32,7 +33,7 @@ export interface PrintOptions {
    * Turns a recorded cause of muting into a readable name. It looks the cause up in the state at the most recent event.
    */
   readonly causeText?: (recorded: string) => string;
-  /** Turns the events into the rows of the default table. Without it, each event is one row with all its details. */
+  /** Turns the events into the rows of the default table. Without it, each row has all details of its event. */
   readonly rowsOf?: ((events: AsyncIterable<TimelineEvent>) => AsyncIterable<TableRow>) | undefined;
 }
 
@@ -78,15 +79,21 @@ const SCHEMA = 'tocsin.replay/1';
 const TITLES = ['INDEX', 'TIME', 'WHAT', 'WHO/ALERT'] as const;
 const DETAIL = 'DETAIL';
 
+async function* uncollapsed(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
+  for await (const event of events) yield { event, times: 1, since: event.at };
+}
+
 async function* rowsOf(
   events: AsyncIterable<TimelineEvent>,
   options: PrintOptions,
 ): AsyncGenerator<Row> {
   const time = (at: number): string => timeTextIn(at, options.zone ?? null);
   if (options.rowsOf === undefined) {
-    for await (const event of events) {
+    const repeated = options.format === 'md' ? collapseRepeats(events) : uncollapsed(events);
+    for await (const { event, since, times } of repeated) {
       const { at, index, what } = event;
-      const texts = [whoText(event), detailText(event, options.causeText)];
+      const often = times === 1 ? '' : `×${times} since ${time(since)}: `;
+      const texts = [whoText(event), often + detailText(event, options.causeText)];
       yield { what, cells: [String(index), time(at), what, ...texts] };
     }
     return;

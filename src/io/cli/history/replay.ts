@@ -69,7 +69,7 @@ export interface ReplayArgs extends WrittenRange {
   readonly format: Format;
   /** Selects the events to show. Null or undefined shows all events. */
   readonly filter?: EventFilter | null;
-  /** Whether Markdown has a row for each event, as the format `wide` has. */
+  /** Whether Markdown has all ids and labels, as the format `wide` has. */
   readonly isFull?: boolean;
   /** The time zone of tables. */
   readonly zone?: string | null;
