@@ -4,6 +4,8 @@ import { expect, test } from 'vitest';
 import { toolLineSchema } from '../../src/io/api/history.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
+import { configOf } from '../../src/projections/match/routing.ts';
+import { override } from '../support/schedules.ts';
 import { ask, deskWith, incident, recorded } from './incident.ts';
 
 const withoutIndex = (lines: readonly string[]) =>
@@ -88,6 +90,30 @@ test('failures are counted before the delivery that ends them, and silences end 
     'silence early: its time was over',
     'silence late: its time was over',
   ]);
+});
+
+test('the table of one alert leaves out other schedules, and reloads that change nothing', async () => {
+  const rotations = '[{people: [ana], start: 2026-01-05T00:00, shift: 1d}]';
+  const desk = deskWith(`
+route: {receiver: chat, escalation: web}
+receivers: [{name: chat, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+people: [{name: ana, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+schedules: [{name: web-primary, rotations: ${rotations}}, {name: db-primary, rotations: ${rotations}}]
+escalations: [{name: web, steps: [{notify: [web-primary]}]}]
+`);
+  desk.push({ alertname: 'Down' }).at('1:00').append({ kind: 'config', ...configOf(desk.state).command });
+  for (const schedule of ['web-primary', 'db-primary'])
+    desk.append({ ...override(schedule, 'ana', desk.now, desk.now + 60_000), schedule });
+  const folder = await recorded(desk);
+
+  const { text } = await ask(replayCommand, folder, 'Down');
+  const full = await ask(replayCommand, folder, 'Down', '--full');
+
+  expect(text).toContain('override web-primary');
+  for (const words of ['override db-primary', 'no setting has changed']) {
+    expect(text).not.toContain(words);
+    expect(full.text).toContain(words);
+  }
 });
 
 test('a storm has one line for its page, which names the alert that --alert selects', async () => {

@@ -191,6 +191,11 @@ export class Replay {
     return this.#chain === null ? null : Buffer.from(this.#chain).toString('hex');
   }
 
+  /** The state before the most recent entry. Null if it is not known. */
+  get stateBefore(): State | null {
+    return this.#before;
+  }
+
   /** The filter for the alerts that are shown; null if all are shown. */
   get alertFilter(): AlertFilter | null {
     return this.#options.alertFilter;

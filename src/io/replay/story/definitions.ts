@@ -38,8 +38,9 @@ export function definitionLine(
   return { what: 'config', text: `its ${singular(kind)} ${name} was ${change}` };
 }
 
-function isOnRoutes(
-  { kind, name }: EventOf<'definition'>,
+/** Returns whether the routes of an alert, or their escalation policies, use a definition. */
+export function isOnRoutes(
+  { kind, name }: Pick<EventOf<'definition'>, 'kind' | 'name'>,
   labels: Labels,
   state: AlertingState,
 ): boolean {

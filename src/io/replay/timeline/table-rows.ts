@@ -7,6 +7,7 @@
 
 import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Replay } from '../recording/run.ts';
+import { isOnRoutes, SOURCE_KINDS } from '../story/definitions.ts';
 import type { EventFilter } from './event-filter.ts';
 import { mutedTexts, rowTexts, type RowText } from './row-texts.ts';
 import type { EventKind, TimelineEvent } from './timeline-event.ts';
@@ -44,6 +45,9 @@ const WAIT_MS = HOUR_MS;
 const ROWS_MAX = 20_000;
 /** If the outcome of a notification takes longer than this, the row about its decision stays, and shows the delay. */
 const PROMPT_MS = MINUTE_MS;
+
+/** If more alerts than this are selected, their routes are not searched, and every change keeps its row. */
+const ROUTED_ALERTS_MAX = 100;
 
 const NOTHING_NEW = 'nothing new, repeat interval not elapsed';
 
@@ -107,6 +111,7 @@ class RowQueue {
 
   #shownTexts(event: TimelineEvent): readonly RowText[] {
     const { filter, isShown, run } = this.#options;
+    if (filter === null && isUnrelated(event, run)) return [];
     const words = () => rowTexts(event, run).map((each) => `${each.subject} ${each.detail}`);
     if (!isShown(event, () => words().join('\n'))) return [];
     if (event.what === 'notify' && filter?.what && !this.#isAskedFor('withhold'))
@@ -147,6 +152,30 @@ class RowQueue {
     const before = this.#rows.findLastIndex((each) => each.index < index || each.at <= at);
     this.#rows.splice(before + 1, 0, row);
   }
+}
+
+/** Returns whether the event changes no setting, or changes something that the routes of the selected alerts do not use. */
+function isUnrelated(event: TimelineEvent, { alertFilter, state, stateBefore }: Replay): boolean {
+  if (alertFilter === null || state === null || stateBefore === null) return false;
+  if (event.what === 'config') return event.changes?.length === 0;
+  if (event.what === 'definition' && event.changes?.length === 0) return true;
+  const changed = changedDefinitionOf(event);
+  if (changed === null || alertFilter.size > ROUTED_ALERTS_MAX) return false;
+  // The state before the change counts too, because the change may have taken an alert off a route.
+  return ![stateBefore, state].some((each) =>
+    [...alertFilter.alerts.values()].some((labels) => isOnRoutes(changed, labels, each)),
+  );
+}
+
+/** Returns the definition that an event changes, if routes can use that definition. An absence changes its person. */
+function changedDefinitionOf(event: TimelineEvent): Parameters<typeof isOnRoutes>[0] | null {
+  if (event.what === 'definition')
+    return event.kind === 'teams' || SOURCE_KINDS.includes(event.kind) ? null : event;
+  if (event.what !== 'override' && event.what !== 'cancel') return null;
+  const { away, schedule } = event;
+  return away === undefined
+    ? { kind: 'schedules', name: schedule }
+    : { kind: 'people', name: away };
 }
 
 /** Returns the key of the earlier row in which an event may be counted, or the empty string if it needs its own row. */
