@@ -66,6 +66,16 @@ describe('a time that looks ahead', () => {
       notes: ['note: --end 11:00 is read as 2026-10-25T11:00:00.000Z; --tz reads local times'],
     });
   });
+
+  test('with --tz, a note says that a time which has just passed is read as tomorrow', () => {
+    setNow('2026-10-20T18:05+02:00');
+    const notesFor = (text: string) => periodOf({ end: timeParser('end')(text), tz: BERLIN }).notes;
+
+    expect(notesFor('18:00')).toEqual([
+      'note: --end 18:00 is read as 2026-10-21T18:00:00.000+02:00',
+    ]);
+    expect(notesFor('19:00')).toEqual([]);
+  });
 });
 
 describe('a range of the history', () => {

@@ -101,7 +101,10 @@ people: [{name: ana, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
 schedules: [{name: web-primary, rotations: ${rotations}}, {name: db-primary, rotations: ${rotations}}]
 escalations: [{name: web, steps: [{notify: [web-primary]}]}]
 `);
-  desk.push({ alertname: 'Down' }).at('1:00').append({ kind: 'config', ...configOf(desk.state).command });
+  desk
+    .push({ alertname: 'Down' })
+    .at('1:00')
+    .append({ kind: 'config', ...configOf(desk.state).command });
   for (const schedule of ['web-primary', 'db-primary'])
     desk.append({ ...override(schedule, 'ana', desk.now, desk.now + 60_000), schedule });
   const folder = await recorded(desk);

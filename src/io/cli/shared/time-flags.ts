@@ -108,6 +108,9 @@ export function periodOf(
     const at = flag.at(tz ?? 'UTC', after);
     const assumption = assumptionAbout(flag.text, at, tz ?? null);
     if (assumption !== null) notes.push(`note: ${name} ${assumption}`);
+    // At 18:05, `--end 18:00` mutes alerts for a whole day, which the user may not have meant.
+    else if (/^\d?\d:/.test(flag.text) && at - after > DAY_MS / 2)
+      notes.push(`note: ${name} ${flag.text} is read as ${timeTextIn(at, tz ?? null)}`);
     return new Date(at).toISOString();
   };
   const startsAt = start && read('--start', start, Date.now());
