@@ -67,6 +67,15 @@ it.each([['explain', 'DiskFull'], ['incidents'], ['noise'], ['review'], ['report
   },
 );
 
+it('a review ends at the time of the state, if the log has no later command', async () => {
+  const restored = path.join(await temporaryFolder(), 'data');
+  await inProcess('restore', pinned(2), restored);
+  for (const source of [restored, pinned(1)]) {
+    const { stdout } = await inProcess('review', source);
+    expect(stdout).toMatch(/^Review of 2026-.* to 2026-12-30 13:51 /);
+  }
+});
+
 it('a backup without a journal does not pass for an empty history', async () => {
   const { code, stderr } = await inProcess('explain', pinned(1), 'DiskFull');
   expect([code, stderr]).toEqual([3, expect.stringContaining('this backup has no journal')]);

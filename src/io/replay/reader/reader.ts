@@ -135,7 +135,7 @@ export class HistoryReader {
   get endsAtInLog(): number {
     const { to } = this.cursor.range;
     const times = [this.#lastRead, ...Array.from(this.filesRead, ({ reach }) => reach)];
-    const lastAt = this.replays.at(-1)?.tally.lastAt ?? 0;
+    const lastAt = this.replays.at(-1)?.endedAt ?? 0;
     if (to?.kind !== 'time' && this.#lastRead.at > 0) return this.#lastRead.at;
     const recordedUntil = Math.max(lastAt, ...times.map(({ at }) => at));
     return Math.min(to?.kind === 'time' ? to.at : Infinity, recordedUntil);
