@@ -112,7 +112,7 @@ describe('tocsin snapshot diff', () => {
     const args = [...points(), '--table', 'alerts,silences', '--where', 'host=db-2'];
     const { exit, stdout } = await snapshot('diff', folder, ...args);
     expect(stdout.trimEnd().split('\n')).toEqual([
-      'Disk on db-2: ok → firing',
+      'Disk on db-2: not firing → firing',
       expect.stringMatching(/^silence s-all .*: added/),
       '',
       expect.stringContaining(': 2 rows differ'),

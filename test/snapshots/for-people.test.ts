@@ -54,6 +54,40 @@ describe('tocsin snapshot diff', () => {
     expect(stdout).not.toMatch(EPOCH_MS);
   });
 
+  it('does not speak for the rows that a filter leaves out', async () => {
+    const run = await aMinuteInWhichAnAlertFires();
+    for (const flags of [
+      ['--table', 'seen'],
+      ['--where', 'Quiet'],
+    ])
+      expect((await run('diff', ...flags)).stdout).toMatch(/^The selected rows show no change/);
+    // The table of alerts does not say that the alert was pending.
+    expect((await run('diff', '--table', 'alerts')).stdout).toMatch(
+      /^HighCpu on servers.web1.cpu: not firing → firing\n/,
+    );
+  });
+
+  it('says that a firing alert has lost a note, and does not repeat the withdrawn text', async () => {
+    const desk = new Desk({ config: onCall() }).push(A).at('1:00');
+    const note = { author: 'ben', text: 'a wrong guess' };
+    desk.append({ kind: 'note', alerts: [fingerprintOf(A)], ...note, before: 2 ** 40 });
+    const run = await around(desk, () =>
+      desk.append({
+        kind: 'withdrawNote',
+        labels: ['alertname', 'A'],
+        ...note,
+        writtenBy: 'ben',
+        writtenOn: fingerprintOf(A),
+        writtenAt: desk.now,
+        incidentStartedAt: desk.now - 60_000,
+        incidentEndedAt: desk.now,
+      }),
+    );
+    const { stdout } = await run('diff');
+    expect(stdout).toMatch(/^A: a note by ben was removed$/m);
+    expect(stdout).not.toContain(note.text);
+  });
+
   it('says what people have done, and lets their texts not control the terminal', async () => {
     const desk = new Desk({ config: onCall() }).push(A).push({ alertname: 'B' }).at('1:00');
     const run = await around(desk, () => {
@@ -160,6 +194,8 @@ describe('tocsin snapshot show', () => {
 
 it('tocsin snapshot tables has a sentence for each table', async () => {
   const { stdout } = await inProcess('snapshot', 'tables');
+  // The other subcommands take a data directory, and a node that is asked adds its own directory.
+  expect((await inProcess('snapshot', 'tables', '.')).stdout).toBe(stdout);
   for (const name of Object.keys(TABLES))
     expect(stdout).toMatch(new RegExp(`^${name} +[A-Z].*\\.$`, 'm'));
 });

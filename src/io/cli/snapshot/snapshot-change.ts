@@ -13,3 +13,10 @@ export interface Change {
   /** The row in the second state. Absent if the row was removed. */
   readonly after?: unknown;
 }
+
+const TIMES = { from: Date.parse('2001-09-09'), to: Date.parse('2200-01-01') } as const;
+
+/** Returns whether a number in a row lies in the range of times, which rows store as epoch milliseconds. */
+export function mayBeTime(value: number): boolean {
+  return value > TIMES.from && value < TIMES.to;
+}

@@ -10,7 +10,7 @@ import type { Instance, Track } from '../../../projections/tables/conditions.ts'
 import { timeText } from '../../lib/time/time-text.ts';
 import type { Column } from '../shared/render-table.ts';
 import { counted } from '../../lib/text/counted.ts';
-import type { Change } from './snapshot-change.ts';
+import { mayBeTime, type Change } from './snapshot-change.ts';
 
 /** Tables whose keys are ids of series. */
 const BY_SERIES: ReadonlySet<string> = new Set(['breaches', 'deferred', 'seen', 'tracks']);
@@ -93,16 +93,11 @@ function nameOf({ labels, matchers }: Fields): readonly string[] {
   return isNamed ? [labelsText(labels)] : [];
 }
 
-/**
- * A number in this range is printed as a time, because rows store times as epoch milliseconds. The field `value` is
- * exempt: it holds a reading, which may be just as large.
- */
-const TIMES = { from: Date.parse('2001-09-09'), to: Date.parse('2200-01-01') } as const;
-
+/** The field `value` is never printed as a time: it holds a reading, which may be just as large. */
 function fieldText(field: string, row: Fields): string {
   const value = row[field];
   if (typeof value !== 'number' || field === 'value') return valueText(value);
-  return value > TIMES.from && value < TIMES.to ? timeText(value) : valueText(value);
+  return mayBeTime(value) ? timeText(value) : valueText(value);
 }
 
 /** A value that is longer than this is shown as `…` in its cell. JSON output has the whole value. */

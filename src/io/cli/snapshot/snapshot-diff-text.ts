@@ -4,13 +4,14 @@ import { groupBy } from '../../../projections/store/collections.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { cellText, listLines, type Column, type Format } from '../shared/render-table.ts';
 import type { Change } from './snapshot-change.ts';
+import type { RowFilter } from './snapshot-filter.ts';
 import type { StateNames } from './snapshot-names.ts';
 import type { Described } from './snapshot-sentences.ts';
 
 interface TextOptions {
   readonly format: Format;
-  /** Whether the user has named tables with `--table`, and so has asked for their bookkeeping. */
-  readonly hasNamedTables: boolean;
+  /** A user who has named tables with `--table` has asked for their bookkeeping. */
+  readonly filter: RowFilter;
   /** The last line, which names the two states. */
   readonly summary: string;
 }
@@ -18,15 +19,20 @@ interface TextOptions {
 export function diffLines(
   changes: readonly Change[],
   { bookkeeping, names, sentences }: Described,
-  { format, hasNamedTables, summary }: TextOptions,
+  { filter, format, summary }: TextOptions,
 ): readonly string[] {
   const table = (rows: readonly Change[]): readonly string[] =>
     listLines('changes', columnsWith(names), rows, format);
   if (format === 'md') return table(changes);
-  const first = sentences.length > 0 ? sentences.map(cellText) : ['Nothing changed for a user.'];
+  const nothing =
+    filter.tables === null
+      ? 'Nothing changed for a user.'
+      : 'The selected rows show no change for a user. Other rows were not compared.';
+  const first = sentences.length > 0 ? sentences.map(cellText) : [nothing];
   const listed = format === 'wide' ? changes : bookkeeping;
   if (listed.length === 0) return [...first, '', summary];
-  if (format === 'wide' || hasNamedTables) return [...first, '', ...table(listed), '', summary];
+  if (format === 'wide' || filter.hasNamedTables)
+    return [...first, '', ...table(listed), '', summary];
   const counts = [...groupBy(bookkeeping, (change) => change.table)]
     .sort(([, a], [, b]) => b.length - a.length)
     .map(([name, rows]) => `${name} ${rows.length}`);

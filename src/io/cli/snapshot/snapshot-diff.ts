@@ -129,9 +129,8 @@ async function printChanges(
     await session.out.lines(listLines('changes', columns, changes, format));
     return;
   }
-  const described = describeChanges(changes, await states(), clock.zone);
-  const { hasNamedTables } = filter;
-  await session.out.lines(diffLines(changes, described, { format, hasNamedTables, summary }));
+  const described = describeChanges(changes, await states(), clock.zone, filter.hasNamedTables);
+  await session.out.lines(diffLines(changes, described, { filter, format, summary }));
 }
 
 /** Prints the rows that differ between two states that were folded from the log. */

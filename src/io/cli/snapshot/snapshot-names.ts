@@ -15,6 +15,7 @@ import { headlineOf } from '../../lib/text/alert-title.ts';
 import { listText, oneLine } from '../../lib/text/message-words.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { AlertNames } from '../../replay/report/alert-names.ts';
+import { mayBeTime } from './snapshot-change.ts';
 
 /** The tables from which names are taken. Every client may read them, so a name reveals nothing of a closed table. */
 export const NAMING_TABLES: readonly string[] = [
@@ -30,8 +31,6 @@ export const NAMING_TABLES: readonly string[] = [
 
 /** A description of a row has at most this many fields. JSON output has all fields. */
 const FIELDS_MAX = 8;
-/** A number in this range is printed as a time, because rows store times as epoch milliseconds. */
-const TIMES = { from: Date.parse('2001-09-09'), to: Date.parse('2200-01-01') } as const;
 /** Matches the tables and fields that hold readings, which may be as large as a time. */
 const READINGS = /\b(values?|samples|\w+Windows)\b/;
 
@@ -218,7 +217,7 @@ export class StateNames implements Names {
     if (typeof value !== 'number') return this.alert(text);
     if (/^undecided\.|\.checkId$/.test(path)) return this.#check(text);
     if (value >= 0 && /\.series(\.|$)/.test(path)) return this.#series(text);
-    return value > TIMES.from && value < TIMES.to && !READINGS.test(path) ? this.time(value) : text;
+    return mayBeTime(value) && !READINGS.test(path) ? this.time(value) : text;
   }
 
   #series(id: string): string {

@@ -69,7 +69,7 @@ interface Sides<Row> {
 }
 
 /** Returns the sentences about a row. No sentence means bookkeeping, and null means that the changed fields are listed. */
-type Describe<Row> = (row: Sides<Row>, names: StateNames) => readonly string[] | null;
+type Describe<Row> = (row: Sides<Row>, names: StateNames, to: State) => readonly string[] | null;
 
 /** The tables that have sentences of their own. The sentences are printed in this order. */
 const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> } = {
@@ -94,10 +94,15 @@ const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> 
     const until = after.expiresAt === 0 ? '' : ` until ${names.time(after.expiresAt)}`;
     return [`${alert}: ${how} ${after.author}${until}${quoted(after.comment)}`];
   },
-  notes: ({ after, before, key }, names) =>
-    missingIn(before?.notes, after?.notes).map(
-      ({ author, text }) => `${names.alert(key)}: note by ${author}${quoted(text)}`,
-    ),
+  notes: ({ after, before, key }, names, to) => {
+    // Notes that are forgotten together with their alert are bookkeeping.
+    const removed = get(to.alerts, key) ? missingIn(after?.notes, before?.notes) : [];
+    const added = missingIn(before?.notes, after?.notes);
+    return [
+      ...removed.map(({ author }) => `a note by ${author} was removed`),
+      ...added.map(({ author, text }) => `note by ${author}${quoted(text)}`),
+    ].map((text) => `${names.alert(key)}: ${text}`);
+  },
   groups: ({ after, before, key }, names) => {
     const [old, now] = [stepText(before), stepText(after)];
     const policy = (after?.escalation ?? before?.escalation)?.name;
@@ -188,17 +193,22 @@ const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> 
   },
 };
 
-/** Describes `changes`. Of the two states, only the tables in `NAMING_TABLES` are read. */
+/**
+ * Describes `changes`. Of the two states, only the tables in `NAMING_TABLES` are read. `lacksTables` says that `changes`
+ * covers only some tables, so an alert that seems ok may have been pending.
+ */
 export function describeChanges(
   changes: readonly Change[],
   [from, to]: readonly [State, State],
   zone: string | null,
+  lacksTables = false,
 ): Described {
   const [old, now] = [phasesOf(changes, 'before', from), phasesOf(changes, 'after', to)];
   const alerts = new Map([...old, ...now].map(([key, [labels]]) => [key, labels]));
   const names = new StateNames([to, from], zone, alerts);
   const phases = [...alerts.keys()].flatMap((key) => {
-    const [before = 'ok', after] = [old.get(key)?.[1], now.get(key)?.[1]];
+    const after = now.get(key)?.[1];
+    const before = old.get(key)?.[1] ?? (lacksTables && after === 'firing' ? 'not firing' : 'ok');
     const end = before === 'firing' ? endingText(get(to.alerts, key)) : 'ok';
     return before === after ? [] : [`${names.alert(key)}: ${before} → ${after ?? end}`];
   });
@@ -210,7 +220,7 @@ export function describeChanges(
     const rows = (byTable.get(table) ?? []).toSorted((a, b) => Number(a.key) - Number(b.key));
     for (const change of rows) {
       if (table === 'series' && change.change !== 'unreadable') continue;
-      const own = sentencesOf(change, names);
+      const own = sentencesOf(change, names, to);
       const [a, b] = [phasesIn(change, change.before, from), phasesIn(change, change.after, to)];
       if (own.length > 0) sentences.push([...own]);
       else if (isSameData(a, b)) bookkeeping.push(change);
@@ -220,12 +230,12 @@ export function describeChanges(
   return { sentences: sentences.flat(), bookkeeping, names };
 }
 
-function sentencesOf(change: Change, names: StateNames): readonly string[] {
+function sentencesOf(change: Change, names: StateNames, to: State): readonly string[] {
   const { after, before, key, pages, table } = change;
   if (pages !== undefined) return [`${table}: ${counted(pages, 'page')} cannot be compared`];
   if (BOOKKEEPING.has(table)) return [];
   const describe = DESCRIBERS[table as TableName] as Describe<unknown> | undefined;
-  const own = describe?.(change, names) ?? null;
+  const own = describe?.(change, names, to) ?? null;
   if (own !== null) return own;
   const subject = key === table ? table : `${table} ${names.key(table, key)}`;
   if (after === undefined) return [`${subject}: removed`];

@@ -95,6 +95,8 @@ export function snapshotCommand({
     );
   const tables = new Command('tables')
     .description('say what each table of the state holds')
+    // The list is the same for every data directory, so a directory is accepted and ignored.
+    .allowExcessArguments()
     .action(() => new Output(stdout).lines(tableListLines()));
   return [ls, show, diff, verify, tables].reduce(
     (parent, each) => parent.addCommand(each),
