@@ -6,7 +6,7 @@ import { canGetNote } from '../../projections/on-call/work/note-commands.ts';
 import { hasRule, ruleRefusal } from '../../projections/rules.ts';
 import { get } from '../../projections/store/table.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';
-import type { NotedIncident } from '../ports/noted-incidents.ts';
+import { withRepetitions, type NotedIncident } from '../ports/noted-incidents.ts';
 import type { Principal } from '../ports/principal.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { isAuthorOf, mayAct } from './may-act.ts';
@@ -64,7 +64,7 @@ export function withdrawNotes(
     );
   const commands: Command[] = [];
   for (const incident of incidents) {
-    const own = incident.notes.filter((each) => isAuthorOf(principal, each));
+    const own = withRepetitions(incident.notes, (each) => isAuthorOf(principal, each));
     for (const each of own.length > 0 ? own : incident.notes) {
       const denied = mayAct(principal, 'withdrawNote', { state, note: each });
       if (denied !== null) return denied;

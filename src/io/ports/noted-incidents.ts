@@ -42,3 +42,15 @@ export interface NotedIncident {
     readonly text: string;
   }[];
 }
+
+/**
+ * Returns the selected notes, and the other notes under the names of their authors. All `notes` have the same text and
+ * the same incident. A withdrawal removes all returned notes, so the client needs the permission for each note.
+ */
+export function withRepetitions<Note extends { readonly author: string }>(
+  notes: readonly Note[],
+  isSelected: (note: Note) => boolean,
+): readonly Note[] {
+  const authors = new Set(notes.filter(isSelected).map(({ author }) => author));
+  return notes.filter(({ author }) => authors.has(author));
+}

@@ -189,34 +189,50 @@ it('names the amended incident in the head of one file, also if the node is kill
   );
 });
 
-it('lets only the author or an administrator withdraw a note', async () => {
-  const desk = await openDesk({}, onCall());
-  await push(desk, A);
+/** Gives the node three tokens. Returns a function that posts the note with one of them, and returns the status. */
+function withTokens(desk: Desk) {
   const token = (name: string, scope: 'silence' | 'admin') =>
     [createHash('sha256').update(name).digest('hex'), { name, scopes: [scope] }] as const;
   desk.use({
     ...OPEN,
     tokens: new Map([token('own', 'silence'), token('other', 'silence'), token('root', 'admin')]),
   });
-  const statusOf = async (name: string, path: string, author = 'ana'): Promise<number> => {
+  return async (name: string, path: string, fields: object = {}): Promise<number> => {
     wait(desk, 1_000);
     const headers = { authorization: `Bearer ${name}` };
-    return (
-      await desk.request(path, {
-        method: 'POST',
-        headers,
-        body: JSON.stringify({ ...CAUSE, author }),
-      })
-    ).status;
+    const body = JSON.stringify({ ...CAUSE, ...fields });
+    return (await desk.request(path, { method: 'POST', headers, body })).status;
   };
+}
+
+it('lets only the author or an administrator withdraw a note', async () => {
+  const desk = await openDesk({}, onCall());
+  await push(desk, A);
+  const statusOf = withTokens(desk);
 
   await statusOf('own', NOTES);
-  expect([await statusOf('other', WITHDRAW), await statusOf('own', WITHDRAW, 'ben')]).toEqual([
-    403, 403,
-  ]);
+  expect([
+    await statusOf('other', WITHDRAW),
+    await statusOf('own', WITHDRAW, { author: 'ben' }),
+  ]).toEqual([403, 403]);
   expect([await statusOf('own', WITHDRAW), await statusOf('own', WITHDRAW)]).toEqual([200, 404]);
   await statusOf('own', NOTES);
-  expect(await statusOf('root', WITHDRAW, 'cem')).toBe(200);
+  expect(await statusOf('root', WITHDRAW, { author: 'cem' })).toBe(200);
+});
+
+it("does not let a copy of a note under its author's name withdraw the original", async () => {
+  const desk = await openDesk({}, onCall());
+  await push(desk, A);
+  const statusOf = withTokens(desk);
+  await statusOf('own', NOTES);
+  await statusOf('other', NOTES, { text: 'something else' });
+  await statusOf('other', NOTES);
+  const at = iso(desk.clock.now());
+
+  expect([await statusOf('other', WITHDRAW), await statusOf('other', WITHDRAW, { at })]).toEqual([
+    403, 403,
+  ]);
+  expect(await notesOf(desk)).toEqual(['the backup,something else,the backup']);
 });
 
 it('counts a signed-in person as the author of a note from a link, and of a note under a former name', () => {

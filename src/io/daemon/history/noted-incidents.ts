@@ -5,6 +5,7 @@ import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import {
   AMENDED_INCIDENTS_MAX,
+  withRepetitions,
   type NotedIncident,
   type WantedIncidents,
 } from '../../ports/noted-incidents.ts';
@@ -75,13 +76,13 @@ async function nearestIncidents(
       onIncident({ end, fingerprint, isCarried, labels, notes: all, startedAt }) {
         if (!('matchers' in alerts ? matchesAll(alerts.matchers, labels) : named.has(fingerprint)))
           return;
-        const notes = all
-          .filter((note) => note.text.trim() === text.trim())
-          .filter(
-            (note) =>
-              withdrawal?.writtenAt === undefined ||
-              withdrawal.writtenAt === clock.wallTimeOf(note.at),
-          );
+        const withText = all.filter((note) => note.text.trim() === text.trim());
+        const notes = withRepetitions(
+          withText,
+          (note) =>
+            withdrawal?.writtenAt === undefined ||
+            withdrawal.writtenAt === clock.wallTimeOf(note.at),
+        );
         if (withdrawal && notes.length === 0) return;
         const startText = timeText(clock.wallTimeOf(startedAt));
         const times = { startedAt, startText, endedAt: end?.at ?? null };
