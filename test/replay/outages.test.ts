@@ -60,7 +60,9 @@ describe.each(['log', 'journal'])('from the %s', (source) => {
   });
 
   it('a history names an outage during the breach, or just before it', async () => {
-    expect(await story('during')).toContain(`${IN_STORY}: it was not running, or had no leader\n`);
+    expect(await story('during')).toContain(
+      `${IN_STORY}: it was not running, or had no leader, for all or part of that time\n`,
+    );
     expect(await story('after')).toMatch(/\(1m35s\).*may have begun then\n.*00:06:45/);
     expect(await story('after', '--from', at('06:40'))).toContain(IN_STORY);
     expect(await story('late')).not.toContain('Tocsin');
@@ -88,7 +90,7 @@ describe.each(['log', 'journal'])('from the %s', (source) => {
     expect(/## The cluster\n\n.*\n.*\n([^#]*)\n\n/.exec(stdout)?.[1]?.split('\n')).toEqual([
       '| 00:02:02 | n4 at h:1 joined |',
       '| 00:03:00 | n3 was removed by ana |',
-      '| 00:05:00 – 00:06:35 | Tocsin had an outage of 1m35s: it was not running, or had no leader |',
+      '| 00:05:00 – 00:06:35 | Tocsin had an outage of up to 1m35s: it was not running, or had no leader, for all or part of that time |',
     ]);
     expect(stdout).not.toContain('nothing was lost');
   });

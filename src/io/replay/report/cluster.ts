@@ -11,7 +11,7 @@ export function clusterSection({ report, times }: SectionContext): Section {
   const all: { readonly at: number; readonly cells: readonly Cell[] }[] = [
     ...outages.map((outage) => {
       const [at, to] = [Date.parse(outage.from), Date.parse(outage.to)];
-      const text = `Tocsin had an outage of ${spanText(outageMs(outage))}: ${OUTAGE_REASONS[outage.kind]}`;
+      const text = `Tocsin had an outage of up to ${spanText(outageMs(outage))}: ${OUTAGE_REASONS[outage.kind]}`;
       // An outage may begin before the range, and even on another day.
       const isInside = at >= facts.beganAt && to <= facts.endedAt;
       const when = isInside ? times.span(at, to) : `${times.full(at)} – ${times.full(to)}`;
