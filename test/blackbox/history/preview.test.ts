@@ -1,10 +1,11 @@
 /** The preview of a check on a running node. */
 
 import { writeFile } from 'node:fs/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { previewSchema } from '../../../src/io/api/preview.ts';
 import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
+import { inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start, tocsin, until } from '../program.ts';
 
 const FILE = `receivers: [{name: coming, webhook_configs: [{url: 'URL'}]}]
@@ -54,6 +55,12 @@ it('gives what a check has done, by HTTP and on the command line, and sends noth
   const [table, json] = await Promise.all([run('--from', '-1h'), run('-o', 'json')]);
   expect(table.stdout).toMatch(/^Hot: 2 series, 2 alerts from .*\nnotifications: \d to coming\n/);
   expect(DOCUMENTS['preview']?.parse(JSON.parse(json.stdout))).toMatchObject({ series: 2 });
+  // Only the flag moves a time without a zone. Read in the zone of the variable, this time would be in the future.
+  vi.stubEnv('TOCSIN_TZ', 'America/New_York');
+  const from = new Date(Date.now() - 3_600_000).toISOString().slice(0, 16);
+  const args = ['definition', 'preview', file, '--url', n1.url(''), '--from', from];
+  expect((await inProcess(...args)).stdout).toContain('2 alerts');
+  vi.unstubAllEnvs();
   await writeFile(file, written.replace('above: 50', 'above: high'));
   expect(await run()).toMatchObject({ code: 1, stderr: expect.stringContaining('hot.yml:5:5') });
   expect(inbox.notifications).toHaveLength(2);

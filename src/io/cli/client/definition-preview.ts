@@ -29,6 +29,7 @@ import { withLocalTimes } from '../shared/time-flags.ts';
 export interface PreviewFlags extends NodeFlags {
   readonly from: string;
   readonly to?: string;
+  readonly inputZone?: string;
   readonly output: Format;
 }
 
@@ -78,7 +79,11 @@ export async function previewDefinitions(
 }
 
 /** A node reads times in UTC, so with `--tz` they are converted here. The node reports a range that is invalid. */
-function rangeForNode({ from, to, tz }: PreviewFlags): Record<'from' | 'to', string | undefined> {
+function rangeForNode({
+  from,
+  inputZone: tz,
+  to,
+}: PreviewFlags): Record<'from' | 'to', string | undefined> {
   const read = tz === undefined ? null : parseRange({ from, to }, { now: Date.now(), zone: tz });
   if (!read?.ok) return { from, to };
   const textOf = (point: WrittenPoint | null, text?: string): string | undefined =>

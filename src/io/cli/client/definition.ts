@@ -35,7 +35,7 @@ import {
 import { previewDefinitions, type PreviewFlags } from './definition-preview.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
-import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
+import { setInputZone, withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 
 type Row = z.infer<typeof listedDefinitionSchema>;
 
@@ -95,6 +95,7 @@ export function definitionCommand(io: CommandIo): Command {
     .option('--until, --to <point>', 'end of the range (default: now)')
     .addOption(zoneOption())
     .addOption(outputOption())
+    .hook('preAction', setInputZone)
     .action(async (file: string, flags: PreviewFlags) =>
       io.finish(await previewDefinitions(file, flags, io)),
     );

@@ -61,6 +61,7 @@ import {
   printedZone,
   timeParser,
   withLocalTimes,
+  setInputZone,
   zoneOption,
   type TimeFlag,
 } from '../shared/time-flags.ts';
@@ -186,10 +187,7 @@ export function oncallCommand(io: CommandIo): Command {
     .action((link: string, flags: NodeFlags) => print(revokeLink(link, flags)));
   for (const each of command.commands)
     if (COMMANDS_WITH_TIMES.includes(each.name())) each.addOption(zoneOption());
-  return command.hook('preAction', (_, called) => {
-    if (called.getOptionValueSource('tz') === 'cli')
-      called.setOptionValue('inputZone', called.getOptionValue('tz'));
-  });
+  return command.hook('preAction', (_, called) => setInputZone(called));
 
   function listing(name: string, description: string): Command {
     return sub(name, description)

@@ -3,7 +3,7 @@
  * They have the same syntax as the times of the history, but most of them look ahead.
  */
 
-import { InvalidArgumentError, type Option } from 'commander';
+import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules/schedules.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
@@ -13,6 +13,12 @@ import { envOption } from './environment.ts';
 
 export interface ZoneFlag {
   readonly tz?: string;
+}
+
+/** Sets `inputZone` to the zone of the flag `--tz`. TOCSIN_TZ must not move the times that a released command line names. */
+export function setInputZone(command: Command): void {
+  if (command.getOptionValueSource('tz') === 'cli')
+    command.setOptionValue('inputZone', command.getOptionValue('tz'));
 }
 
 export function zoneOption(): Option {
