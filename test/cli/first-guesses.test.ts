@@ -29,6 +29,7 @@ function answerTo(line: string): string {
 
 it.each([
   ['cluster status -o json', 'status -o json'],
+  ['help alert note', 'alert note --help'],
   ['member list', 'members list'],
   ['members', 'members ls'],
   ['alerts --pending', 'alert ls --pending'],

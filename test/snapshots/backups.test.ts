@@ -110,6 +110,7 @@ it('two backups are compared in the order in which they are given', async () => 
   expect((await inProcess('snapshot', 'diff', newer, older)).stdout).toMatch(
     /^Disk on db1: firing → ended\n/,
   );
+  expect(await inProcess('snapshot', 'diff', older, 'now')).toMatchObject({ code: 3, stdout: '' });
   const cut = await fileWith((await readFile(newer)).subarray(0, 200));
   expect(await inProcess('snapshot', 'diff', older, cut)).toMatchObject({ code: 5, stdout: '' });
 });

@@ -76,6 +76,9 @@ function lookUp(
 
 /** Replaces a guess that can be run with its command. Returns any other command line as it is. */
 export function withGuessReplaced(args: readonly string[]): readonly string[] {
+  // The parser's own `help` reads only one word, and would ignore `note` in `help alert note`.
+  if (args[0] === 'help' && args.length === 3 && Object.hasOwn(SUBCOMMANDS, args[1] ?? ''))
+    return [...args.slice(1), '--help'];
   const found = lookUp(RUN, args);
   if (found === undefined) return args;
   return [...found.meant.split(' '), ...args.slice(found.guess.split(' ').length)];

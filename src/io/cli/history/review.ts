@@ -131,6 +131,9 @@ async function printReview(
   return exit === EXIT.ok && current.unknown.length > 0 ? EXIT.unknown : exit;
 }
 
+const ONLY_URGENT =
+  'A review counts only the incidents of urgent escalations. tocsin incidents and tocsin noise show all firings.';
+
 function textLines(review: Review, only: ReviewTable | undefined): readonly string[] {
   const { periods, summary, team, zone } = review;
   const tables = REVIEW_TABLES.filter((each) =>
@@ -146,6 +149,7 @@ function textLines(review: Review, only: ReviewTable | undefined): readonly stri
         ]),
     ...unknownLines(periods.current, zone),
     ...dominantDayLines(review, 'current'),
+    ...(summary.current?.incidents === 0 ? [ONLY_URGENT] : []),
     ...dominantDayLines(review, 'previous'),
     ...tables.flatMap((table) => {
       const lines = tableLines(review, table);

@@ -48,6 +48,12 @@ export async function diffCommand(given: DiffArgs, io: SnapshotIo): Promise<Exit
   return inSessionOrLog(args.dataDir, io, async (session) => {
     const listed = await session.listed();
     if (![args.from, args.to].every((name) => isSnapshot(listed, name))) {
+      if (await isBackup(args.dataDir)) {
+        await session.printNotice(
+          'error: a backup has only the state at its own time (hint: run tocsin backup again, and give both files to tocsin snapshot diff)',
+        );
+        return EXIT.unknown;
+      }
       const names = [args.from, args.to].map((name) => indexOf(listed, name));
       const compare = (ends: readonly FoldedPoint[]): Promise<ExitCode> =>
         diffPoints(session, ends, args, io.redact);

@@ -29,6 +29,8 @@ export interface CalendarTime {
 }
 
 const NAMED_DAYS = ['yesterday', 'today', 'tomorrow'];
+/** Matches a unit that is written as a word, as in `2 hours`. */
+const UNIT_WORD = /(?<=\d) ?(sec(?:ond)?|min(?:ute)?|hour|day|week)s?$/;
 const CALENDAR =
   /^(?:(\d{4}-\d\d-\d\d|yesterday|today|tomorrow)(?:[t ]|$))?(?:(\d?\d:\d\d)(:\d\d(?:\.\d+)?)?(z|[+-]\d\d:?\d\d)?)?$/;
 
@@ -38,14 +40,16 @@ export function parseTime(text: string, now: number, expected = 'a time'): Parse
   if (text.startsWith('@')) return parseUnixTime(text);
   if (text === 'now') return good({ kind: 'instant', at: now });
   const [, sign, span] = /^(?:now)?([+-])(.*)$/.exec(text.replace(/^(.+) ago$/, '-$1')) ?? [];
-  const duration = parseDuration(span ?? text);
+  const duration = parseDuration(
+    (span ?? text).replace(UNIT_WORD, (_, unit: string) => unit.charAt(0)),
+  );
   if (sign !== undefined) {
     if (!duration.ok) return bad(duration.message);
     return good({ kind: 'instant', at: now + (sign === '-' ? -1 : 1) * duration.value });
   }
   // A number with nine digits was meant as a Unix time, and a number without a unit is no duration.
   if (duration.ok && !/\d{9}|^0$/.test(text)) return good({ kind: 'distance', ms: duration.value });
-  const [, day, minutes, seconds = '', zone] = CALENDAR.exec(text.toLowerCase()) ?? [];
+  const [, day, minutes, seconds = '', zone] = CALENDAR.exec(in24Hours(text.toLowerCase())) ?? [];
   if ((day ?? minutes) === undefined) return bad(problem);
   const clock = minutes && `1970-01-01T${minutes.padStart(5, '0')}${seconds}Z`;
   const clockMs = clock === undefined ? undefined : Date.parse(clock);
@@ -54,6 +58,15 @@ export function parseTime(text: string, now: number, expected = 'a time'): Parse
   const offsetMs = zone === undefined ? undefined : -Date.parse(`1970-01-01T00:00${zone}`);
   if (Number.isNaN(offsetMs)) return bad(`${problem}: there is no such offset from UTC`);
   return good({ kind: 'calendar', day, clockMs, offsetMs });
+}
+
+/** Rewrites a time of day at the end of a text, such as `1am` or `3:30 pm`, for the 24-hour clock. */
+function in24Hours(text: string): string {
+  return text.replace(
+    /(?<=^| )(0?[1-9]|1[0-2])(:\d\d)? ?([ap])m$/,
+    (_, hour: string, minutes: string | undefined, half: string) =>
+      `${(Number(hour) % 12) + (half === 'p' ? 12 : 0)}${minutes ?? ':00'}`,
+  );
 }
 
 /** `Date.parse` alone would read 30 February as a day in March. */
