@@ -34,6 +34,7 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
 
     for (const words of [
       'servers.web1.cpu',
+      'web1',
       'HighCpu on servers.web1.cpu',
       '[FIRING:1] HighCpu on servers.web1.cpu: 95',
       'HighCpu{series="servers.web1.cpu"}',
@@ -63,7 +64,7 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
   });
 
   test('suggests the alerts that have the words as a part, and begins with the error', async () => {
-    const { code, talk, text } = await tocsin(tool, await site(), 'web1');
+    const { code, talk, text } = await tocsin(tool, await site(), 'rvers.web');
 
     expect({ code, text }).toEqual({ code: 1, text: '' });
     expect(talk).toMatch(/^error: /);

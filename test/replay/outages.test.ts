@@ -63,7 +63,7 @@ describe.each(['log', 'journal'])('from the %s', (source) => {
     expect(await story('during')).toContain(
       `${IN_STORY}: it was not running, or had no leader, for all or part of that time\n`,
     );
-    expect(await story('after')).toMatch(/\(1m35s\).*may have begun then\n.*00:06:45/);
+    expect(await story('after')).toMatch(/\(1m35s\).*first seen 10s later\n.*00:06:45/);
     expect(await story('after', '--from', at('06:40'))).toContain(IN_STORY);
     expect(await story('late')).not.toContain('Tocsin');
   });

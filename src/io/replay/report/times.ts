@@ -1,6 +1,6 @@
 /**
- * Formats the times and durations of a report, in UTC or in a time zone. The date is shown only if the range covers
- * several days.
+ * Formats the times and durations of a report, in UTC or in a time zone. The date is left out for the day of a range that
+ * lies within one day.
  */
 
 import { timeTextIn } from '../../lib/time/time-text.ts';
@@ -8,17 +8,19 @@ import { timeTextIn } from '../../lib/time/time-text.ts';
 export class ReportTimes {
   /** The IANA time zone in which times are shown; null means UTC. */
   readonly zone: string | null;
-  readonly #needsDay: boolean;
+  /** The day of a range that lies within one day; otherwise null. */
+  readonly #day: string | null;
 
   constructor(from: number, to: number, zone: string | null) {
     this.zone = zone;
-    this.#needsDay = dayOf(from, zone) !== dayOf(to, zone);
+    this.#day = dayOf(from, zone) === dayOf(to, zone) ? dayOf(from, zone) : null;
   }
 
-  /** Returns `12:03:10`, or `2026-01-05 12:03:10` if the range covers several days. */
+  /** Returns `12:03:10`, or `2026-01-05 12:03:10` if the range covers several days, or the time is on another day. */
   time(at: number): string {
     const text = timeTextIn(at, this.zone);
-    return this.#needsDay ? `${text.slice(0, 10)} ${text.slice(11, 19)}` : text.slice(11, 19);
+    const [day, clock] = [text.slice(0, 10), text.slice(11, 19)];
+    return day === this.#day ? clock : `${day} ${clock}`;
   }
 
   /** Returns the time with its date and zone. */

@@ -26,7 +26,7 @@ import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { mutedBlocker } from '../../queries/why-not/blocker.ts';
 import { replacementOf, type Replacement } from '../../queries/why-not/replacement.ts';
 import { resolvedLine, firingLine, type Beginning } from './alert-lines.ts';
-import { definitionLine, keepsReceivers, SOURCE_KINDS } from './definitions.ts';
+import { definitionLine, keepsReceivers, reloadLine, SOURCE_KINDS } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import {
   mutedPhrase,
@@ -336,8 +336,8 @@ export class AlertStory {
   }
 
   /**
-   * Handles a new configuration. Adds a line if it renames the alert's receivers or routes the alert to other
-   * receivers.
+   * Handles a new configuration. Adds a line if it changes the alert's check, renames the alert's receivers, or routes
+   * the alert to other receivers.
    */
   onConfig(
     event: EventOf<'config' | 'definition'>,
@@ -345,6 +345,8 @@ export class AlertStory {
     renaming: Renaming | null,
   ): void {
     if (!this.#isIdle) this.#waits?.onJoined(state, event.at);
+    const edit = event.what === 'config' && !this.#isIdle ? reloadLine(event, this.#check) : null;
+    if (edit !== null) this.#lines.add(event, edit);
     const renamed = this.#renames.take(renaming, state, this.#progress, this.#trail);
     if (renamed !== null && !this.#isIdle) this.#lines.add(event, renamed);
     const before = this.#renames.receiversAfter(this.#receivers);

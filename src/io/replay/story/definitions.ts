@@ -38,6 +38,18 @@ export function definitionLine(
   return { what: 'config', text: `its ${singular(kind)} ${name} was ${change}` };
 }
 
+/** Returns the line for a reload that has changed the alert's check, or null. */
+export function reloadLine(
+  { actor, changes }: EventOf<'config'>,
+  check: string | null,
+): LineContent | null {
+  const prefix = `check ${check}: `;
+  const own = changes?.filter((each) => check !== null && each.startsWith(prefix)) ?? [];
+  if (own.length === 0) return null;
+  const change = own.map((each) => each.slice(prefix.length)).join('; ');
+  return { what: 'config', text: `its check ${check} was changed: ${change}${bySuffix(actor)}` };
+}
+
 /** Returns whether the routes of an alert, or their escalation policies, use a definition. */
 export function isOnRoutes(
   { kind, name }: Pick<EventOf<'definition'>, 'kind' | 'name'>,

@@ -3,6 +3,7 @@
 import { RETURN_MS } from '../../../projections/time/gaps.ts';
 import type { Outage } from '../../api/common-schemas.ts';
 import type { Story, StoryLine } from '../../api/stories.ts';
+import { spanText } from '../../lib/time/time-text.ts';
 import { outageMs, outageText } from '../reader/outages.ts';
 
 /**
@@ -41,5 +42,8 @@ export function withOutageInWords(line: StoryLine, zone: string | null): readonl
   const text = outageText(outage, zone, true);
   if (what === 'no leader') return [times === 1 ? { ...line, text } : line];
   const position = { at: outage.to, until: outage.to, times: 1 };
-  return [{ ...line, ...position, text: `${text}; the problem may have begun then` }, line];
+  // The journal has no healthy readings, so it cannot tell whether the problem began during the outage or after it.
+  const afterMs = Date.parse(line.at) - Date.parse(outage.to);
+  const seen = `${text}; the problem was first seen ${spanText(afterMs)} later`;
+  return [{ ...line, ...position, text: seen }, line];
 }

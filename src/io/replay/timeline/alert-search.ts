@@ -3,11 +3,12 @@
  * fingerprint, a title or a summary. Case is ignored.
  */
 
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
+import { fingerprint as fingerprintOf, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { placeLabels } from '../../lib/text/alert-places.ts';
 import { headlineOf, titleAmong } from '../../lib/text/alert-title.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { sectionsOf, type Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
@@ -60,7 +61,15 @@ export class AlertSearch {
   #takeLabels(labels: Labels): void {
     for (const [name, value] of labelPairs(labels)) {
       this.isName ||= name === 'alertname' && value === this.#text;
-      // A host is also found in an address with a port.
+      if (value.toLowerCase().includes(this.#wanted))
+        remember(this.partial, fingerprintOf(labels), titleOf(labels));
+      // A host is also found in the path of a series, and in an address with a port.
+      const elements = name === 'series' && value.includes('.') ? value.split('.') : [];
+      const element = elements.find((each) => each.toLowerCase() === this.#wanted);
+      if (element !== undefined) {
+        const pattern = `(.*[.])?${quoteMeta(element)}([.].*)?`;
+        remember(this.whole, matcherText({ name, op: '=~', value: pattern }), titleOf(labels));
+      }
       if (![value, value.replace(/:\d+$/, '')].some((each) => each.toLowerCase() === this.#wanted))
         continue;
       remember(this.whole, matcherText({ name, op: '=', value }), titleOf(labels));
@@ -78,11 +87,10 @@ export class AlertSearch {
     const wanted = wordsOf(this.#wanted);
     // The subject of a message has further words around the title.
     const isWhole = wanted.includes(wordsOf(title)) || wanted === wordsOf(summary);
-    const texts = [title, summary, ...labels.filter((_, i) => i % 2 === 1)];
     const listed = title.includes(summary) ? title : `${title}: ${summary}`;
     if (isWhole || (id !== undefined && fingerprint.startsWith(id)))
       remember(this.whole, fingerprint, listed);
-    else if (texts.some((each) => each.toLowerCase().includes(this.#wanted)))
+    else if ([title, summary].some((each) => each.toLowerCase().includes(this.#wanted)))
       remember(this.partial, fingerprint, listed);
   }
 }

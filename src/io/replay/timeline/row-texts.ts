@@ -126,6 +126,9 @@ function sentenceOf(event: TimelineEvent, state: Replay['state']): string {
     case 'gap':
       if (event.cause !== 'nobody listened') break;
       return `Tocsin saw nothing for ${preciseSpanText(event.quietMs)}: ${OUTAGE_REASONS['no leader']}`;
+    case 'ignored':
+      if (event.command !== 'attempt') break;
+      return `an attempt was skipped, because it was no longer due · ${event.why}`;
     case 'moved':
       return `escalation ${event.escalation} ${definitionOf(event).shortText?.(event)}`;
     default:
