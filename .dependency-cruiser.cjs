@@ -141,7 +141,7 @@ module.exports = {
         path: '^src/io/',
         pathNot:
           `^src/io/(replay/|api/|queries/|template/|config/(matcher-text|redact|definitions/written)\\.ts$|${ports}` +
-          '|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(read-only|root)\\.ts$)',
+          '|disk/(backup-format|compressor|digest|real-disk)\\.ts$|snapshots/(format|read|read-only|root)\\.ts$)',
       },
     },
     {

@@ -60,7 +60,7 @@ async function valuesOf(path: string): Promise<unknown> {
 
 describe('aliases', () => {
   it('every command that lists is both ls and list', () => {
-    const listing = ALL.filter((each) => /^list /.test(each.description()));
+    const listing = ALL.filter((each) => each.description().startsWith('list '));
     expect(listing.map(pathOf)).toEqual([
       'alert ls',
       'silence ls',

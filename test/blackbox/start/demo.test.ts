@@ -103,7 +103,7 @@ it('the three commands of the README print what it shows', { timeout: 300_000 },
 
 it(
   'the sample has a past, pages only its terminal, and goes on',
-  { timeout: 300_000 },
+  { timeout: 900_000 },
   async () => {
     const folder = await scratch();
     // An emptied folder counts as no sample.

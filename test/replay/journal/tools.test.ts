@@ -146,7 +146,9 @@ it('the time between a backup and its restore is unknown, and the times around i
 it('a replay of a range that only the journal has says which tools read the journal', async () => {
   const { dropLog, run } = await site();
   await dropLog();
-  expect((await run('replay', '--to', '2026-01-06')).stderr).toContain('the journal has more: with the same range, tocsin incidents');
+  expect((await run('replay', '--to', '2026-01-06')).stderr).toContain(
+    'the journal has more: with the same range, tocsin incidents',
+  );
 });
 
 describe('tocsin verify', () => {

@@ -16,7 +16,7 @@ import { nodeDigest } from '../../disk/digest.ts';
 import { createReadOnlyDisk } from '../../disk/real-disk.ts';
 
 /** The log of one member, with its copies of the older log. */
-interface MemberLog {
+export interface MemberLog {
   readonly logFolder: string;
   read(range: LogRange): AsyncGenerator<LogItem, void, undefined>;
 }

@@ -9,13 +9,19 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { ReadModules } from '../../../log/disk.ts';
 import { epochOf } from '../../../log/epoch.ts';
-import { loadEntries, readLog, type LogItem, type LogRange } from '../../../log/read-log.ts';
+import {
+  loadEntries,
+  readLog,
+  type LogItem,
+  type LogRange,
+  type SegmentEntries,
+} from '../../../log/read-log.ts';
 import { sortSegments } from '../../../log/segment-file.ts';
+import type { ManifestHead } from '../../ports/snapshots.ts';
 import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import { exportNoteIn, type ExportNote } from './export-note.ts';
 import { joinedManifests } from './joined-snapshots.ts';
-import { logIn } from './joined-log.ts';
-import type { Recording } from './recording.ts';
+import { logIn, type MemberLog } from './joined-log.ts';
 
 /** The folder of the copies, inside the data directory. */
 export const OLDER_LOG_FOLDER = 'older-log';
@@ -51,8 +57,20 @@ interface Piece extends LogCopy, Required<LogRange> {
   readonly segments: readonly number[];
 }
 
+/** The part of a recording that the copies extend. */
+interface OwnLog extends MemberLog {
+  readonly clusterId: string | null;
+  readonly segments: readonly number[];
+  readonly manifests: readonly ManifestHead[];
+  readonly snapshots: ReadOnlySnapshots | null;
+  load(range: Required<LogRange>): Promise<SegmentEntries | null>;
+}
+
 /** Returns the recording of one data directory, extended by the copies in that directory. */
-export async function withOlderLog(own: Recording, dataDirectory: string): Promise<Recording> {
+export async function withOlderLog<Recording extends OwnLog>(
+  own: Recording,
+  dataDirectory: string,
+): Promise<Recording> {
   const pieces = await piecesBefore(own, await copiesIn(dataDirectory));
   const [oldest] = pieces;
   if (oldest === undefined) return own;
@@ -60,7 +78,7 @@ export async function withOlderLog(own: Recording, dataDirectory: string): Promi
   const copied = pieces.flatMap(({ note }) => note.snapshots ?? []);
   return {
     ...own,
-    async *read(range) {
+    async *read(range: LogRange) {
       const { from = 1, to = Infinity } = range;
       for (const piece of pieces) {
         const part = { from: Math.max(from, piece.from), to: Math.min(to, piece.to) };
@@ -68,7 +86,7 @@ export async function withOlderLog(own: Recording, dataDirectory: string): Promi
       }
       if (to >= ownFrom) yield* own.read(range);
     },
-    load: async (range) => {
+    load: async (range: Required<LogRange>) => {
       if (range.from >= ownFrom) return own.load(range);
       const piece = pieces.find(({ from, to }) => from <= range.from && range.to <= to);
       return piece === undefined ? null : loadEntries(range, piece.log).catch(ifDeleted(null));
@@ -81,7 +99,7 @@ export async function withOlderLog(own: Recording, dataDirectory: string): Promi
 }
 
 /** Returns the copies of this cluster that reach further back than the member's own log, oldest first. */
-async function piecesBefore(own: Recording, copies: readonly LogCopy[]): Promise<readonly Piece[]> {
+async function piecesBefore(own: OwnLog, copies: readonly LogCopy[]): Promise<readonly Piece[]> {
   const { origin } = epochOf(own.clusterId ?? '');
   const pieces: Piece[] = [];
   let [next = 1] = own.segments;
@@ -126,7 +144,7 @@ function ifDeleted<Value>(value: Value): (error: unknown) => Value {
 }
 
 /** Returns one store with the member's own snapshots and the snapshots of the copies. */
-function snapshotsOf(own: Recording, copies: readonly LogCopy[]): ReadOnlySnapshots {
+function snapshotsOf(own: OwnLog, copies: readonly LogCopy[]): ReadOnlySnapshots {
   const folders = new Map<number, string>();
   for (const { folder, note } of copies)
     for (const { index } of note.snapshots ?? []) folders.set(index, folder);
