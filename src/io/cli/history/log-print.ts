@@ -26,6 +26,9 @@ const TITLES = {
 /** On a terminal, a row is cut after about this many lines. `-o wide` shows the whole row. */
 const ROW_LINES_MAX = 3;
 
+/** In a pipe, this many rows are aligned together. Few rows keep `| head` prompt. */
+const ALIGNED_ROWS = 32;
+
 /** Yields the output lines of each batch of rows. `summary` is called after the last row. */
 export async function* logLines(
   batches: AsyncIterable<readonly Row[]>,
@@ -38,7 +41,8 @@ export async function* logLines(
   if (format === 'json') yield [`{"schema":"tocsin.${name}/1","${name}":[`];
   if (format === 'csv') yield [csvHead(titles)];
   if (format === 'md') yield markdownHead(titles);
-  for await (const rows of batches) {
+  const isPiped = width === undefined && (format === 'table' || format === 'wide');
+  for await (const rows of isPiped ? evenly(batches) : batches) {
     if (format === 'jsonl') yield rows.map(jsonText);
     else if (format === 'json')
       yield rows.map((row, i) => (isFirst && i === 0 ? '' : ',') + jsonText(row));
@@ -57,6 +61,19 @@ export async function* logLines(
     isFirst = false;
   }
   if (format === 'json') yield [`],"summary":${JSON.stringify(summary())}}`];
+}
+
+/** Batches end wherever a read has paused. With batches of one size, the same rows always get the same column widths. */
+async function* evenly(batches: AsyncIterable<readonly Row[]>): AsyncGenerator<readonly Row[]> {
+  let rows: Row[] = [];
+  for await (const batch of batches) {
+    for (const row of batch) {
+      if (rows.push(row) < ALIGNED_ROWS) continue;
+      yield rows;
+      rows = [];
+    }
+  }
+  if (rows.length > 0) yield rows;
 }
 
 function jsonText(row: Row): string {
