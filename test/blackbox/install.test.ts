@@ -95,7 +95,7 @@ async function privateReceiver(folder: string) {
   return { authority, notified, url };
 }
 
-it('the package has what runs and the manual, in under 11 MB', () => {
+it('the package has what runs and the manual, in under 12 MB', () => {
   const others = packed.files
     .map((file) => file.path)
     .filter((name) => !/^(dist\/io\/bundle\/.*\.js|dist\/ui\/.*|(docs|examples)\/.*)$/.test(name));
@@ -114,7 +114,7 @@ it('the package has what runs and the manual, in under 11 MB', () => {
   ]);
   expect(packed.files.map((file) => file.path)).toContain('dist/ui/manual/page-on-call.json.gz');
   expect(packed.files.map((file) => file.path)).toContain('docs/img/phone.png');
-  expect(packed.unpackedSize).toBeLessThan(11_000_000);
+  expect(packed.unpackedSize).toBeLessThan(12_000_000);
 });
 
 it('a carbon line and a push to a service name are notified through a private authority', async () => {

@@ -83,7 +83,7 @@ checks: [{name: Own, series: load, above: 1, severity: critical, routes: [{recei
     code: 0,
   });
   const replayed = await inProcess('replay', exported);
-  expect(replayed.stdout).toMatch(/notify .*person-1/);
+  expect(replayed.stdout).toMatch(/outcome .*person-1 was /);
   // This export begins with a snapshot, which has both subscriptions and their groups.
   const restarted = await start({ config, dataDir });
   await restarted.getWhenReady('/tocsin/v1/definitions/subscriptions');

@@ -60,7 +60,7 @@ async function followAfterAnIncident(folder: string, port: string): Promise<void
     /^(\S+) +27m +resolved/m.exec(await page.follow('Find the incident')) ?? [];
   const story = await page.follow('See who was paged, and why');
   const [, index = '', second] = /#(\d+) +(\w+) was paged .*step 2/.exec(story) ?? [];
-  expect(story).toMatch(/^why not pia: /m);
+  expect(await page.follow('Why somebody was not notified')).toMatch(/^why not pia: /m);
   const copied = { 7956: index, '2026-12-31T15:30:05.314Z': started };
   expect(await page.follow('Look at one moment', copied)).toMatch(
     /has lost a disk[^]* firing [^]* outcome /,
