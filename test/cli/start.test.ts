@@ -108,7 +108,7 @@ describe('aliases', () => {
 
   it('the flag does not stand in for another argument', async () => {
     await expect(parsed('restore', ['--data-dir', 'a'])).rejects.toThrow("argument 'file'");
-    await expect(parsed('replay', ['a', '--data-dir', 'b'])).rejects.toThrow('too many arguments');
+    await expect(parsed('noise', ['a', '--data-dir', 'b'])).rejects.toThrow('too many arguments');
   });
 });
 

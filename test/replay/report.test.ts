@@ -53,8 +53,9 @@ describe('a report of a staged incident', () => {
     );
     const held = rowsOf(text, 'Who was not notified,');
     expect(held[0]).toMatch(/ops-chat \| InstanceDown ×12 \| inhibited by DatacenterDown/);
-    expect(held[1]).toMatch(/silence 2a6e1f00 of ben \(Known: rack 12 has no power\)/);
-    expect(held[2]).toMatch(/Latency ×5 \| time interval deploy/);
+    expect(held[1]).toMatch(/Latency ×5 \| resolved before this channel was told/);
+    expect(held[2]).toMatch(/silence 2a6e1f00 of ben \(Known: rack 12 has no power\)/);
+    expect(held[3]).toMatch(/Latency ×5 \| time interval deploy/);
     expect(text).toContain('+    - {matchers: [\'team="database"\'], receiver: db-pager}');
   });
 

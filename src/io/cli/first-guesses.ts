@@ -60,7 +60,7 @@ const SUBCOMMANDS: Readonly<Record<string, string>> = {
   config: 'show diff',
   members: 'list remove forget-sender transfer finalize',
   session: 'end',
-  snapshot: 'show diff',
+  snapshot: 'show diff tables',
   import: 'opsgenie pagerduty',
 };
 

@@ -252,10 +252,7 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
   const deferred = deferredRows(deferrals.all, names);
   const more = `${countedWithCommas(deferrals.more, 'more alert')} of checks had to wait for capacity.`;
   const unreached = unreachedRows(report.facts.unreached.all, names);
-  // An alert that was muted until it resolved already has a row, with the real reason.
-  const explained = new Set(withheld.all.flatMap(({ alerts }) => alerts));
-  const others = report.stories.filter(({ fingerprint }) => !explained.has(fingerprint));
-  const untold = resolvedUntoldRows(others, names);
+  const untold = resolvedUntoldRows(report.stories, names);
   const all = [lost, unreached, held, deferred, untold].flat().sort((a, b) => a.from - b.from);
   const unlisted = notifications.totals.undelivered - lost.length;
   const rows = all
