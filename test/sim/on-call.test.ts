@@ -18,7 +18,7 @@ const SEEDS = thorough(
     ...seedsFrom(301, 4),
     ...seedsFrom(403, 5),
   ],
-  [2, 151, 204, 208, 251, 301, 404],
+  [2, 151, 204, 208, 252, 301, 404],
 );
 
 /** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
@@ -40,7 +40,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'held alert released: expired',
   ],
   208: ['held alert released: hold ended'],
-  251: [
+  252: [
     'acknowledgement timed out',
     'start of a shift told to a person',
     'start of a shift told to a receiver',

@@ -62,6 +62,8 @@ const NEW_ALERT_REASONS: readonly Reason[] = [
 ];
 
 interface Running {
+  /** The integrations that the current step has paged. */
+  readonly paged: Escalation['reached'];
   readonly startedAt: number;
   readonly round: number;
   readonly step: number;
@@ -312,6 +314,7 @@ export class EscalationLaws {
       round,
       step,
       nextAt,
+      paged: escalation.reached.filter((each) => each.round === round && each.step === step),
       undelivered,
       delivered: new Map(),
       deliveredFrom: at,
@@ -320,13 +323,18 @@ export class EscalationLaws {
   }
 
   /** Whether a step has paged people, but each channel of these people has an obstacle or has rejected the page. */
-  #reachesNoPerson({ reached }: Escalation, last?: Pick<Escalation, 'round' | 'step'>): boolean {
+  #reachesNoPerson(
+    { reached }: Escalation,
+    last?: Pick<Running, 'paged' | 'round' | 'step'>,
+  ): boolean {
     const state = this.#state;
-    const ofPeople = reached.filter(
-      (each) =>
-        each.round === last?.round &&
-        each.step === last.step &&
-        recipientOf(this.#config, each.integration)?.receiver.isPerson,
+    const ofStep = reached.filter((each) => each.round === last?.round && each.step === last.step);
+    // If the next step pages the same person again, `reached` lists that person only under the next step.
+    const pagedAgain = (last?.paged ?? []).filter(({ integration }) =>
+      ofStep.every((each) => each.integration !== integration),
+    );
+    const ofPeople = [...ofStep, ...pagedAgain].filter(
+      (each) => recipientOf(this.#config, each.integration)?.receiver.isPerson,
     );
     const isObstructed = (key: string): boolean =>
       state !== undefined && hasObstacle(state, key, (row) => get(state.obstacles, row));
