@@ -9,7 +9,7 @@ import { runIntakes } from './intakes.ts';
 
 const SEEDS = thorough(
   Array.from({ length: 30 }, (_, i) => i + 1),
-  [1, 3],
+  [1, 2, 3],
 );
 const CONDITIONS = [
   ...['opened', 'updated', 'raised', 'closed', 'answered', 'not open', 'outdated'].map(
