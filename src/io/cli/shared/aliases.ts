@@ -38,7 +38,7 @@ function addDataFlag(command: Command, position: number): void {
       isVariadic ? [...(earlier ?? []), dir] : [dir],
     ),
   );
-  // Most history tools ask a running node if no directory is given, so a user expects that of the other tools too.
+  // Most history tools can ask a running node. A tool that needs a data directory therefore explains why it cannot.
   const needsDirectory =
     position === 0 &&
     command.registeredArguments[0]?.required === true &&
