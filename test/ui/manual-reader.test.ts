@@ -44,7 +44,7 @@ describe.skipIf(CHROMIUM === '')('the manual in the web interface', { timeout: 1
     await link.scrollIntoViewIfNeeded();
     const spot = await page.evaluate<number>('scrollY');
     await link.click();
-    await page.getByRole('heading', { name: 'How far back' }).waitFor();
+    await page.getByRole('heading', { name: 'Find the incident' }).waitFor();
     expect(await page.evaluate('scrollY')).toBe(0);
     await page.goBack();
     await expect.poll(() => page.evaluate('scrollY')).toBe(spot);
