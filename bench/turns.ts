@@ -42,6 +42,7 @@ const HOUR_MS = 3_600_000;
 const ALL: AlertQuery = {
   wantsLabels: () => true,
   hasRegexMatchers: false,
+  listsOwners: false,
   wantsReceivers: () => true,
   wantsStatus: () => true,
   wantsReceiverLabels: () => true,
