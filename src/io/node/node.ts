@@ -138,6 +138,7 @@ export class Node implements NodeHandle, PeerReceiver {
     await this.#waitUntilIdle();
     await this.#parts.dispatcher.drain(DRAIN_MS);
     await this.#parts.departures.leave();
+    this.#recordStop();
     if (!this.#hasFailed()) this.#phase = 'stopping';
     await this.#waitUntilIdle();
     this.#ticker.stop();
@@ -343,6 +344,16 @@ export class Node implements NodeHandle, PeerReceiver {
       case 'failed':
         return { ok: false, code: 'failed', message: 'the disk of this node has failed' };
     }
+  }
+
+  /**
+   * A node without other members appends a last entry. Its next start counts the time since that entry as an outage,
+   * which would otherwise include all the quiet hours before the stop.
+   */
+  #recordStop(): void {
+    const { cluster, leadership, logTime, machine, proposer } = this.#parts;
+    if (cluster.isCluster() || !leadership.isServing()) return;
+    if (logTime.clock.now() > machine.appliedAt) void proposer.proposeOwn([{ kind: 'clock' }]);
   }
 
   /** Resolves when every proposal is applied or refused, or after {@link DRAIN_MS}. */

@@ -54,6 +54,18 @@ describe('a single node', () => {
     expect(world.state.config?.index).toBe(3);
   });
 
+  test('does not count the quiet hour before a clean stop as an outage', async () => {
+    const world = await new World().start();
+    await world.wait('1h');
+    await world.stop();
+    await world.wait('4s');
+
+    await world.start();
+
+    const outages = world.transitions.filter(({ kind }) => kind === 'leader');
+    expect(outages.at(-1).leaderlessMs).toBeCloseTo(4_000, -2);
+  });
+
   test('applies a configuration that changed meanwhile in the entry that records its leadership', async () => {
     const world = await new World().start();
     world.config = config({ checks: [check()] });

@@ -64,7 +64,7 @@ const FORCED = 'the cluster was recovered by force, with --standalone or from a 
 
 /** The reason for each kind of outage. */
 export const OUTAGE_REASONS: Readonly<Record<Outage['kind'], string>> = {
-  // After a restart, the outage seems to begin at the last entry of the log. On a quiet node, that entry may be hours old.
+  // After a crash, the outage seems to begin at the last entry of the log. On a quiet node, that entry may be hours old.
   'no leader': 'it was not running, or had no leader, for all or part of that time',
   recovery: `it had no leader until ${FORCED}`,
   'lost history': `${FORCED}, which lost any record of that time`,
