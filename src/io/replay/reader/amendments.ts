@@ -8,6 +8,7 @@ import { tagOf } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { isWithdrawnTime } from '../../../projections/on-call/work/amendments.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { loadChunks, type JournalFile } from '../journal/files.ts';
 import { recordsIn } from '../journal/records.ts';
 import type { Stretch } from '../journal/stretches.ts';
@@ -109,10 +110,10 @@ export class Amendments {
   }
 
   #add(event: TimelineEvent): void {
-    if (event.what === 'noted') append(this.#notes, event.fingerprint, event as AmendingNote);
+    if (event.what === 'noted') addToList(this.#notes, event.fingerprint, event as AmendingNote);
     if (event.what === 'withdrawn')
       for (const key of new Set([event.fingerprint, event.writtenOn]))
-        append(this.#withdrawals, key, event);
+        addToList(this.#withdrawals, key, event);
   }
 
   /** Both commands that amend have the same event in every state, so nothing is folded. */
@@ -147,8 +148,4 @@ function eventsOfEntry(index: number, term: number, data: Uint8Array): readonly 
   } catch {
     return [];
   }
-}
-
-function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
-  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item]);
 }
