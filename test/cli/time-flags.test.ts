@@ -23,7 +23,7 @@ function setNow(time: string): number {
 }
 
 describe('a time that looks ahead', () => {
-  // In Berlin, it is noon on the day before the clocks are put back.
+  // In Berlin, it is noon on the Saturday before the clocks are put back.
   test.each([
     ['end', '18:00', '2026-10-24T16:00Z'],
     ['end', '9:00', '2026-10-25T08:00Z'],
@@ -39,6 +39,10 @@ describe('a time that looks ahead', () => {
     ['start', '-1d', '2026-10-23T10:00Z'],
     ['start', '2027-03-28T02:30', '2027-03-28T01:00Z'],
     ['start', '@1767582000', '2026-01-05T03:00Z'],
+    ['end', 'Monday 9am', '2026-10-26T08:00Z'],
+    ['end', 'saturday 18:00', '2026-10-24T16:00Z'],
+    ['last day', 'friday', '2026-10-30T23:00Z'],
+    ['past', 'friday 03:00', '2026-10-23T01:00Z'],
     ['from', '2h', '2026-10-24T08:00Z'],
     ['past', '18:00', '2026-10-23T16:00Z'],
     ['past', '09:00', '2026-10-24T07:00Z'],
@@ -65,6 +69,15 @@ describe('a time that looks ahead', () => {
       endsAt: '2026-10-25T11:00:00.000Z',
       notes: ['note: --end 11:00 is read as 2026-10-25T11:00:00.000Z; --tz reads local times'],
     });
+  });
+
+  test('a weekday as the end follows the start, and notes give both dates', () => {
+    setNow('2026-10-24T10:00Z');
+    const [start, end] = [timeParser('start')('friday 18:00'), timeParser('end')('monday 08:00')];
+    expect(periodOf({ start, end, tz: BERLIN }).notes).toEqual([
+      'note: --start friday 18:00 is read as 2026-10-30T17:00:00.000Z',
+      'note: --end monday 08:00 is read as 2026-11-02T07:00:00.000Z',
+    ]);
   });
 
   test('with --tz, a note says that a time which has just passed is read as tomorrow', () => {

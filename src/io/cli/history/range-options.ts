@@ -27,7 +27,7 @@ A point is a moment in the history. Write it in one of these forms:
   now, 2h, -2h                   now, or that long ago
   2026-01-05T03:00:00Z, 03:00    a time; a time without a date is today, and without a zone is in
                                  UTC or in --tz
-  2026-01-05, yesterday, today   the start of that day; "yesterday 03:00" is a time on that day
+  2026-01-05, yesterday, monday  the start of that day; "yesterday 03:00" is a time on that day
   @1767582000, @1767582000123ms  seconds or milliseconds since 1970
   1200                           the index of a log entry
   config:3                       when the third configuration was applied

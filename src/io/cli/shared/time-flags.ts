@@ -7,7 +7,7 @@ import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules/schedules.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
-import { assumptionAbout, localTimeOf, parseTime } from '../../lib/time/written-time.ts';
+import { assumptionAbout, isWeekday, localTimeOf, parseTime } from '../../lib/time/written-time.ts';
 import { instantsOf, localTimeIn, offsetAt, zoneNamed } from '../../lib/time/zone.ts';
 import { envOption } from './environment.ts';
 
@@ -70,14 +70,14 @@ export function timeParser(role: Role): (text: string) => TimeFlag {
       throw new InvalidArgumentError('write a time after 1970.');
     const at = (zone: string, after: number): number => {
       if (time.kind === 'instant') return time.at;
-      if (time.kind === 'distance')
-        return role === 'past' || role === 'from' ? now - time.ms : after + time.ms;
+      if (time.kind === 'distance') return role === 'past' || role === 'from' ? now - time.ms : after + time.ms;
       // A time that the clocks skip means the moment at which they change. A time that they repeat has two instants.
       const instantsAt = (local: number): readonly [number, ...number[]] =>
         time.offsetMs === undefined
           ? [firstInstantAtLocalTime(local, zone, localTimeIn), ...instantsOf(local, zone)]
           : [local - time.offsetMs];
-      const local = localTimeOf(time, time.day === undefined ? after : now, zone);
+      const origin = time.day === undefined || isWeekday(time.day) ? after : now;
+      const local = localTimeOf(time, origin, zone, role === 'past' ? 'back' : 'ahead');
       const [[first], [nextDay]] = [instantsAt(local), instantsAt(local + DAY_MS)];
       if (time.day === undefined && role === 'past')
         return (

@@ -20,7 +20,7 @@ export type WrittenTime =
 /** A day, a time of day, or both. A part that the user has left out is undefined. */
 export interface CalendarTime {
   readonly kind: 'calendar';
-  /** A date such as `2026-01-05`, or `yesterday`, `today` or `tomorrow`. */
+  /** A date such as `2026-01-05`, a weekday such as `monday`, or `yesterday`, `today` or `tomorrow`. */
   readonly day: string | undefined;
   /** The time of day, in milliseconds after 00:00. */
   readonly clockMs: number | undefined;
@@ -29,10 +29,11 @@ export interface CalendarTime {
 }
 
 const NAMED_DAYS = ['yesterday', 'today', 'tomorrow'];
+const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 /** Matches a unit that is written as a word, as in `2 hours`. */
 const UNIT_WORD = /(?<=\d) ?(sec(?:ond)?|min(?:ute)?|hour|day|week)s?$/;
 const CALENDAR =
-  /^(?:(\d{4}-\d\d-\d\d|yesterday|today|tomorrow)(?:[t ]|$))?(?:(\d?\d:\d\d)(:\d\d(?:\.\d+)?)?(z|[+-]\d\d:?\d\d)?)?$/;
+  /^(?:(\d{4}-\d\d-\d\d|[a-z]+day|tomorrow)(?:[t ]|$))?(?:(\d?\d:\d\d)(:\d\d(?:\.\d+)?)?(z|[+-]\d\d:?\d\d)?)?$/;
 
 /** Parses a time. `expected` names in an error what the user should have written. Most errors leave the hint to the caller. */
 export function parseTime(text: string, now: number, expected = 'a time'): Parsed<WrittenTime> {
@@ -71,7 +72,15 @@ function in24Hours(text: string): string {
 
 /** `Date.parse` alone would read 30 February as a day in March. */
 function isDay(day: string): boolean {
-  return NAMED_DAYS.includes(day) || new Date(day).getUTCDate() === Number(day.slice(-2));
+  return isNamed(day) || new Date(day).getUTCDate() === Number(day.slice(-2));
+}
+
+function isNamed(day: string): boolean {
+  return NAMED_DAYS.includes(day) || isWeekday(day);
+}
+
+export function isWeekday(day: string | undefined): boolean {
+  return day !== undefined && WEEKDAYS.includes(day);
 }
 
 /** The end of the year 9999. A larger number was probably meant as milliseconds. */
@@ -89,23 +98,31 @@ function parseUnixTime(text: string): Parsed<WrittenTime> {
 
 /**
  * Returns the time that the local clock shows, in epoch milliseconds as if the zone were UTC. A time without a day is
- * on the day of `now`. A written offset takes the place of `zone`.
+ * on the day of `now`. A weekday is the nearest such day in `direction`, which may be the day of `now`. A written offset
+ * takes the place of `zone`.
  */
-export function localTimeOf(time: CalendarTime, now: number, zone: string): number {
+export function localTimeOf(
+  time: CalendarTime,
+  now: number,
+  zone: string,
+  direction: 'back' | 'ahead' = 'back',
+): number {
   const { clockMs = 0, day = 'today', offsetMs } = time;
-  if (!NAMED_DAYS.includes(day)) return Date.parse(day) + clockMs;
+  if (!isNamed(day)) return Date.parse(day) + clockMs;
   const today = Math.floor((now + (offsetMs ?? offsetAt(now, zone))) / DAY_MS);
-  return (today + NAMED_DAYS.indexOf(day) - 1) * DAY_MS + clockMs;
+  if (!isWeekday(day)) return (today + NAMED_DAYS.indexOf(day) - 1) * DAY_MS + clockMs;
+  const daysAhead = (WEEKDAYS.indexOf(day) - new Date(today * DAY_MS).getUTCDay() + 7) % 7;
+  return (today + (direction === 'ahead' ? daysAhead : (daysAhead - 7) % 7)) * DAY_MS + clockMs;
 }
 
 /**
- * Returns a sentence that tells the user how a time without a zone, or a day without a time, was read. Returns null if
- * nothing had to be assumed. `at` is the result, and a null `zone` means that the user has named no zone.
+ * Returns a sentence that tells the user how a weekday, a time without a zone, or a day without a time was read. Returns
+ * null if nothing had to be assumed. `at` is the result, and a null `zone` means that the user has named no zone.
  */
 export function assumptionAbout(text: string, at: number, zone: string | null): string | null {
   const time = parseTime(text, 0);
   if (!time.ok || time.value.kind !== 'calendar') return null;
-  const { clockMs, offsetMs } = time.value;
-  if (clockMs !== undefined && (offsetMs ?? zone) !== null) return null;
+  const { clockMs, day, offsetMs } = time.value;
+  if (clockMs !== undefined && (offsetMs ?? zone) !== null && !isWeekday(day)) return null;
   return `${text} is read as ${timeText(at)}${zone === null ? '; --tz reads local times' : ''}`;
 }
