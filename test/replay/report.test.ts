@@ -10,7 +10,7 @@ import { report, type ReportArgs } from '../../src/io/cli/history/report.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
-import { config, route } from '../support/scenario-config.ts';
+import { config, receiver, route } from '../support/scenario-config.ts';
 import { stagedIncident } from '../support/staged-incident.ts';
 
 const TITLE = 'Shop slow, databases paged the wrong team';
@@ -107,6 +107,32 @@ describe('a report of a staged incident', () => {
 });
 
 describe('a report', () => {
+  const notNotified = async (desk: Desk) =>
+    rowsOf((await written(await stored(desk), { output: 'md' })).text, 'Who was not notified,');
+
+  it('names an alert that resolved before its first notification, also among many other alerts', async () => {
+    const desk = new Desk();
+    for (let i = 0; i < 120; i++)
+      desk.push({ alertname: 'Standing', host: `h${i}` }, { until: '1:00:00' });
+
+    desk.at('2:00').push({ alertname: 'Blip' }, { until: '2:10' }).at('4:00');
+
+    expect(await notNotified(desk)).toEqual([
+      '| 00:02:30 | team | Blip | resolved before this channel was told | 1 alert |',
+    ]);
+  });
+
+  it('does not call a channel untold while another channel fails to take the resolution', async () => {
+    const receivers = [receiver('team', true, true)];
+    const desk = new Desk({ config: config({ route: route({ interval: '1m' }), receivers }) });
+    desk.push({ alertname: 'Down' }, { until: '2:00' }).at('1:00');
+
+    desk.answers('team/webhook[1]', ...Array<number>(1_000).fill(503)).at('6:00');
+
+    expect(desk.withheld().join()).toContain('resolved before anyone was told');
+    expect((await notNotified(desk)).join()).not.toContain('resolved before');
+  });
+
   it('counts a leader change only when another node takes over', async () => {
     const desk = new Desk().leads('node-1').at('1:00').leads('node-1').at('2:00').leads('node-1');
     const textOf = async (args: Partial<ReportArgs> = {}) =>

@@ -48,7 +48,7 @@ interface Open extends ReportedAlert {
 }
 
 /** The most alerts in a report. Events of further alerts are only counted. */
-const ALERTS_MAX = 50_000;
+export const ALERTS_MAX = 50_000;
 
 export class ReportedAlerts {
   readonly #alerts = new Map<string, Open>();

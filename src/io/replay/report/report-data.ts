@@ -22,6 +22,7 @@ import { memberChangeOf, type MemberChange } from './member-changes.ts';
 import { Notifications } from './notifications.ts';
 import { OnCallRows } from './on-call.ts';
 import { UnreachedAlerts } from './unreached.ts';
+import { UntoldAlerts } from './untold.ts';
 import { WithheldNotifications } from './withheld.ts';
 
 export interface ReportedSilence extends Span {
@@ -66,6 +67,7 @@ export class ReportData {
   readonly alerts = new ReportedAlerts();
   readonly notifications = new Notifications();
   readonly withheld = new WithheldNotifications();
+  readonly untold = new UntoldAlerts();
   readonly onCall = new OnCallRows();
   readonly deferrals = new Deferrals();
   readonly unreached: UnreachedAlerts;
@@ -156,16 +158,21 @@ export class ReportData {
         return;
       case 'breach':
       case 'recovered':
+        this.alerts.take(event);
+        return;
       case 'firing':
       case 'resolved':
         this.alerts.take(event);
+        this.untold.onAlert(event);
         return;
       case 'notify':
         this.notifications.onDecision(event, state);
         this.withheld.onDecision(event, state);
+        this.untold.onDecision(event, state);
         return;
       case 'withhold':
         this.withheld.onDecision(event, state);
+        this.untold.onDecision(event, state);
         return;
       case 'accepted':
         this.notifications.onAccepted(event, state);

@@ -23,7 +23,7 @@ import type { Report } from './report.ts';
 import { ReportTimes, ticksOf } from './times.ts';
 import { nothingBlock, ROWS_MAX, table } from './tables.ts';
 import { onCallRowText } from './on-call.ts';
-import { resolvedUntoldRows, unreachedRows } from './unreached.ts';
+import { unreachedRows } from './unreached.ts';
 
 export function sheetOf(report: Report): Sheet {
   const { facts } = report;
@@ -252,7 +252,7 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
   const deferred = deferredRows(deferrals.all, names);
   const more = `${countedWithCommas(deferrals.more, 'more alert')} of checks had to wait for capacity.`;
   const unreached = unreachedRows(report.facts.unreached.all, names);
-  const untold = resolvedUntoldRows(report.stories, names);
+  const untold = report.facts.untold.rows(names);
   const all = [lost, unreached, held, deferred, untold].flat().sort((a, b) => a.from - b.from);
   const unlisted = notifications.totals.undelivered - lost.length;
   const rows = all

@@ -5,9 +5,6 @@ import { runToCompletion } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { isFiring } from '../../../projections/views.ts';
-import { groupBy } from '../../../projections/store/collections.ts';
-import type { Story } from '../../api/stories.ts';
-import { readableReason } from '../../queries/wording/names.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import { unreachedText } from '../../lib/text/failure-text.ts';
 import { findingJson, ReachFinder } from '../../queries/alerts/reach.ts';
@@ -86,30 +83,6 @@ export class UnreachedAlerts {
     this.all.push(period);
     this.#open.set(period.fingerprint, period);
   }
-}
-
-/** Returns a row for each receiver that was not told of some alerts, because they had resolved before their first notification. */
-export function resolvedUntoldRows(stories: readonly Story[], names: AlertNames) {
-  const why = readableReason('resolved before anyone was told');
-  const untold = stories.flatMap(({ fingerprint, lines }) =>
-    lines.filter(({ text }) => text.endsWith(why)).map((line) => ({ ...line, fingerprint })),
-  );
-  return Array.from(
-    groupBy(untold, ({ receiver }) => receiver),
-    ([receiver, lines]) => {
-      const times = lines.flatMap(({ at, until }) => [at, until]).sort();
-      const alerts = [...new Set(lines.map(({ fingerprint }) => fingerprint))];
-      return {
-        from: Date.parse(times[0] ?? ''),
-        until: Date.parse(times.at(-1) ?? ''),
-        receiver,
-        about: names.all(alerts),
-        why,
-        times: countedWithCommas(alerts.length, 'alert'),
-        tone: 'soft' as const,
-      };
-    },
-  );
 }
 
 /** Returns the rows for the table of the report. Alerts that reached nobody for one reason until the same time share a row. */
