@@ -77,6 +77,42 @@ test.for(['acknowledge', 'silence', 'close'])(
   },
 );
 
+test.for([
+  ['a warning', ['warning', 'warning', 'critical']],
+  ['an alert whose severity has fallen and risen again', ['critical', 'warning', 'critical']],
+])(
+  'the old button of %s does not acknowledge the critical alert',
+  async ([, [first, second, third]]) => {
+    const { ledger, woken } = await play(
+      {
+        '03:00': (week) => week.toolSends('trigger', '4711', mysql(first, 'P1')),
+        '03:01': (week) => week.opensLink('ana'),
+        '03:02': (week) => week.toolSends('trigger', '4711', mysql(second, 'P1')),
+        '03:03': (week) => week.toolSends('trigger', '4711', mysql(third, 'P1')),
+        '03:04': (week) => week.pressesOldButton(),
+        '03:19': null,
+      },
+      OWN_ROUTE,
+    );
+    expect(ledger).toMatch(/status 409.*Nothing changed.* got worse/);
+    expect(woken.join()).toContain('ben');
+  },
+);
+
+test('the code of the newest SMS acknowledges an alert whose severity has risen', async () => {
+  const { woken } = await play(
+    {
+      '03:00': (week) => week.toolSends('trigger', '4711', mysql('warning', 'P3')),
+      '03:02': (week) => week.toolSends('trigger', '4711', mysql('critical', 'P1')),
+      '03:03': (week) => week.repliesBySms('ana'),
+      '03:19': null,
+    },
+    OWN_ROUTE,
+  );
+  expect(woken).not.toEqual([]);
+  expect(woken.join()).not.toContain('ben');
+});
+
 test('two problems of one intake share a group: a person closes one, and the other expires', async () => {
   const { ledger } = await play(
     {

@@ -262,6 +262,12 @@ export class Week {
     this.#note(`${person} uses the link, and gets the status ${status}`);
   }
 
+  /** Posts the link that was opened last without its form, as the button of that older push message does. */
+  async pressesOldButton(): Promise<void> {
+    const { status, text } = await this.#desk.request(this.#openPage.link, { method: 'POST' });
+    this.#note(`the old button gets the status ${status}:${wordsOfPage(text)}`);
+  }
+
   /** Submits the same form with a duration. */
   async usesLinkFor(person: string, duration: string): Promise<void> {
     const body = new URLSearchParams({ duration }).toString();

@@ -33,6 +33,7 @@ import { planOf, refusalText, type PlannedAction, type Situation } from './actio
 import { needsKnownPerson } from './addressee.ts';
 import { coverageOf } from './coverage.ts';
 import type { TokenProblem } from './verify.ts';
+import { worsenedAmong, worsenedText } from './worsened.ts';
 
 export interface AnswerModules {
   readonly node: Pick<NodeHandle, 'linearizableRead' | 'propose' | 'time' | 'view'>;
@@ -43,8 +44,8 @@ export interface AnswerModules {
 export interface Answer {
   /** The verified token of the notification. */
   readonly link: AckLink;
-  /** Limits the answer to the firing alerts that the person had before them, by their fingerprints. */
-  readonly isSeen?: (fingerprint: string) => boolean;
+  /** Limits the answer to the firing alerts that the page of the link has shown. Absent if the person saw only the message. */
+  readonly isSeen?: ((fingerprint: string) => boolean) | undefined;
   readonly action: PlannedAction;
   readonly channel: AnswerChannel;
   /** The answer's id at its service. The form of a link has none, because a person may submit it again on purpose. */
@@ -60,6 +61,8 @@ export interface Answer {
 }
 
 export interface Answered extends Reply {
+  /** Present if nothing changed because all firing alerts have got worse since the message. */
+  readonly isOutdated?: true;
   /** Present if the cluster has refused the commands. */
   readonly refusal?: Extract<Proposed, { readonly ok: false }>;
 }
@@ -75,6 +78,9 @@ export const TOKEN_REPLIES: Readonly<Record<TokenProblem, Reply>> = {
 };
 
 export const REPEATED: Reply = { result: 'repeated', text: 'This answer was already taken.' };
+
+/** The actions that keep pages back. */
+const QUIETING: readonly PlannedAction[] = ['acknowledge', 'take', 'silence', 'close'];
 
 /** A second Escalate by the same person on the same chat message within this time is a double tap. */
 const DOUBLE_TAP_MS = 5_000;
@@ -96,7 +102,12 @@ export async function takeAnswer(
   const id = answer.id === undefined ? undefined : answerKey(channel, answer.id);
   if (id !== undefined && get(state.answers, id) !== undefined) return REPEATED;
   const ofLink = await runInSlices(coverageOf(state, now, link));
-  const coverage = { ...ofLink, alerts: ofLink.alerts.filter(answer.isSeen ?? (() => true)) };
+  const mayMissNews = answer.isSeen === undefined && QUIETING.includes(action);
+  const worsened = await runInSlices(
+    worsenedAmong(state, mayMissNews ? ofLink.alerts : [], answer),
+  );
+  const isSeen = answer.isSeen ?? ((each: string) => !worsened.has(each));
+  const coverage = { ...ofLink, alerts: ofLink.alerts.filter(isSeen) };
   const author = answer.author ?? coverage.author;
   const principal: Principal = {
     actor: hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor,
@@ -110,10 +121,12 @@ export async function takeAnswer(
   const alerts = [...coverage.alerts, ...coverage.resolved];
   // Ask before planning, so that somebody who may not answer does not learn what has become of the alerts.
   const denied = mayAct(principal, action, { state, alerts, answered });
-  if (denied !== null) {
-    const text = refusalText(denied);
-    return id === undefined ? { result: 'unchanged', text } : recordAnswer(node, { id }, text);
-  }
+  const decline = (text: string): Reply | Promise<Reply> =>
+    id === undefined ? { result: 'unchanged', text } : recordAnswer(node, { id }, text);
+  if (denied !== null) return decline(refusalText(denied));
+  const warning = worsened.size === 0 ? '' : ` ${worsenedText(worsened.size)}`;
+  if (worsened.size > 0 && coverage.alerts.length === 0)
+    return { ...(await decline(`Nothing changed.${warning}`)), isOutdated: true };
   const situation: Situation = {
     state,
     now,
@@ -141,7 +154,7 @@ export async function takeAnswer(
   const text = await runInSlices(plan.reply(node.view().state, node.time().at));
   // An action that has only saved its comment as a note has not taken effect.
   const isDone = plan.commands.some(({ kind }) => kind !== 'note' || action === 'note');
-  return { result: isDone ? 'done' : 'unchanged', text };
+  return { result: isDone ? 'done' : 'unchanged', text: text + warning };
 }
 
 /**

@@ -104,7 +104,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   comment = form.value('comment').trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
   const isSeen = readSeen(form.value('seen'));
   const { alerts, inDip, isPaused } = await covered();
-  if (alerts.length > 0 && !alerts.some(isSeen))
+  if (isSeen !== undefined && alerts.length > 0 && !alerts.some(isSeen))
     return show(
       { problem: 'Nothing changed: the alerts have changed since you opened this page.' },
       409,
@@ -127,7 +127,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     );
   const terms = readAckForm((field) => form.value(field), clientTime(node));
   if (!terms.ok) return show({ problem: terms.message }, 400);
-  const { refusal, text } = await takeAnswer(modules, {
+  const { isOutdated, refusal, text } = await takeAnswer(modules, {
     link,
     isSeen,
     action: 'acknowledge',
@@ -139,6 +139,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     const { status } = refusalResponse(c, refusal);
     return show({ problem: `${refusal.message}; try again` }, status as ContentfulStatusCode);
   }
+  if (isOutdated) return show({ problem: text }, 409);
   if (inDip.length > 0)
     answerInDip = { hasEndedPause: isPaused, durationMs: terms.value.durationMs };
   return show(listsBundle ? { done: text } : 'posted');

@@ -6,7 +6,7 @@
 import type { Coverage } from '../../answers/coverage.ts';
 import { html, type Markup } from '../../template/markup.ts';
 
-/** A page with more alerts than this has no such field, and its buttons answer for all that the link covers. */
+/** A page with more alerts than this has no such field, and its buttons answer like the button of a push message. */
 export const SEEN_MAX = 2_000;
 
 /** The number of digits that the field has of each fingerprint. */
@@ -19,8 +19,9 @@ export function seenField({ alerts, resolved }: Coverage): Markup | string {
   return html`<input type="hidden" name="seen" value="${starts.join('.')}" />`;
 }
 
-/** Returns a test of whether the page had an alert. The button of a push message posts no such field, and passes all alerts. */
-export function readSeen(field: string): (fingerprint: string) => boolean {
+/** Returns a test of whether the page had an alert. Returns undefined without the field, as for the button of a push message. */
+export function readSeen(field: string): ((fingerprint: string) => boolean) | undefined {
+  if (field === '') return undefined;
   const starts = new Set(field.split('.'));
-  return (fingerprint) => field === '' || starts.has(fingerprint.slice(0, SEEN_DIGITS));
+  return (fingerprint) => starts.has(fingerprint.slice(0, SEEN_DIGITS));
 }
