@@ -33,6 +33,16 @@ export function isHostLabel(name: string, value: string): boolean {
   return HOST_LABELS.includes(name) && !SERVICE_ADDRESS.test(value);
 }
 
+/** Returns the port of an address, such as `:5432`, or the empty string. The port names a service of the machine. */
+export function portOf(address: string): string {
+  return /^(?:[^:]*|.*\])(:\d{1,5})$/.exec(address)?.[1] ?? '';
+}
+
+/** Whether an id is a path. Outside of a pod, such an id names a service, as in `/system.slice/cron.service`. */
+export function isPathId(name: string, value: string): boolean {
+  return ID_LABELS.includes(name) && value.includes('/');
+}
+
 /** Returns the same name for all pods of a workload, such as `web-0`. A name without a generated suffix stays as it is. */
 export function firstPodOf(pod: string): string {
   return pod.replace(POD_SUFFIX, '-0');
@@ -41,12 +51,21 @@ export function firstPodOf(pod: string): string {
 /** Returns the labels that an alert would also have if its problem occurred on another machine. */
 export function withoutMachine(labels: Labels): Labels {
   const kept: string[] = [];
+  const hasPod = labelValue(labels, 'pod') !== '';
   for (const [name, value] of labelPairs(labels)) {
     if (name === 'pod') kept.push(name, firstPodOf(value));
     else if (name === 'series') kept.push(name, seriesWithoutMachine(value));
-    else if (!isHostLabel(name, value) && !ID_LABELS.includes(name)) kept.push(name, value);
+    else if (isHostLabel(name, value)) kept.push(...withOnlyPort(name, value));
+    else if (!ID_LABELS.includes(name) || (isPathId(name, value) && !hasPod))
+      kept.push(name, value);
   }
   return kept;
+}
+
+/** Returns the label of a machine with its port as the value, or no label if it has no port. */
+function withOnlyPort(name: string, address: string): Labels {
+  const port = portOf(address);
+  return port === '' ? [] : [name, port];
 }
 
 function seriesWithoutMachine(series: string): string {
@@ -54,7 +73,10 @@ function seriesWithoutMachine(series: string): string {
   const elements = path
     .split('.')
     .map((element, i, all) => (HOST_FOLDERS.includes(all[i - 1] ?? '') ? '*' : element));
-  const otherTags = tags.filter((tag) => !isHostLabel(tag.split('=', 1)[0] ?? '', tag));
+  const otherTags = tags.flatMap((tag) => {
+    const [name = ''] = tag.split('=', 1);
+    return isHostLabel(name, tag) ? withOnlyPort(name, tag).join('=') || [] : tag;
+  });
   return [elements.join('.'), ...otherTags].join(';');
 }
 

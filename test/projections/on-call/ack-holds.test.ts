@@ -129,6 +129,9 @@ describe('the same problem on another machine', () => {
     ['mountpoint', '/tmp', '/var'],
     ['instance', 'https://wiki.example.com', 'https://shop.example.com'],
     ['instance', 'wiki:443', 'checkout:443'],
+    ['instance', 'db-1:6379', 'db-1:5432'],
+    ['series', 'up;instance=db-1:6379', 'up;instance=db-1:5432'],
+    ['id', '/system.slice/cron.service', '/system.slice/postgresql.service'],
     ['instance', 'example.com/wiki', 'example.com/shop'],
     ['pod', 'wiki-7d9f8b6c5d-x2k4l', 'checkout-7d9f8b6c5d-x2k4l'],
     ['pod', 'shop-cache', 'shop-proxy'],
@@ -140,6 +143,11 @@ describe('the same problem on another machine', () => {
     ['series', 'cpu;dc=fra;host=a', 'cpu;dc=ams;host=a'],
   ])('is not assumed: %s is %s or %s', ([name, a, b]) => {
     expect(isHeldAfter({ [name]: a }, { [name]: b })).toBe(false);
+  });
+
+  it('is held: the control group of a container differs with its pod', () => {
+    const [first, second] = [0, 1].map((i) => ({ pod: `db-${i}`, id: `/kubepods/pod${i}` }));
+    expect(isHeldAfter(first, second)).toBe(true);
   });
 
   it('is assumed for any other label in reducer version 11', () => {

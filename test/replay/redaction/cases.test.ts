@@ -47,7 +47,14 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
     const values = {
       pod: ['privat-x2k4l', 'privat-q8wzn', 'privat-db-0', 'privat-cache'],
       series: ['servers.privat-1.privat', 'servers.privat-2.privat', 'privat-1.privat'],
-      instance: ['privat-1:9100', 'privat-2:9100', 'privat-3:443', 'https://privat.example.com'],
+      instance: [
+        'privat-1:9100',
+        'privat-2:9100',
+        'privat-2:5432',
+        'privat-3:443',
+        'https://privat.example.com',
+      ],
+      id: ['/privat/cron', '/privat/db'],
     };
     for (const [name, [first, ...others]] of Object.entries(values)) {
       const labels = { alertname: `Privat${name}`, [name]: first };
@@ -56,7 +63,7 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
       desk.append({ kind: 'ack', alerts: [fingerprint(Object.entries(labels).flat())], ...terms });
       for (const value of others) desk.push({ ...labels, [name]: value });
     }
-    expect(desk.state.acks.size).toBe(6);
+    expect(desk.state.acks.size).toBe(7);
     return checkExport(desk, { from: from === 1 ? 1 : 9 });
   });
 

@@ -11,7 +11,13 @@ import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../co
 import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import { marksOf, senderOf, withMark, withSender } from '../../../../commands/input/senders.ts';
-import { firstPodOf, HOST_FOLDERS, isHostLabel } from '../../../../projections/alerts/machines.ts';
+import {
+  firstPodOf,
+  HOST_FOLDERS,
+  isHostLabel,
+  isPathId,
+  portOf,
+} from '../../../../projections/alerts/machines.ts';
 import {
   isPartial,
   type CaptureInPart,
@@ -83,11 +89,12 @@ export class Pseudonyms {
     return name;
   }
 
-  /** Builds a new pseudonym. A hold compares alerts by the form of a URL and of a pod's name, so these forms stay. */
+  /** Builds a new pseudonym. A hold compares alerts by ports, and by the form of a URL and of a pod's name, so these stay. */
   #inSameForm(kind: string, text: string, prefix: string, count: number): string {
     const name = `${prefix}-${count}`;
     if (!this.#hasHolds) return name;
-    if (isHostLabel(kind, '') && !isHostLabel(kind, text)) return `${name}/`;
+    if (isHostLabel(kind, text)) return name + portOf(text);
+    if (isHostLabel(kind, '') || isPathId(kind, text)) return `${name}/`;
     if (kind !== 'pod') return name;
     const first = firstPodOf(text);
     return first.endsWith('-0') ? `${this.of('workload', `${first}*`)}-${count}` : `pod${count}`;
