@@ -64,6 +64,8 @@ export const RULES = {
     since: 12,
     strip: (command) => (command.kind === 'intake' ? withoutFallMarks(command) : command),
   },
+  /** An alert that returns with a higher `senderRank` pages, even if an answer would have outlasted its dip. */
+  worseReturns: { since: 12 },
 
   // Channels and answers
   /**

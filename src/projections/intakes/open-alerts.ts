@@ -15,6 +15,7 @@ import {
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { withdrawAlert, type Withdrawal } from '../life-cycle/raised-alerts.ts';
+import { hasRule } from '../rules.ts';
 import type { Alert, Facts } from '../state.ts';
 import type { Origin } from '../tables/alerts.ts';
 import type { IntakeRow, OpenAlert } from '../tables/intakes.ts';
@@ -81,7 +82,11 @@ export function replaceWith(
 export function closeAlert(tx: Transaction, row: OpenAlert, withdrawal: Withdrawal): void {
   removeRow(tx, row);
   if (row.isDeferred) return endAlert(tx, alertOf(row), 'deferred', 'recovered');
-  withdrawAlert(tx, fingerprint(row.labels), { kind: 'intake' }, withdrawal);
+  const [key, { senderRank }] = [fingerprint(row.labels), row];
+  withdrawAlert(tx, key, { kind: 'intake' }, withdrawal);
+  if (senderRank === undefined || !hasRule(tx, 'worseReturns')) return;
+  if (tx.get('alerts', key)?.resolved === true)
+    tx.update('alerts', key, (alert) => void (alert.senderRank = senderRank));
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Renews an open alert: makes it page again although its labels stay the same. A trigger renews its alert if the sender
  * reports a new problem, because the close of the earlier problem was lost or never sent. It does so too if the sender
- * reports a higher severity that is no label.
+ * reports a higher severity that is no label, even after a short recovery.
  */
 
 import type { IntakeEvent } from '../../commands/input/intakes.ts';
@@ -42,6 +42,21 @@ export function* forgetAnswer(tx: Transaction, row: OpenAlert, keepsAck: boolean
   const key = fingerprint(row.labels);
   if (!keepsAck) endAck(tx, key, 'resolved');
   if (labelValue(row.labels, 'alertname') === row.intake) yield* endHolds(tx, [key]);
+}
+
+/** Whether `row` opens a resolved alert again, with a higher severity that is no label. */
+export function isWorseReturn(tx: Transaction, { labels, senderRank }: OpenAlert): boolean {
+  if (senderRank === undefined) return false;
+  return senderRank > (tx.get('alerts', fingerprint(labels))?.senderRank ?? Infinity);
+}
+
+/** Ends the acknowledgement and the holds that would cover a resolved alert when it returns. */
+export function* forgetAnswerInDip(tx: Transaction, row: OpenAlert): Steps<void> {
+  const key = fingerprint(row.labels);
+  tx.update('alerts', key, (alert) => {
+    if (alert.dip?.suspended !== undefined) delete alert.dip;
+  });
+  yield* endHolds(tx, [key]);
 }
 
 /** Makes a firing alert news to everybody who was notified of it, and lets its escalation start now. */

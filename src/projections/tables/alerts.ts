@@ -70,6 +70,8 @@ export interface Alert extends ByClientClock {
   readonly returnsSinceAck?: number;
   /** When the sender of an intake last reported a new or worse problem. The alert is news to whoever was told earlier. */
   readonly renewedAt?: number;
+  /** Present on a resolved alert of an intake: its last `senderRank`. A return with a higher rank pages. */
+  readonly senderRank?: number;
   /** Present on a firing alert that has paused an escalation by inhibiting its alerts. */
   readonly hasPausedEscalation?: true;
   /**

@@ -78,6 +78,32 @@ it('takes a later start for a repeat if it is from before the previous trigger, 
   expect(site.wait('1m').got('ana')).toHaveLength(1);
 });
 
+describe.each([
+  ['an acknowledgement for eight hours', BASE, 8 * 3_600_000],
+  ['a hold', HOLDING, null],
+])('an alert that flaps under %s', (_, base, durationMs) => {
+  function pagesAfterReturnWith(senderRank: number): readonly string[] {
+    const site = new Tools('file', [ZABBIX], base).sends('trigger', 'disk', { senderRank: 4 });
+    site.at('1:00').sends('close', 'disk').at('2:00').sends('trigger', 'disk', { senderRank: 4 });
+    acknowledged(site.at('7:00'), durationMs).sends('close', 'disk');
+    site.at('7:30');
+    const before = site.got().length;
+    site.sends('trigger', 'disk', { senderRank }).at('19:00');
+    return site
+      .got()
+      .slice(before)
+      .filter((line) => line.endsWith('push: disk'));
+  }
+
+  it("pages and climbs if it returns with a higher severity of the sender's own", () => {
+    expect(pagesAfterReturnWith(7)).toEqual(['7:30 ana-push: disk', '17:30 ben-push: disk']);
+  });
+
+  it.each([4, 2])('stays answered if it returns with the rank %i', (rank) => {
+    expect(pagesAfterReturnWith(rank).join()).not.toContain('ben');
+  });
+});
+
 describe('a change of the severity', () => {
   /** Returns the words at which ana is paged, if she acknowledges each page. */
   function pagedAt(words: readonly string[], intakes = GUIDE): string {

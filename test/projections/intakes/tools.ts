@@ -25,7 +25,7 @@ export const BASE = edited(
   ['  group_wait: 0s\n  group_interval: 1m\n', ''],
 );
 
-interface Sketch extends Partial<Pick<IntakeEvent, 'senderAt' | 'user'>> {
+interface Sketch extends Partial<Pick<IntakeEvent, 'senderAt' | 'senderRank' | 'user'>> {
   readonly intake?: string;
   readonly labels?: Record<string, string>;
   readonly annotations?: Record<string, string>;
@@ -75,6 +75,7 @@ export class Tools extends Site {
       url: '',
       senderAt,
       user,
+      ...(sketch.senderRank && { senderRank: sketch.senderRank }),
     };
     return this.append({ kind: 'intake', intake, format: 'opsgenie', events: [event] });
   }

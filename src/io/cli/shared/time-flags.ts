@@ -70,7 +70,8 @@ export function timeParser(role: Role): (text: string) => TimeFlag {
       throw new InvalidArgumentError('write a time after 1970.');
     const at = (zone: string, after: number): number => {
       if (time.kind === 'instant') return time.at;
-      if (time.kind === 'distance') return role === 'past' || role === 'from' ? now - time.ms : after + time.ms;
+      if (time.kind === 'distance')
+        return role === 'past' || role === 'from' ? now - time.ms : after + time.ms;
       // A time that the clocks skip means the moment at which they change. A time that they repeat has two instants.
       const instantsAt = (local: number): readonly [number, ...number[]] =>
         time.offsetMs === undefined
