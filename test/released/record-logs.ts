@@ -10,6 +10,8 @@
  * release cannot fold it.
  */
 
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, expect, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
@@ -21,7 +23,7 @@ import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { Checker } from '../simulator/checker.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { Desk } from '../support/scenario.ts';
-import { releasedBuild, type Release } from './builds.ts';
+import { buildFromGit, type Release } from './from-git.ts';
 import { loadFold, LOGS, rootsOf, statesOf, writeLogs, type PinnedLog } from './pinned-logs.ts';
 
 /** These limits keep the files small, and quick to fold. A property test plays hundreds of scenarios. */
@@ -42,9 +44,12 @@ vi.mock('../../src/projections/reducers.ts', async (original) => {
   return { ...(await original<object>()), ...newest };
 });
 
-const main = await releasedBuild(release, (reason?: unknown) => {
-  throw new Error(String(reason));
-});
+// No test runs yet, so the build cannot use a test's scratch folder.
+const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
+const main = await buildFromGit(path.dirname(TESTS), release, () => folder).finally(() =>
+  rm(folder, { recursive: true }),
+);
+if (main === null) throw new Error(`the history of this repository lacks the commit ${release}`);
 const released = await loadFold(path.resolve(main, '../../..'));
 
 /** The logs of the running test, by the object that writes each. */
