@@ -59,6 +59,14 @@ describe.each(['log', 'journal'])('from the %s', (source) => {
     expect((await run('incidents', ...range)).stderr).not.toContain('Tocsin saw nothing');
   });
 
+  it('replay and the sum of a report name an outage in which the range ends', async () => {
+    const range = ['--from', at('04:00'), '--to', at('06:00')];
+    expect((await run('replay', ...range)).stderr).toContain(OUTAGE);
+    expect((await run('report', ...range, '-o', 'md')).stdout).toMatch(/without a leader \| 1m35s/);
+    for (const end of ['04:59', '07:00'])
+      expect((await run('replay', '--to', at(end))).stderr).not.toContain(OUTAGE);
+  });
+
   it('a history names an outage during the breach, or just before it', async () => {
     expect(await story('during')).toContain(
       `${IN_STORY}: it was not running, or had no leader, for all or part of that time\n`,

@@ -34,6 +34,7 @@ import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
 import { linesOf, type Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
+import { outageNotes, Outages } from '../../replay/reader/outages.ts';
 import { listJournal } from '../../replay/journal/files.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import {
@@ -217,8 +218,9 @@ the whole log. With --from, it starts at the newest snapshot before that point.
 
 The timeline shows a reading only if it starts or ends a breach; other readings are just counted.
 A notification is one line, at the time of its outcome, and a repetition is counted in its first
-line. Decisions that found nothing new are left out. --what shows all events of its kinds, and
---full shows every event. JSON output has more fields; docs/schema/replay-1.json lists them.
+line. So are the further alerts of a storm. Decisions that found nothing new are left out. --what
+shows all events of its kinds, and --full shows every event. JSON output has more fields;
+docs/schema/replay-1.json lists them.
 
 With --against, the command compares two logs: A is the data-dir argument, and B is the other
 directory. It prints a line for each notification that only one side sent, with what the other side
@@ -311,10 +313,18 @@ async function replayRecording(
   const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
   if (problem !== null) return diagnostics.fail(EXIT.usage, problem);
   const unknown = clock.inWallTime([...run.unknown, ...unrecorded]);
+  // The row of an outage stands at its end, so the table lacks an outage in which the range ends.
+  const outages = new Outages();
+  if (run.leaderAfterRange !== null) outages.take([run.leaderAfterRange]);
+  await diagnostics.lines(outageNotes(outages.within(range, clock), zone));
   if (isVerbose ?? unknown.length > 0) await diagnostics.lines(recording.remarks);
   await diagnostics.lines(closingLines(run, tookMs(), { isVerbose, unknown, hasProof: true }));
   await diagnostics.lines(await journalNotes(run, recording));
   if (isNothing) await diagnostics.lines(['note: the filters exclude all events in the range']);
+  if (isNothing && filter.what?.has('page'))
+    await diagnostics.lines([
+      'hint: the kind page is a page by hand; --what outcome shows who was paged',
+    ]);
   return worstOf([exitOf(run), exitOfUnknown(unknown)]);
 }
 

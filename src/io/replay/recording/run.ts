@@ -75,6 +75,8 @@ export class Replay {
   entriesInRange = 0;
   /** The number of events in unknown parts that may or may not concern the selected alerts. */
   possiblyMatching = 0;
+  /** The first election after the range, if the replay has read it. The range may end in the outage before it. */
+  leaderAfterRange: TimelineEvent | null = null;
   readonly #unknown: Unknown[] = [];
   readonly #recording: Recording;
   readonly #options: ReplayOptions;
@@ -217,7 +219,10 @@ export class Replay {
   }
 
   *#filter(events: readonly TimelineEvent[]): Generator<TimelineEvent> {
-    for (const event of events) if (this.#isWanted(event)) yield event;
+    for (const event of events) {
+      if (this.#isWanted(event)) yield event;
+      else if (event.what === 'leader' && this.#isOver()) this.leaderAfterRange = event;
+    }
   }
 
   /**

@@ -19,6 +19,7 @@ import { noiseSection } from './noise.ts';
 import { attemptCount, type ReportedNotification } from './notifications.ts';
 import { omissionsOf } from './omissions.ts';
 import type { SectionContext } from './section-context.ts';
+import { outageMs } from '../reader/outages.ts';
 import type { Report } from './report.ts';
 import { ReportTimes, ticksOf } from './times.ts';
 import { nothingBlock, ROWS_MAX, table } from './tables.ts';
@@ -71,7 +72,13 @@ function notesSection({ notes }: Report): readonly Section[] {
 }
 
 function figuresOf({ report }: SectionContext): readonly Figure[] {
-  const { alerts, deferrals, notifications, withheld, withoutLeaderMs } = report.facts;
+  const { alerts, deferrals, notifications, withheld } = report.facts;
+  // The election that ends the last outage may lie after the range.
+  const unended = report.outages.filter(({ to }) => Date.parse(to) > report.facts.endedAt);
+  const withoutLeaderMs = unended.reduce(
+    (sum, each) => sum + outageMs(each),
+    report.facts.withoutLeaderMs,
+  );
   const fired = alerts.all.filter(({ firing }) => firing.length > 0);
   const firings = fired.reduce((sum, { firing }) => sum + firing.length, 0);
   const { delivered, undelivered } = notifications.totals;
