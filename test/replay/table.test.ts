@@ -6,7 +6,7 @@ import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
 import { configOf } from '../../src/projections/match/routing.ts';
 import { override } from '../support/schedules.ts';
-import { ask, deskWith, incident, recorded } from './incident.ts';
+import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
 
 const withoutIndex = (lines: readonly string[]) =>
   lines.map((line) => line.replace(/^\d+ \| /, ''));
@@ -132,6 +132,7 @@ test('a storm has one line for its page, which names the alert that --alert sele
   expect(all.lines.filter((line) => line.includes('web-pager'))).toEqual([
     expect.stringMatching(/HighCpu on \S+ and 299 more \| web-pager was notified/),
   ]);
+  expect(all.lines.length).toBeLessThan(20);
   expect(one.lines.at(-1)).toContain('HighCpu on servers.s77.cpu and 299 more');
 });
 
@@ -153,6 +154,48 @@ test.each([40, 80, 120])(
     const wrapped = await printed(columns);
 
     expect(wrapped.split('\n').filter((line) => line.length > columns)).toEqual([]);
-    expect(charactersOf(wrapped)).toBe(charactersOf(await printed()));
+    const whole = await printed();
+    const withOneDate = `2026-01-05 (UTC)${whole.replace(/^(\d+ +)2026-01-05T(\S+)\.000Z/gm, '$1$2')}`;
+    expect(charactersOf(wrapped)).toBe(charactersOf(columns < 120 ? withOneDate : whole));
   },
 );
+
+test('a storm takes a few lines, and hides no other alert', async () => {
+  const desk = deskWith().at('1:00');
+  for (let i = 0; i < 40; i++) desk.push({ alertname: 'Down', instance: `h${i}` });
+  desk.push({ alertname: 'Corrupt' }).at('3:00').push({ alertname: 'Down', instance: 'late' });
+  const folder = await recorded(desk);
+  const fired = async (...flags: string[]) =>
+    (await ask(replayCommand, folder, ...flags)).lines
+      .filter((line) => line.includes('| firing |'))
+      .map((line) => line.split(' | ')[3]);
+
+  expect(await fired()).toEqual([
+    ...[0, 1, 2, 3, 4].map((i) => `Down on h${i}`),
+    'Down on h5 and 34 more',
+    'Corrupt',
+    'Down on late',
+  ]);
+  expect(await fired('--what', 'firing')).toHaveLength(42);
+  expect(await fired('h30')).toEqual(['Down on h30']);
+});
+
+test('healthy pings are counted, until the heartbeat is overdue', async () => {
+  const desk = deskWith(`${FILE}heartbeats: [{name: sync, interval: 1m, grace: 1m}]`);
+  const ping = { kind: 'ping', heartbeat: 'sync', signal: 'success', exitStatus: null, output: '' };
+  for (const time of ['1:00', '2:00', '3:00', '9:00']) desk.at(time).append(ping);
+
+  const { lines } = await ask(replayCommand, await recorded(desk));
+
+  expect(withoutIndex(lines).filter((line) => line.includes('| ping |'))).toEqual([
+    '01:00 | ping | sync | success (×3, last at 03:00)',
+    '09:00 | ping | sync | success',
+  ]);
+});
+
+test.for([
+  [['--what', 'page'], '--what outcome shows who was paged'],
+  [['--alert', 'a'], 'give that word without --alert'],
+])('the first guess %j gets a hint', async ([flags, hint]) => {
+  expect((await ask(replayCommand, await recorded(incident()), ...flags)).talk).toContain(hint);
+});

@@ -116,16 +116,30 @@ const MEASURED_ROWS = 200;
 interface Row {
   readonly what: EventKind;
   readonly cells: readonly string[];
+  /** The date to print above the row. Present on the first row of a day, if the cells have only the time of day. */
+  readonly day?: string;
 }
+
+/** A narrower terminal gets each date only once, which leaves room for the name of the alert. */
+const FULL_TIME_WIDTH_MIN = 120;
 
 async function* tableLines(
   rows: AsyncIterable<Row>,
   options: PrintOptions,
 ): AsyncGenerator<string> {
+  const { width = 0 } = options;
+  const isNarrow = width >= WIDTH_MIN && width < FULL_TIME_WIDTH_MIN;
+  let lastDay = '';
   let waiting: Row[] | null = [];
   let widths: readonly number[] = [];
   for await (const { cells, what } of rows) {
-    const row = { what, cells: cells.map(cellText) };
+    let row: Row = { what, cells: cells.map(cellText) };
+    if (isNarrow) {
+      const time = cells[1] ?? '';
+      const day = `${time.slice(0, 10)} (UTC${time.slice(23).replace('Z', '')})`;
+      row = { what, cells: row.cells.with(1, time.slice(11, 19)), ...(day !== lastDay && { day }) };
+      lastDay = day;
+    }
     if (waiting === null) {
       yield rowLine(row, widths, options);
     } else if (waiting.push(row) === MEASURED_ROWS) {
@@ -147,13 +161,14 @@ function* firstLines(
 }
 
 function rowLine(
-  { cells, what }: Row,
+  { cells, day, what }: Row,
   widths: readonly number[],
   { isColored, width }: PrintOptions,
 ): string {
   const line = fitCells(cells, widths, width);
   const color = isColored ? COLORS[what] : undefined;
-  return color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
+  const colored = color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
+  return day === undefined ? colored : `${day}\n${colored}`;
 }
 
 /** The minimum useful width of the DETAIL column. If less width is left, each detail begins on a separate line. */

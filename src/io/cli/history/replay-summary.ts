@@ -187,7 +187,10 @@ function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Findings):
     return [`note: ${what} in the unknown part cannot be known`, ...possibly];
   }
   if (alertFilter.size > 0) return [];
-  return ['note: no matching alert fired in the replayed range'];
+  return [
+    'note: no matching alert fired in the replayed range',
+    'hint: to find an alert by its host, series or summary, give that word without --alert',
+  ];
 }
 
 /** Returns the last line, such as `replayed 12,345 entries (1,234,567 readings) in 1.2 s; 7 of 7 root hashes match`. */

@@ -41,7 +41,12 @@ export function parseEventKinds(text: string): Parsed<ReadonlySet<EventKind>> {
   const known = EVENT_KINDS.filter((kind) => words.includes(kind));
   const wrong = words.find((word) => !known.some((kind) => kind === word));
   if (wrong === undefined) return good(new Set(known));
-  return bad(`"${wrong}" is not a kind of event`, `write some of ${EVENT_KINDS.join(', ')}`);
+  const meant = EVENT_KINDS.find((kind) => wrong.length > 2 && kind.startsWith(wrong.slice(0, 4)));
+  const guess = meant === undefined ? '' : `; did you mean ${meant}?`;
+  return bad(
+    `"${wrong}" is not a kind of event${guess}`,
+    `write some of ${EVENT_KINDS.join(', ')}`,
+  );
 }
 
 /** The causes of muting. Each may be followed by a colon and its subject, as in `silence:ID`. */

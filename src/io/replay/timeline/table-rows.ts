@@ -8,6 +8,7 @@
 import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Replay } from '../recording/run.ts';
 import { isOnRoutes, SOURCE_KINDS } from '../story/definitions.ts';
+import { Bursts } from './bursts.ts';
 import type { EventFilter } from './event-filter.ts';
 import { mutedTexts, rowTexts, type RowText } from './row-texts.ts';
 import type { EventKind, TimelineEvent } from './timeline-event.ts';
@@ -68,6 +69,7 @@ class RowQueue {
   readonly #options: RowOptions;
   readonly #rows: QueuedRow[] = [];
   readonly #byKey = new Map<string, QueuedRow>();
+  readonly #bursts = new Bursts();
 
   constructor(options: RowOptions) {
     this.#options = options;
@@ -98,6 +100,7 @@ class RowQueue {
     const rows = this.#rows;
     // A full queue releases many rows at once, because each release moves all remaining rows.
     let count = rows.length > ROWS_MAX ? ROWS_MIN : 0;
+    if (count > 0) this.#bursts.clear();
     while (count < rows.length - kept && (rows[count]?.at ?? 0) <= at) count++;
     const released = rows.splice(0, count);
     for (const row of released)
@@ -126,7 +129,7 @@ class RowQueue {
   /** Adds a row, or counts the event in an earlier row. `id` names the notification whose outcome the row awaits. */
   #add(event: TimelineEvent, text: RowText, id: string): void {
     const { at, index } = event;
-    const key = repeatKeyOf(event, text);
+    const key = text.what === 'ping' && this.#isAskedFor('ping') ? '' : repeatKeyOf(event, text);
     const same = this.#byKey.get(key);
     if (same !== undefined && 'bundle' in event) return void (same.more += text.more + 1);
     const isDelivery = event.what === 'outcome' && event.result === 'delivered';
@@ -147,6 +150,7 @@ class RowQueue {
       isReplaceable: !isWaiting && !this.#isAskedFor(text.what),
       isReplaced: false,
     };
+    if (!this.#isAskedFor(text.what) && this.#bursts.count(event, row)) return;
     for (const each of row.keys) this.#byKey.set(each, row);
     // An event without an entry of its own, such as the end of a silence, can be older than the rows before it.
     const before = this.#rows.findLastIndex((each) => each.index < index || each.at <= at);
@@ -184,6 +188,8 @@ function repeatKeyOf(event: TimelineEvent, { detail, subject, what }: RowText): 
   if ('bundle' in event) return `${what} ${event.bundle} ${event.index}`;
   if (event.what === 'intakeEvent') return `${what} ${subject} ${event.id}`;
   if (event.what === 'intakeRefusal') return `${what} ${subject}`;
+  // An overdue heartbeat takes the key of its pings, so the next ping gets a new row.
+  if (event.what === 'ping' || event.what === 'overdue') return `ping ${event.heartbeat}`;
   if (what === 'withhold' && 'muted' in event)
     return `${event.integration} ${event.group} ${detail}`;
   if (event.what === 'attempt' && !event.possibleDuplicate) return '';
