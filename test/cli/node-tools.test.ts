@@ -136,3 +136,34 @@ test.for([
   expect(stderr.text).toContain(`error: ${problem}`);
   expect(stdout.text).toBe('');
 });
+
+/** Returns what a tool prints about the recorded incident, for a client whose terminal has 80 columns. */
+async function printedOn80Columns(line: string) {
+  const desk = incident();
+  const node = { directory: await recorded(desk), lastIndex: desk.log.length, columns: 80 };
+  const lines = (await runTool(line.split(' '), node).text()).trim().split('\n');
+  const joined = (key: string) => lines.map((each) => JSON.parse(each)[key] ?? '').join('');
+  return { out: joined('out'), err: joined('err') };
+}
+
+test.for(['incidents', 'noise', 'config log'])("%s fits the client's terminal", async (tool) => {
+  const lines = (await printedOn80Columns(tool)).out.trim().split('\n');
+
+  expect(lines.length).toBeGreaterThan(1);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+});
+
+test('on a narrow terminal, replay gives the date once', async () => {
+  const { out } = await printedOn80Columns('replay --what firing --tz Europe/Berlin');
+
+  expect(out.match(/2026-01-05.*/g)).toEqual(['2026-01-05 (UTC+01:00)']);
+  expect(out).toMatch(/ 01:01:10 +firing +HighCpu on servers.a.cpu/);
+});
+
+test('incidents marks an incident whose first pages lie before the range', async () => {
+  const { err, out } = await printedOn80Columns('incidents HighCpu --from 2026-01-05T00:03:00Z');
+  const [hint] = /--from [^)]+/.exec(err);
+
+  expect(out).toContain('…');
+  expect((await printedOn80Columns(`incidents HighCpu ${hint}`)).out).not.toContain('…');
+});

@@ -192,7 +192,9 @@ async function log(
     }
     stateBefore = rest.state;
   }
-  await out.lines(listLines('configurations', COLUMNS, withLocalTimes(rows, flags), format));
+  await out.lines(
+    listLines('configurations', COLUMNS, withLocalTimes(rows, flags), format, out.columns),
+  );
   await diagnostics.lines(unknown.map((sentence) => `unknown: ${sentence}`));
   // The list has every configuration that this member has applied, so the unrecorded times do not change the exit code.
   const unrecorded = recording.clock.inWallTime(recording.unrecorded);

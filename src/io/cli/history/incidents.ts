@@ -5,6 +5,7 @@
  */
 
 import { Command } from 'commander';
+import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
@@ -67,6 +68,8 @@ export function incidentsCommand(io: CommandIo): Command {
     const run = async (recording: Recording, range: Range): Promise<ExitCode> => {
       const selector =
         words === undefined ? null : await selectorOf(words, recording, range, io.stderr);
+      if (selector === EXIT.refused)
+        await new Output(io.stderr).lines(['hint: --text also searches descriptions and notes']);
       if (typeof selector === 'number') return selector;
       const named = selector === null ? [] : [valueOf(parseAlertQuery(selector))];
       const alerts = [...terms.value.alerts, ...named];
@@ -79,7 +82,8 @@ export function incidentsCommand(io: CommandIo): Command {
 const HELP = `${POINT_HELP}
 
 An incident is one firing of an alert, dips included. The newest incident comes first.
-PAGED names the people whose page was delivered, and marks an unconfirmed page with "?".
+PAGED names the people whose page was delivered, and marks an unconfirmed page with "?". It
+begins with "…" if the incident began before the range, and so may have had earlier pages.
 NOTE is the newest note or comment; -o json has the earlier notes too.
 Without --tz, --hour and --weekday follow the time zone of the paged person's schedule.
 
@@ -119,12 +123,24 @@ async function printIncidents(
   const findings = findingsOf(reader);
   progress.clear();
   const columns = incidentColumns(terms.zone ?? null, output === 'csv');
-  await new Output(stdout).lines(listLines('incidents', columns, incidents, output));
+  await new Output(stdout).lines(
+    listLines('incidents', columns, incidents, output, stdout.columns),
+  );
   const cut = `note: only the newest ${incidents.length} of ${count} incidents are listed; narrow the search, or raise --limit`;
   await new Output(stderr).lines([
     ...(count > incidents.length ? [cut] : []),
+    ...carriedNotes(incidents, output),
     ...outageNotes(reader.outages, terms.zone ?? null),
     ...closingLines(findings, performance.now() - began, { isVerbose }),
   ]);
   return exitOf(findings);
+}
+
+/** Returns a note that explains the mark of the incidents which began before the range. */
+function carriedNotes(incidents: readonly IncidentAnswer[], output: Format): readonly string[] {
+  const oldest = incidents.findLast(({ isCarried }) => isCarried);
+  if (oldest === undefined || !['table', 'wide', 'md'].includes(output)) return [];
+  return [
+    `note: an incident with "…" began before the range, and its earlier pages and notes are left out (hint: --from ${oldest.startedAt})`,
+  ];
 }

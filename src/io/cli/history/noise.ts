@@ -128,7 +128,7 @@ async function printNoise(
   const hasPeople = noise.rows.some(({ pages }) => pages !== undefined);
   const shown = columnsFor(by, hasPeople);
   const columns = output === 'csv' ? [...shown, ...shown.flatMap(secondsColumnOf)] : shown;
-  await new Output(stdout).lines(listLines('noise', columns, noise.rows, output));
+  await new Output(stdout).lines(listLines('noise', columns, noise.rows, output, stdout.columns));
   await new Output(stderr).lines(outageNotes(reader.outages, tz ?? null));
   await new Output(stderr).lines(closingLines(findings, performance.now() - began, { isVerbose }));
   return exitOf(findings);

@@ -21,7 +21,7 @@ import { readReview } from '../../replay/review/review.ts';
 import { csvLines, terminalCells, type Cells } from '../../replay/review/tables.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { cellText, outputOption, terminalLines, terminalWidth } from '../shared/render-table.ts';
+import { cellText, outputOption, terminalLines } from '../shared/render-table.ts';
 import { POINT_HELP, rangeOf, sentenceOf, zoneOption, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
@@ -117,7 +117,7 @@ async function printReview(
   const findings = findingsOf(read.value.reader);
   if (output === 'json') await out.lines([JSON.stringify(review, null, 2)]);
   else if (output === 'csv') await out.lines(csvLines(review, table ?? 'people'));
-  else await out.lines(textLines(review, table));
+  else await out.lines(textLines(review, table, stdout.columns));
   const { damages, proof, unreadable } = findings;
   await diagnostics.lines([
     ...damages.map((damage) => `damaged: ${damage}`),
@@ -134,7 +134,11 @@ async function printReview(
 const ONLY_URGENT =
   'A review counts only the incidents of urgent escalations. tocsin incidents and tocsin noise show all firings.';
 
-function textLines(review: Review, only: ReviewTable | undefined): readonly string[] {
+function textLines(
+  review: Review,
+  only: ReviewTable | undefined,
+  width: number | undefined,
+): readonly string[] {
   const { periods, summary, team, zone } = review;
   const tables = REVIEW_TABLES.filter((each) =>
     only === undefined ? each in HEADINGS : each === only,
@@ -152,14 +156,18 @@ function textLines(review: Review, only: ReviewTable | undefined): readonly stri
     ...(summary.current?.incidents === 0 ? [ONLY_URGENT] : []),
     ...dominantDayLines(review, 'previous'),
     ...tables.flatMap((table) => {
-      const lines = tableLines(review, table);
+      const lines = tableLines(review, table, width);
       return lines.length === 0 ? [] : ['', ...(only ? [] : [HEADINGS[table] ?? '']), ...lines];
     }),
   ];
 }
 
 /** Returns the lines of a table, or no line if it has no rows. */
-function tableLines(review: Review, table: ReviewTable): readonly string[] {
+function tableLines(
+  review: Review,
+  table: ReviewTable,
+  width: number | undefined,
+): readonly string[] {
   const cells = terminalCells(review, table);
   // These tables have many figures and few rows, so each figure gets a line.
   const [titles = [], ...rows] =
@@ -168,7 +176,7 @@ function tableLines(review: Review, table: ReviewTable): readonly string[] {
     title: table === 'teams' && i > 0 ? cellText(title) : title.toUpperCase().replace(' ', '-'),
     text: (row: readonly string[]) => row[i] ?? '',
   }));
-  return cells.length === 1 ? [] : terminalLines(columns, rows, terminalWidth());
+  return cells.length === 1 ? [] : terminalLines(columns, rows, width);
 }
 
 /** Swaps the rows and the columns of a table. */

@@ -27,7 +27,7 @@ export class OutputFailed extends Error {
 const BLOCK_CHARACTERS = 16_384;
 
 export class Output {
-  readonly #stream: Writable & { readonly isTTY?: boolean };
+  readonly #stream: Writable & { readonly isTTY?: boolean; readonly columns?: number };
   readonly #beforeWrite: () => void;
   #error: NodeJS.ErrnoException | null = null;
 
@@ -40,6 +40,11 @@ export class Output {
     stream.on('error', (error) => {
       this.#error ??= error;
     });
+  }
+
+  /** The width of the terminal, or undefined if the output goes elsewhere. */
+  get columns(): number | undefined {
+    return this.#stream.columns;
   }
 
   /** True when the reader has closed the stream. */

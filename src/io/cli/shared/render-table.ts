@@ -116,12 +116,16 @@ function joinCells(cells: readonly string[], widths: readonly number[]): string 
     .trimEnd();
 }
 
-/** Returns the lines of a list in the given format. `name` is the name of the list's JSON document. */
+/**
+ * Returns the lines of a list in the given format. `name` is the name of the list's JSON document. A tool that can run
+ * inside a node must pass the `width` of its client's terminal.
+ */
 export function listLines<Name extends ListName, Row extends ListRow<Name>>(
   name: Name,
   columns: readonly Column<Row>[],
   rows: readonly Row[],
   format: Format,
+  width: number | undefined = terminalWidth(),
 ): readonly string[] {
   switch (format) {
     case 'json':
@@ -129,7 +133,7 @@ export function listLines<Name extends ListName, Row extends ListRow<Name>>(
     case 'jsonl':
       return rows.map((row) => JSON.stringify(row));
     case 'table':
-      return terminalLines(columns, rows, terminalWidth());
+      return terminalLines(columns, rows, width);
     case 'wide':
       return tableLines(columns, rows);
     case 'csv':

@@ -19,7 +19,7 @@ export function incidentColumns(zone: string | null, isCsv: boolean): readonly I
     { title: 'LASTED', text: ({ endedAt, startedAt }) => spanBetween(startedAt, endedAt) },
     { title: 'END', text: ({ ending }) => ending ?? 'still fires' },
     { title: 'ALERT', text: ({ title }) => title },
-    { title: 'PAGED', text: pagedText },
+    { title: 'PAGED', text: (incident) => pagedText(incident, !isCsv && incident.isCarried) },
     { title: 'ANSWER', text: ({ answer }) => answer },
     {
       title: 'TO-ACK',
@@ -49,10 +49,10 @@ function msBetween(from: string, to: string | null): number | null {
   return to === null ? null : Math.max(0, Date.parse(to) - Date.parse(from));
 }
 
-function pagedText({ pages }: IncidentAnswer): string {
+function pagedText({ pages }: IncidentAnswer, mayLackPages: boolean): string {
   const delivered = pages.filter(({ result }) => result === 'delivered');
   const names = pages.map(({ person }) =>
     delivered.some((page) => page.person === person) ? person : `${person}?`,
   );
-  return [...new Set(names)].join(', ');
+  return [...(mayLackPages ? ['…'] : []), ...new Set(names)].join(', ');
 }
