@@ -1,6 +1,9 @@
 /** `tocsin snapshot` speaks of alerts, series and people, and not of ids and numbers. */
 
 import { describe, expect, it } from 'vitest';
+import { redactedConfig } from '../../src/io/cli/snapshot/snapshot-redact.ts';
+import { fileConfigOf } from '../../src/projections/definitions/lists.ts';
+import { configOf } from '../../src/projections/match/routing.ts';
 import { describeChanges } from '../../src/io/cli/snapshot/snapshot-sentences.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { TABLES } from '../../src/projections/tables.ts';
@@ -198,4 +201,46 @@ it('tocsin snapshot tables has a sentence for each table', async () => {
   expect((await inProcess('snapshot', 'tables', '.')).stdout).toBe(stdout);
   for (const name of Object.keys(TABLES))
     expect(stdout).toMatch(new RegExp(`^${name} +[A-Z].*\\.$`, 'm'));
+});
+
+describe('a configuration with a secret, and with definitions of the API', () => {
+  const withUrl = (url: string) => {
+    const model = config({});
+    const settings = JSON.stringify({ url });
+    const receivers = model.receivers.map((each) => ({
+      ...each,
+      integrations: each.integrations.map((one) => ({ ...one, settings })),
+    }));
+    return { ...model, receivers };
+  };
+  const newDesk = () =>
+    new Desk({ config: withUrl('http://chat.example/hush1') }).append(define(put(check())));
+
+  it.each([
+    ['hush1', false],
+    ['hush2', true],
+  ])('has other integrations after a reload with %s: %s', async (token, isChanged) => {
+    const desk = newDesk();
+    const from = desk.log.length;
+    const run = await around(desk, () =>
+      desk
+        .push(A)
+        .config(withUrl(`http://chat.example/${token}`))
+        .push(A),
+    );
+    for (const points of [[], [String(from + 1), String(from + 2)]]) {
+      const { stdout } = await run('diff', ...points);
+      expect(stdout).toContain('tocsin.yml was applied');
+      expect(stdout.includes('other integrations')).toBe(isChanged);
+      expect(stdout).not.toContain('hush');
+    }
+  });
+
+  it('is not mixed up with its redacted copy', () => {
+    const original = structuredClone(configOf(newDesk().state));
+    const files = [redactedConfig(original, () => ''), original].map(({ command }) =>
+      JSON.stringify(fileConfigOf(command.config)),
+    );
+    expect(files.map((text) => text.includes('hush'))).toEqual([false, true]);
+  });
 });

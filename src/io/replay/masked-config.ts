@@ -1,7 +1,7 @@
 /** Knows which fields of a parsed configuration can hold secrets. The journal and the snapshot tools mask these fields. */
 
-import type { Config } from '../../commands/config/config.ts';
 import type { Steps } from '../../projections/store/steps.ts';
+import type { Defined, MergedConfig } from '../../projections/tables/config.ts';
 
 export interface ConfigMasks {
   /** Masks a whole value. The hash of a key is masked too, because a weak key could be guessed from its hash. */
@@ -13,17 +13,18 @@ export interface ConfigMasks {
 
 /** `cache` holds the masked form of each list and item, so that an unchanged list or item is masked only once. */
 export function* maskedConfig(
-  config: Config,
+  config: MergedConfig,
   { secret, settings, url }: ConfigMasks,
   cache = new WeakMap<object, object>(),
-): Steps<Config> {
-  const { heartbeats, hostedGraphite, intakes, monitors, receivers } = config;
+): Steps<MergedConfig> {
+  const { defined, heartbeats, hostedGraphite, intakes, monitors, receivers } = config;
   const { graphiteUrl, prefix } = hostedGraphite ?? {};
   const withoutKey = ({ keyHash }: { keyHash: string }) => ({
     keyHash: keyHash && secret(keyHash),
   });
   return {
     ...config,
+    ...(defined && { defined: withOwnCounts(defined, cache) }),
     receivers: yield* maskedList(receivers, cache, ({ integrations }) => ({
       integrations: integrations.map((each) => ({
         ...each,
@@ -47,6 +48,17 @@ export function* maskedConfig(
       },
     }),
   };
+}
+
+/**
+ * Copies `ofFile`, because `fileConfigOf` uses that object as the key of its cache. With a shared key, the masked
+ * configuration could get the original's secrets, and the original could get the masks.
+ */
+function withOwnCounts(defined: Defined, cache: WeakMap<object, object>): Defined {
+  const { ofFile } = defined;
+  if (!cache.has(ofFile)) cache.set(ofFile, { ...ofFile });
+  if (!cache.has(defined)) cache.set(defined, { ...defined, ofFile: cache.get(ofFile) });
+  return cache.get(defined) as Defined;
 }
 
 /** Returns the items with the fields that `maskedFields` returns for each item. */

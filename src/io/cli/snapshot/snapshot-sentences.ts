@@ -69,7 +69,12 @@ interface Sides<Row> {
 }
 
 /** Returns the sentences about a row. No sentence means bookkeeping, and null means that the changed fields are listed. */
-type Describe<Row> = (row: Sides<Row>, names: StateNames, to: State) => readonly string[] | null;
+type Describe<Row> = (
+  row: Sides<Row>,
+  names: StateNames,
+  to: State,
+  from: State,
+) => readonly string[] | null;
 
 /** The tables that have sentences of their own. The sentences are printed in this order. */
 const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> } = {
@@ -135,10 +140,11 @@ const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> 
     );
     return old && now && old !== now ? [`on call in ${key}: ${old} → ${now}`] : null;
   },
-  config: ({ after, before }) => {
+  config: ({ after, before }, _, { config: now }, { config: old }) => {
     // A change through the API keeps the index, and shows in the table `definitions`.
     if (!after || before?.index === after.index) return [];
-    const changes = before ? changesBetween(before.command, after.command) : [];
+    // The rows are redacted, so only the states show that a secret has changed. No sentence has the secret itself.
+    const changes = old && now ? changesBetween(old.command, now.command) : [];
     const { origin } = after.command;
     return [`${origin} was applied`, ...changes].map((text) => `configuration: ${text}`);
   },
@@ -220,7 +226,7 @@ export function describeChanges(
     const rows = (byTable.get(table) ?? []).toSorted((a, b) => Number(a.key) - Number(b.key));
     for (const change of rows) {
       if (table === 'series' && change.change !== 'unreadable') continue;
-      const own = sentencesOf(change, names, to);
+      const own = sentencesOf(change, names, to, from);
       const [a, b] = [phasesIn(change, change.before, from), phasesIn(change, change.after, to)];
       if (own.length > 0) sentences.push([...own]);
       else if (isSameData(a, b)) bookkeeping.push(change);
@@ -230,12 +236,12 @@ export function describeChanges(
   return { sentences: sentences.flat(), bookkeeping, names };
 }
 
-function sentencesOf(change: Change, names: StateNames, to: State): readonly string[] {
+function sentencesOf(change: Change, names: StateNames, to: State, from: State): readonly string[] {
   const { after, before, key, pages, table } = change;
   if (pages !== undefined) return [`${table}: ${counted(pages, 'page')} cannot be compared`];
   if (BOOKKEEPING.has(table)) return [];
   const describe = DESCRIBERS[table as TableName] as Describe<unknown> | undefined;
-  const own = describe?.(change, names, to) ?? null;
+  const own = describe?.(change, names, to, from) ?? null;
   if (own !== null) return own;
   const subject = key === table ? table : `${table} ${names.key(table, key)}`;
   if (after === undefined) return [`${subject}: removed`];

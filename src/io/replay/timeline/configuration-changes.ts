@@ -336,6 +336,7 @@ function* listChanges(
 const HIDDEN_FIELDS = new Set([
   'integrations',
   'settings',
+  'params',
   'parts',
   'rotations',
   'annotations',
