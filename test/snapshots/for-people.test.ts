@@ -244,3 +244,22 @@ describe('a configuration with a secret, and with definitions of the API', () =>
     expect(files.map((text) => text.includes('hush'))).toEqual([false, true]);
   });
 });
+
+it('diff has one sentence for many alerts with the same name and change', async () => {
+  const desk = new Desk({ config: onCall() });
+  const run = await around(desk, () => {
+    for (const host of 'abcde') ack(desk.push({ ...A, host }), { ...A, host }, 'ana');
+  });
+  const { stdout } = await run('diff');
+  expect(stdout).toMatch(/^A ×5: ok → firing \(a, b, c and 2 more; .*\nA ×5: acknowledged by ana/);
+  for (const flag of ['-owide', '--where=A'])
+    expect((await run('diff', flag)).stdout).toContain('A on e: ok → firing\n');
+});
+
+it("diff counts the hash of a member's configuration as bookkeeping", () => {
+  const [before, after] = [{ configHash: 'a' }, { configHash: 'b' }];
+  const changes = [{ change: 'changed', table: 'members', key: 'n1', before, after }] as const;
+  expect(describeChanges(changes, [INITIAL_STATE, INITIAL_STATE], null).bookkeeping).toEqual(
+    changes,
+  );
+});

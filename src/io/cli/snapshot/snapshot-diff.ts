@@ -135,7 +135,10 @@ async function printChanges(
     await session.out.lines(listLines('changes', columns, changes, format));
     return;
   }
-  const described = describeChanges(changes, await states(), clock.zone, filter.hasNamedTables);
+  const described = describeChanges(changes, await states(), clock.zone, {
+    lacksTables: filter.hasNamedTables,
+    listsAll: format === 'wide' || filter.selects,
+  });
   await session.out.lines(diffLines(changes, described, { filter, format, summary }));
 }
 

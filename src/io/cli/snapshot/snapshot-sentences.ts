@@ -7,6 +7,7 @@
 
 import { actorText } from '../../../commands/actor.ts';
 import { singular } from '../../../commands/config/definitions.ts';
+import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { isSameData } from '../../../log/codec.ts';
 import { groupBy } from '../../../projections/store/collections.ts';
@@ -54,6 +55,7 @@ const ROUTINE_FIELDS: Readonly<Partial<Record<string, RegExp>>> = {
   intakes: /^(open|lastEvent)\b/,
   senders: /^(heardAt|since|holdsUntil|readyAt|wakeAt)\b/,
   alertingRules: /^(evaluatedAt|clock|hasMore|tookMs|generatorUrl|resultAt|wakeAt|sets)\b/,
+  members: /^configHash\b/,
   polls: /^polledAt\b/,
   scheduleWatches:
     /^(version|reviewAt|announced|changes|notices|beforeEdit|duty\.(changesAt|told))\b/,
@@ -201,13 +203,14 @@ const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> 
 
 /**
  * Describes `changes`. Of the two states, only the tables in `NAMING_TABLES` are read. `lacksTables` says that `changes`
- * covers only some tables, so an alert that seems ok may have been pending.
+ * covers only some tables, so an alert that seems ok may have been pending. `listsAll` gives each alert its own
+ * sentence, even if many alerts have the same change.
  */
 export function describeChanges(
   changes: readonly Change[],
   [from, to]: readonly [State, State],
   zone: string | null,
-  lacksTables = false,
+  { lacksTables = false, listsAll = false } = {},
 ): Described {
   const [old, now] = [phasesOf(changes, 'before', from), phasesOf(changes, 'after', to)];
   const alerts = new Map([...old, ...now].map(([key, [labels]]) => [key, labels]));
@@ -216,10 +219,12 @@ export function describeChanges(
     const after = now.get(key)?.[1];
     const before = old.get(key)?.[1] ?? (lacksTables && after === 'firing' ? 'not firing' : 'ok');
     const end = before === 'firing' ? endingText(get(to.alerts, key)) : 'ok';
-    return before === after ? [] : [`${names.alert(key)}: ${before} → ${after ?? end}`];
+    return before === after
+      ? []
+      : [{ key, text: `${names.alert(key)}: ${before} → ${after ?? end}` }];
   });
   const byTable = groupBy(changes, ({ table }) => table);
-  const sentences = [phases.sort()];
+  const sentences = [phases.sort((a, b) => (a.text < b.text ? -1 : 1))];
   const bookkeeping: Change[] = [];
   for (const table of new Set([...Object.keys(DESCRIBERS), ...byTable.keys()])) {
     // The keys of notifications and audit events are numbers in the order of the log.
@@ -228,12 +233,43 @@ export function describeChanges(
       if (table === 'series' && change.change !== 'unreadable') continue;
       const own = sentencesOf(change, names, to, from);
       const [a, b] = [phasesIn(change, change.before, from), phasesIn(change, change.after, to)];
-      if (own.length > 0) sentences.push([...own]);
+      if (own.length > 0) sentences.push(own.map((text) => ({ key: change.key, text })));
       else if (isSameData(a, b)) bookkeeping.push(change);
     }
   }
-  sentences.push(seriesSentences(byTable.get('series') ?? []));
-  return { sentences: sentences.flat(), bookkeeping, names };
+  const labelsOf = (key: string): Labels | undefined =>
+    alerts.get(key) ?? (get(to.alerts, key) ?? get(from.alerts, key))?.labels;
+  const all = sentences.flat();
+  const texts = listsAll ? all.map(({ text }) => text) : mergeAlike(all, names, labelsOf);
+  return {
+    sentences: [...texts, ...seriesSentences(byTable.get('series') ?? [])],
+    bookkeeping,
+    names,
+  };
+}
+
+/** If more alerts of one name have the same change, they share a sentence, which names this many alerts. */
+const ALERTS_NAMED_MAX = 3;
+
+/** Merges the sentences that say the same about many alerts of one name. `key` is the key of the described row. */
+function mergeAlike(
+  sentences: readonly { readonly key: string; readonly text: string }[],
+  names: StateNames,
+  labelsOf: (key: string) => Labels | undefined,
+): readonly string[] {
+  const parts = sentences.map(({ key, text }) => {
+    const [title, name] = [names.alert(key), labelValue(labelsOf(key) ?? [], 'alertname')];
+    const change = name !== '' && text.startsWith(`${title}: `) ? text.slice(title.length) : null;
+    return { text, name, change, place: title.replace(`${name} on `, '') };
+  });
+  const groups = groupBy(parts, (part) => (part.change === null ? part : part.name + part.change));
+  return [...groups.values()].flatMap((alike) => {
+    const [first] = alike;
+    if (first === undefined || alike.length <= ALERTS_NAMED_MAX)
+      return alike.map(({ text }) => text);
+    const places = alike.slice(0, ALERTS_NAMED_MAX).map(({ place }) => place);
+    return `${first.name} ×${alike.length}${first.change} (${listText(places, alike.length)}; -o wide lists all)`;
+  });
 }
 
 function sentencesOf(change: Change, names: StateNames, to: State, from: State): readonly string[] {
