@@ -263,3 +263,13 @@ it("diff counts the hash of a member's configuration as bookkeeping", () => {
     changes,
   );
 });
+
+it('takes points as --at, --from and --to, but not twice', async () => {
+  const run = await aMinuteInWhichAnAlertFires();
+  expect(await run('show', '--at', '3')).toEqual(await run('show', '3'));
+  expect(await run('diff', '--from', '2', '--to', '4')).toEqual(await run('diff', '2', '4'));
+  expect(await run('diff', '--from', '2', '4')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--from cannot be combined with the argument 4'),
+  });
+});

@@ -19,6 +19,9 @@ import { verifyCommand } from './snapshot-verify.ts';
 
 interface Flags extends ZoneFlag, FilterFlags {
   readonly output: Format;
+  readonly at?: string;
+  readonly from?: string;
+  readonly to?: string;
   readonly path?: string;
   readonly verbose?: true;
 }
@@ -61,6 +64,7 @@ export function snapshotCommand({
   )
     .argument('<data-dir>', DATA_DIR)
     .argument('[point]', WHICH, 'latest')
+    .option('--at <point>', 'the same as the argument [point]')
     .addOption(
       new Option(
         '--path <page>',
@@ -68,8 +72,9 @@ export function snapshotCommand({
       ).conflicts(FILTERS),
     )
     .addOption(zoneOption())
-    .action(async (dataDir: string, index: string, flags: Flags) => {
-      const { output: format, path = null } = flags;
+    .action(async (dataDir: string, point: string, flags: Flags) => {
+      refuseRepeatedPoints(show, ['at']);
+      const { at: index = point, output: format, path = null } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, show)];
       finish(await showCommand({ dataDir, index, path, filter, format, clock }, ioFor(flags)));
     });
@@ -80,9 +85,12 @@ export function snapshotCommand({
     .argument('<data-dir>', DATA_DIR)
     .argument('[from]', WHICH, 'previous')
     .argument('[to]', WHICH, 'latest')
+    .option('--from <point>', 'the same as the argument [from]')
+    .option('--to <point>', 'the same as the argument [to]')
     .addOption(zoneOption())
-    .action(async (dataDir: string, from: string, to: string, flags: Flags) => {
-      const { output: format } = flags;
+    .action(async (dataDir: string, first: string, second: string, flags: Flags) => {
+      refuseRepeatedPoints(diff, ['from', 'to']);
+      const { from = first, output: format, to = second } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, diff)];
       finish(await diffCommand({ dataDir, from, to, filter, format, clock }, ioFor(flags)));
     });
@@ -102,6 +110,17 @@ export function snapshotCommand({
     (parent, each) => parent.addCommand(each),
     new Command('snapshot').addHelpText('after', HELP),
   );
+}
+
+/** Exits with a usage error if a point is given as an argument and as a flag. `flags` is in the order of the arguments. */
+function refuseRepeatedPoints(command: Command, flags: readonly string[]): void {
+  for (const [i, flag] of flags.entries()) {
+    const argument = command.args[i + 1];
+    if (argument !== undefined && command.getOptionValue(flag) !== undefined)
+      command.error(
+        `error: --${flag} cannot be combined with the argument ${argument} (hint: give all points as flags, or all as arguments)`,
+      );
+  }
 }
 
 const DATA_DIR = 'data directory of a node, the snapshot store inside it, or a backup file';
