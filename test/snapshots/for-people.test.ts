@@ -273,3 +273,15 @@ it('takes points as --at, --from and --to, but not twice', async () => {
     stderr: expect.stringContaining('--from cannot be combined with the argument 4'),
   });
 });
+
+it.each([['show'], ['show', 'now'], ['diff']])(
+  '%s says how it has read a --where that matches nothing',
+  async (name, ...point) => {
+    const run = await aMinuteInWhichAnAlertFires();
+    const meant = 'series="servers.web1.cpu"';
+    expect((await run(name, ...point, '--where', 'web1')).stderr).toContain(
+      `alertname="web1", which matches no alert (hint: write --where '${meant}')`,
+    );
+    expect((await run(name, ...point, '--where', meant)).stderr).not.toContain('--where');
+  },
+);

@@ -129,6 +129,7 @@ async function printChanges(
 ): Promise<void> {
   const [from, to] = ends.map(({ at, index }) => `entry ${index} (${timeTextIn(at, clock.zone)})`);
   const summary = `from ${from} to ${to}: ${rowsText(changes)}`;
+  await session.printNotice(filter.noMatchNote());
   if (format === 'json' || format === 'jsonl' || format === 'csv') {
     await session.printDetail(summary);
     const columns = csvColumns((id) => rowAt(series, id));

@@ -117,6 +117,8 @@ export class RowFilter {
   readonly #where: AlertQuery | null;
   readonly #read: ReadonlySet<string> | null;
   readonly #closed: readonly string[];
+  /** A matcher that the user may have meant by `--where`. */
+  #similar: string | null = null;
   /** The keys of the rows that {@link select} has selected so far, by table. */
   readonly #keys: Readonly<Record<TableAboutAlerts, Set<string>>> = {
     breaches: new Set(),
@@ -157,6 +159,17 @@ export class RowFilter {
     return this.#where !== null;
   }
 
+  /** Returns a note on how `--where` was read if it has selected no row, or else null. Call {@link select} first. */
+  noMatchNote(): string | null {
+    const where = this.#where;
+    if (where === null || Object.values(this.#keys).some(({ size }) => size > 0)) return null;
+    const hint =
+      this.#similar === null
+        ? 'without --where, you see all alerts'
+        : `write --where '${this.#similar.replaceAll("'", `'"'"'`)}'`;
+    return `note: --where is read as ${queryText(where)}, which matches no alert (hint: ${hint})`;
+  }
+
   /** Whether the page at `path` must be read to show and to select rows. */
   reads(path: string): boolean {
     return this.#read?.has(tableOf(path)) ?? true;
@@ -184,6 +197,7 @@ export class RowFilter {
     // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
     for (const [key, { labels }] of entries(state.alerts)) {
       if (isWanted(where, labels, key)) found.set(key, labels);
+      else this.#similar ??= similarMatcher(where, labels);
     }
     for (const key of found.keys()) alerts.add(key);
     for (const [series, labels] of breachesIn(state)) {
@@ -269,6 +283,16 @@ function queryText(query: AlertQuery): string {
   return query.kind === 'fingerprint'
     ? query.fingerprint
     : query.matchers.map(matcherText).join(', ');
+}
+
+/** If the query is one matcher, returns a matcher for the first label whose value contains the query's value. */
+function similarMatcher(query: AlertQuery, labels: Labels): string | null {
+  const [only, second] = query.kind === 'matchers' ? query.matchers : [];
+  if (only?.op !== '=' || only.value === '' || second !== undefined) return null;
+  for (const [name, value] of labelPairs(labels))
+    if (value.toLowerCase().includes(only.value.toLowerCase()))
+      return matcherText({ name, op: '=', value });
+  return null;
 }
 
 function isWanted(query: AlertQuery, labels: Labels, key?: string): boolean {

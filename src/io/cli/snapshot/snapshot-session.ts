@@ -153,9 +153,9 @@ export class Session {
     this.#diagnostics = diagnostics;
   }
 
-  /** Prints a line on stderr. */
-  printNotice(sentence: string): Promise<void> {
-    return this.#diagnostics.lines([sentence]);
+  /** Prints a line on stderr. Null prints nothing. */
+  printNotice(sentence: string | null): Promise<void> {
+    return this.#diagnostics.lines(sentence === null ? [] : [sentence]);
   }
 
   /** Prints a line on stderr, but only with `--verbose`. */

@@ -77,6 +77,7 @@ async function showFolded(
   }
   const heading = (names: StateNames) => pointLines(folded, filter.about, names);
   await session.out.lines(linesOf({ head, heading, state, named: state }, args));
+  await session.printNotice(filter.noMatchNote());
   return exitOf(replay);
 }
 
@@ -96,6 +97,7 @@ async function showState(
   const named = lacksNames ? await session.namingState(manifest) : state;
   const heading = (names: StateNames) => summaryLines(head, filter.about, names);
   await session.out.lines(linesOf({ head, heading, state, named }, args));
+  await session.printNotice(filter.noMatchNote());
   return EXIT.ok;
 }
 
