@@ -285,3 +285,16 @@ it.each([['show'], ['show', 'now'], ['diff']])(
     expect((await run(name, ...point, '--where', meant)).stderr).not.toContain('--where');
   },
 );
+
+it('says that Tocsin was down at the requested time', async () => {
+  const desk = new Desk({ config: onCall() }).push(A);
+  const start = desk.now;
+  const run = await around(desk, () =>
+    desk.at('0:20').append({ kind: 'lead', node: 'b', previousAt: start + 10_000 }),
+  );
+  const [up, down] = ['2026-01-05T00:00:05Z', '2026-01-05T00:00:15Z'];
+  const note = /lies in an outage.*saw nothing from \S+:10.000Z to \S+:20.000Z/;
+  expect((await run('show', down)).stderr).toMatch(note);
+  expect((await run('diff', up, down)).stderr).toMatch(note);
+  expect((await run('show', up)).stderr).not.toContain('outage');
+});

@@ -3,8 +3,13 @@
  * folded from the log.
  */
 
+import { decodeBatch } from '../../../log/codec.ts';
+import { GAP_MS, leaderBegan } from '../../../projections/time/gaps.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { isBackup } from '../../disk/backup-format.ts';
+import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
+import { outageText } from '../../replay/reader/outages.ts';
+import { COMMANDS } from '../../replay/recording/fold.ts';
 import { openRecordingOrBackup } from '../../replay/recording/backup-recording.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
 import { assumptionOf, parsePoint, type Clock } from '../../replay/recording/point.ts';
@@ -16,7 +21,10 @@ import { sentenceOf } from '../history/range-options.ts';
 import { worstOf } from '../history/replay-summary.ts';
 import type { ListedSnapshot, Session } from './snapshot-session.ts';
 
-export type FoldedPoint = StateAt;
+export interface FoldedPoint extends StateAt {
+  /** The time that the user has asked for. It can be later than `at`, which is the time of the last entry. */
+  readonly askedAt: number;
+}
 
 interface Where {
   readonly dataDir: string;
@@ -68,6 +76,8 @@ export async function atPoints(
       points.push(point);
     }
     const exit = await run(points);
+    for (const point of points)
+      await session.printNotice(await outageNote(recording, point, clock));
     const proofs: ExitCode[] = [];
     for (const point of points)
       proofs.push(await printProof(session, recording, point, showsProof));
@@ -138,5 +148,28 @@ async function foldTo(
   const [snapshot] = found.replay.resumedAt;
   const from = snapshot === undefined ? 'the beginning of the log' : `the snapshot at ${snapshot}`;
   await session.printDetail(`folded from ${from}, up to entry ${found.index}`);
-  return found;
+  return { ...found, askedAt: point.value.kind === 'time' ? point.value.at : found.at };
+}
+
+/** Returns a note if the requested time lies in an outage. The next entry then has the `lead` command that ends the outage. */
+async function outageNote(
+  recording: Recording,
+  { askedAt, at, index }: FoldedPoint,
+  { zone }: Clock,
+): Promise<string | null> {
+  if (askedAt <= at) return null;
+  for await (const item of recording.read({ from: index + 1 })) {
+    if (item.kind !== 'entry') return null;
+    if (item.entry.type !== COMMANDS) continue;
+    const { at: end, commands } = decodeBatch(item.entry.data);
+    const lead = commands.find((command) => command.kind === 'lead');
+    const ms = lead === undefined ? 0 : leaderBegan(lead, end).leaderlessMs;
+    if (ms < GAP_MS || askedAt <= end - ms) return null;
+    const outage = outageText(
+      { from: timeText(end - ms), to: timeText(end), kind: 'no leader' },
+      zone,
+    );
+    return `note: ${timeTextIn(askedAt, zone)} lies in an outage, so the state is from ${timeTextIn(at, zone)}. ${outage}`;
+  }
+  return null;
 }
