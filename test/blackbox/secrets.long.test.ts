@@ -183,6 +183,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     ['config diff', 'config:1', 'latest'],
     ['snapshot ls'],
     ['snapshot show', 'now'],
+    ['snapshot show', 'now', '-o', 'wide'],
     ['snapshot show', 'now', '--table', 'config,definitions,notifications'],
     ['snapshot diff', 'config:1', 'now'],
   ];

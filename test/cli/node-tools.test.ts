@@ -41,7 +41,7 @@ test('a client with the scope read gets no log, and no row of a table whose rout
   for (const flags of ['--table alerts,audit', '--table=sessions', '--path audit/0/0'])
     expect((await ask('read', `show ${last} ${flags}`)).status).toBe(403);
   for (const line of [
-    `show ${last}`,
+    `show ${last} -o wide`,
     `show ${last} -o json`,
     `diff ${last - 1} ${last} -o json`,
     `diff ${last - 1} ${last}`,

@@ -269,7 +269,7 @@ test('a report has the time that an alert was pending before its range, and the 
 describe('tocsin snapshot', () => {
   test('shows the pending instances of some alerts', async () => {
     const flags = [at('01:15'), '--where', 'alertname=~"ErrorRatio|HighLoad"'];
-    const { lines } = await ask(snapshotCommand, 'show', await recorded(DESK), ...flags);
+    const { lines } = await ask(snapshotCommand, 'show', await recorded(DESK), '-owide', ...flags);
 
     expect(lines.filter((line) => / \| (?:pending|cooldown) \| /.test(line))).toEqual([
       'machines.hulk.load | warning | pending | 01:10 | 9 | {alertname="HighLoad"}',

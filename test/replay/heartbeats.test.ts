@@ -97,7 +97,7 @@ test('no tool shows a key or its hash', async () => {
   const changes = await ask(configCommand, 'log', folder, '-o', 'json');
   expect(changes.text).toContain('heartbeat nightly: other key');
   expect(changes.text).toContain('heartbeat mirror: interval 1h → 2h');
-  const shown = await ask(snapshotCommand, 'show', folder);
+  const shown = await ask(snapshotCommand, 'show', folder, '-o', 'wide');
   expect(shown.lines.join('\n')).toContain('nightly | down | failed');
   for (const { code, text } of [
     changes,

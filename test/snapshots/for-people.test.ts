@@ -1,6 +1,7 @@
 /** `tocsin snapshot` speaks of alerts, series and people, and not of ids and numbers. */
 
 import { describe, expect, it } from 'vitest';
+import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { redactedConfig } from '../../src/io/cli/snapshot/snapshot-redact.ts';
 import { fileConfigOf } from '../../src/projections/definitions/lists.ts';
 import { configOf } from '../../src/projections/match/routing.ts';
@@ -8,7 +9,7 @@ import { describeChanges } from '../../src/io/cli/snapshot/snapshot-sentences.ts
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { TABLES } from '../../src/projections/tables.ts';
 import { inProcess } from '../blackbox/in-process.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
+import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { A, ack, fingerprintOf, onCall } from '../projections/on-call/desk.ts';
 import { check, config, heartbeat } from '../support/scenario-config.ts';
 import { define, put } from '../support/scenario-definitions.ts';
@@ -164,7 +165,10 @@ describe('tocsin snapshot diff', () => {
 describe('tocsin snapshot show', () => {
   it('names the series, checks and alerts of timers, also if only the timers are asked for', async () => {
     const run = await aMinuteInWhichAnAlertFires();
-    for (const flags of [[], ['--table', 'foldTimers,seen']]) {
+    for (const flags of [
+      ['-o', 'wide'],
+      ['--table', 'foldTimers,seen'],
+    ]) {
       const { stderr, stdout } = await run('show', ...flags);
       expect(stdout).toContain('HighCpu on servers.web2.cpu: fire if still in breach');
       expect(stdout).toContain('Quiet on jobs.mail: look for missing readings');
@@ -187,6 +191,7 @@ describe('tocsin snapshot show', () => {
     ['acknowledgements', /--table acks\n/],
     ['people', /--table config,notes,overrides\n/],
     ['timers', /--table foldTimers,flushTimers,/],
+    ['oncall', /who is on call, run tocsin snapshot show without --table/],
     ['nodes', /--table .*members/],
     ['zzz', /These are the tables:\n[^]*\nsessions +The users who are signed in/],
   ])('leads from --table %s to the right tables', async (guess, advice) => {
@@ -298,3 +303,39 @@ it('says that Tocsin was down at the requested time', async () => {
   expect((await run('diff', up, down)).stderr).toMatch(note);
   expect((await run('show', up)).stderr).not.toContain('outage');
 });
+
+it('show begins with the firing alerts, the people and the active silences', async () => {
+  const desk = new Desk({ config: onCall() });
+  for (let i = 0; i < 30; i++) desk.push({ alertname: 'B', host: `web${i}` });
+  const run = await around(desk, () => {
+    ack(desk.at('0:05').push(A), A, 'ana');
+    desk
+      .silence('5b9e3a52-0000-4000-8000-000000000001', ['host="db"'], { until: '0:10' })
+      .append(override('o1', 'cy', desk.now, desk.now + 5_000));
+  });
+  const { stdout } = await run('show');
+  expect(stdout).toMatch(
+    /^INDEX.*\nAT.*\n\nFIRING ALERTS\n.*\nA +\S+ +ana\n(B.*\n){19}… and 11 more/,
+  );
+  expect(stdout).toMatch(/ACTIVE SILENCES\n.*\n5b9e3a52/);
+  expect(stdout).toMatch(/ON CALL\n.*\nprimary +cy\n/);
+  expect(stdout).not.toContain('TIMERS');
+  expect((await run('show', '2026-01-05T00:00:15Z')).stdout).not.toContain('SILENCES');
+});
+
+it.each(['show', 'show --table alerts,groups,config', 'diff 1 latest', 'tables'])(
+  '%s fits a terminal',
+  async (line) => {
+    const { log } = new Desk({ config: onCall() }).push(A).at('1:00');
+    const folder = await temporaryFolder();
+    await record(folder, { batches: log, snapshotsAt: [log.length] });
+    const stdout = Object.assign(new Captured(), { columns: 80 });
+    const command = snapshotCommand({
+      stdout,
+      stderr: new Captured(),
+      finish: (code) => expect(code).toBe(0),
+    });
+    await command.parseAsync(line.split(' ').toSpliced(1, 0, folder), { from: 'user' });
+    expect(stdout.text.split('\n').filter(({ length }) => length > 80)).toEqual([]);
+  },
+);

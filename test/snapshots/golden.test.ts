@@ -124,7 +124,7 @@ describe.each(['v1', ...CURRENT.map(({ golden }) => path.basename(golden))])(
     });
 
     it('is shown to people as recorded', async () => {
-      await expect(await printed(golden, 'show')).toMatchFileSnapshot(
+      await expect(await printed(golden, 'show -o wide')).toMatchFileSnapshot(
         path.join(golden, 'show.txt'),
       );
     });

@@ -166,7 +166,7 @@ describe('what a person may mistype', () => {
 describe('tocsin snapshot show', () => {
   it('shows the sections that hold something', async () => {
     const { dataDir } = await twoSnapshots();
-    const { code, stdout } = await run('show', dataDir);
+    const { code, stdout } = await run('show', dataDir, '-o', 'wide');
     const titles = ['SIZES', 'CONFIG', 'ALERTS', 'GROUPS', 'SILENCES', 'NOTIFICATIONS', 'TIMERS'];
     for (const title of titles) expect(stdout).toContain(`\n\n${title}\n`);
     expect(stdout).toContain('{alertname="DiskFull", instance="db-1"}');
@@ -206,7 +206,13 @@ describe('tocsin snapshot show', () => {
 
   it('never shows a secret, in any format', async () => {
     const { dataDir } = await twoSnapshots();
-    for (const args of [[], ['-o', 'json'], ['-o', 'jsonl'], ['--path', 'config']]) {
+    for (const args of [
+      [],
+      ['-o', 'wide'],
+      ['-o', 'json'],
+      ['-o', 'jsonl'],
+      ['--path', 'config'],
+    ]) {
       const { stdout } = await run('show', dataDir, 'latest', ...args);
       expect(stdout).not.toContain('hunter2hunter2');
       expect(stdout).not.toContain('T000/B000');
@@ -226,7 +232,7 @@ describe('tocsin snapshot show', () => {
     await store.close();
     const { stdout } = await run('show', dataDir);
     expect(stdout).not.toContain('\u001b');
-    expect(stdout).toContain('\\u001b[2J');
+    expect((await run('show', dataDir, '-o', 'wide')).stdout).toContain('\\u001b[2J');
   });
 });
 
@@ -335,7 +341,7 @@ describe('tocsin snapshot verify', () => {
     const [, hash = ''] = manifests[1]?.chunks.find(([each]) => each.startsWith('alerts/')) ?? [];
     await overwrite(dataDir, chunkKey(hash));
     const { stdout, code } = await run('show', dataDir);
-    expect(stdout).toContain('\n\nSILENCES\n');
+    expect(stdout).toContain('\n\nACTIVE SILENCES\n');
     expect(stdout).toMatch(/\nDAMAGED +1 chunks, whose rows are omitted \(1: is damaged/);
     expect(code).toBe(5);
     const document = JSON.parse((await run('show', dataDir, '-o', 'json')).stdout);

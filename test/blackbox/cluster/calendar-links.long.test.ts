@@ -57,9 +57,9 @@ it('a calendar link works until it is revoked, and its token is in no file or lo
   await output('export', data, '--redact', '--out', `${folder}/export`);
   const redacted = await output('replay', `${folder}/export`, '--no-color');
   expect(redacted).toMatch(/calendar link \w+ is revoked/);
-  expect(redacted + (await output('snapshot', 'show', `${folder}/export`, 'now'))).not.toMatch(
-    /ana-lopes|her-phone|primary/,
-  );
+  expect(
+    redacted + (await output('snapshot', 'show', `${folder}/export`, 'now', '-o', 'wide')),
+  ).not.toMatch(/ana-lopes|her-phone|primary/);
   const token = kept.slice('/calendar/'.length, -'.ics'.length);
   expect(all.flatMap(({ log }) => log).join()).not.toContain(token);
   // Exit status 1 of grep means that no file has the token.

@@ -15,6 +15,7 @@ import { timeTextIn } from '../../lib/time/time-text.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf, worstOf } from '../history/replay-summary.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
+import { wrapLine } from '../shared/render-cells.ts';
 import { listLines, type Format } from '../shared/render-table.ts';
 import type { RowFilter } from './snapshot-filter.ts';
 import type { Change } from './snapshot-change.ts';
@@ -41,6 +42,8 @@ export interface DiffArgs {
   readonly filter: RowFilter;
   readonly format: Format;
   readonly clock: Clock;
+  /** The width of the terminal. Undefined if lines are not wrapped. */
+  readonly width?: number | undefined;
 }
 
 export async function diffCommand(given: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
@@ -124,7 +127,7 @@ interface Compared {
 
 async function printChanges(
   session: Session,
-  { clock, filter, format }: DiffArgs,
+  { clock, filter, format, width }: DiffArgs,
   { changes, ends, series = {}, states }: Compared,
 ): Promise<void> {
   const [from, to] = ends.map(({ at, index }) => `entry ${index} (${timeTextIn(at, clock.zone)})`);
@@ -140,7 +143,8 @@ async function printChanges(
     lacksTables: filter.hasNamedTables,
     listsAll: format === 'wide' || filter.selects,
   });
-  await session.out.lines(diffLines(changes, described, { filter, format, summary }));
+  const lines = diffLines(changes, described, { filter, format, summary });
+  await session.out.lines(lines.flatMap((line) => [...wrapLine(line, width)]));
 }
 
 /** Prints the rows that differ between two states that were folded from the log. */

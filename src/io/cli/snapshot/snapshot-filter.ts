@@ -76,11 +76,13 @@ function parseTables(text: string): readonly TableName[] {
   const names = text.split(',').map((name) => name.trim());
   const unknown = names.find((name) => !(TABLE_NAMES as readonly string[]).includes(name));
   if (unknown === undefined) return TABLE_NAMES.filter((name) => names.includes(name));
-  const meant = tablesAbout(unknown);
+  const isOnCall = /^on.?call$/i.test(unknown);
+  const meant = tablesAbout(isOnCall ? 'on-call' : unknown);
   const advice =
     meant.length === 0
       ? ['These are the tables:', ...tableListLines()]
       : [`You may mean --table ${meant.join(',')}`, ...tableListLines(meant)];
+  if (isOnCall) advice.unshift('To see who is on call, run tocsin snapshot show without --table.');
   throw new InvalidArgumentError(
     `there is no table ${JSON.stringify(unknown)}.\n${advice.join('\n')}`,
   );

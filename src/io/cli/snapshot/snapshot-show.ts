@@ -11,10 +11,12 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf } from '../history/replay-summary.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
+import { wrapLine } from '../shared/render-cells.ts';
 import type { Format } from '../shared/render-table.ts';
 import { damageOf, type LostPage } from './snapshot-damage.ts';
 import type { RowFilter } from './snapshot-filter.ts';
 import { StateNames } from './snapshot-names.ts';
+import { overviewLines } from './snapshot-overview.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
 import { redactedPage, redactedState, type Redact } from './snapshot-redact.ts';
 import { rowsOfPage } from '../../../projections/store/page-rows.ts';
@@ -30,6 +32,8 @@ export interface ShowArgs {
   readonly filter: RowFilter;
   readonly format: Format;
   readonly clock: Clock;
+  /** The width of the terminal. Undefined if lines are not wrapped. */
+  readonly width?: number | undefined;
 }
 
 export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
@@ -76,7 +80,9 @@ async function showFolded(
     return EXIT.refused;
   }
   const heading = (names: StateNames) => pointLines(folded, filter.about, names);
-  await session.out.lines(linesOf({ head, heading, state, named: state }, args));
+  await session.out.lines(
+    linesOf({ head, heading, state, named: state, at: folded.askedAt }, args),
+  );
   await session.printNotice(filter.noMatchNote());
   return exitOf(replay);
 }
@@ -93,15 +99,17 @@ async function showState(
   const { pages, bytes, lost } = await goodPages(session, read, redact);
   const state = stateFrom(pages);
   const head = summaryOf(read, bytes, lost);
-  const lacksNames = format === 'table' && filter.tables !== null;
+  const lacksNames = (format === 'table' || format === 'wide') && filter.tables !== null;
   const named = lacksNames ? await session.namingState(manifest) : state;
   const heading = (names: StateNames) => summaryLines(head, filter.about, names);
-  await session.out.lines(linesOf({ head, heading, state, named }, args));
+  await session.out.lines(linesOf({ head, heading, state, named, at: manifest.at }, args));
   await session.printNotice(filter.noMatchNote());
   return EXIT.ok;
 }
 
 interface Shown {
+  /** The time that the user has asked for. */
+  readonly at: number;
   readonly head: object;
   /** Returns the same information as `head`, as lines for text output. */
   readonly heading: (names: StateNames) => readonly string[];
@@ -112,8 +120,8 @@ interface Shown {
 
 /** Returns the output lines for the rows of the state that `filter` selects. */
 function linesOf(
-  { head, heading, named, state }: Shown,
-  { clock, filter, format }: ShowArgs,
+  { at, head, heading, named, state }: Shown,
+  { clock, filter, format, width }: ShowArgs,
 ): Iterable<string> {
   filter.select(state);
   const selected = filter.narrow(state);
@@ -125,13 +133,22 @@ function linesOf(
       return objectLines(about, selected, filter);
     default: {
       const names = new StateNames([named], clock.zone);
-      return concatenated(heading(names), stateLines(selected, filter.about, names));
+      const lines = heading(names);
+      if (format === 'wide' || filter.about !== null)
+        return wrapped(width, lines, stateLines(selected, filter.about, names, width));
+      // Hashes and other details of the heading follow the overview.
+      const top = lines.filter((line) => /^(INDEX|AT|DAMAGED) /.test(line));
+      const details = lines.filter((line) => !top.includes(line));
+      return wrapped(width, top, overviewLines(selected, at, names, width), details);
     }
   }
 }
 
-function* concatenated(...parts: readonly Iterable<string>[]): Generator<string> {
-  for (const part of parts) yield* part;
+function* wrapped(
+  width: number | undefined,
+  ...parts: readonly Iterable<string>[]
+): Generator<string> {
+  for (const part of parts) for (const line of part) yield* wrapLine(line, width);
 }
 
 async function showPage(

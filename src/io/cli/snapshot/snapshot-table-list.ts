@@ -2,7 +2,7 @@
 
 import { TABLES, type TableName } from '../../../projections/tables.ts';
 import { nearestName } from '../../lib/text/edit-distance.ts';
-import { tableLines } from '../shared/render-table.ts';
+import { terminalLines } from '../shared/render-table.ts';
 
 /** What each table holds. A new table does not compile until it has a sentence here. */
 export const TABLE_CONTENTS: Readonly<Record<TableName, string>> = {
@@ -35,8 +35,7 @@ export const TABLE_CONTENTS: Readonly<Record<TableName, string>> = {
   notes: 'The notes that people have written on alerts.',
   overrides: 'The overrides of on-call schedules, and the absences of people.',
   calendarLinks: 'The links to on-call calendars, without their secret part.',
-  scheduleWatches:
-    'Who is on call in each watched schedule, its announced shifts, and its next gap.',
+  scheduleWatches: 'The announced shifts and the next gap of each watched on-call schedule.',
   groups: 'Which alerts are notified together, and how far their escalation has come.',
   silences: 'The silences that are active, that begin later, or that have recently ended.',
   withheld: 'Which alerts each silence has muted.',
@@ -67,13 +66,17 @@ export const TABLE_CONTENTS: Readonly<Record<TableName, string>> = {
 
 export const TABLE_NAMES = Object.keys(TABLES) as readonly TableName[];
 
-export function tableListLines(names: readonly TableName[] = TABLE_NAMES): readonly string[] {
-  return tableLines<TableName>(
+export function tableListLines(
+  names: readonly TableName[] = TABLE_NAMES,
+  width?: number,
+): readonly string[] {
+  return terminalLines<TableName>(
     [
       { title: 'TABLE', text: (name) => name },
       { title: 'CONTENT', text: (name) => TABLE_CONTENTS[name] },
     ],
     names,
+    width,
   );
 }
 

@@ -8,7 +8,7 @@ import type { ConfState } from '../../../raft/types.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
 import type { Damage } from './snapshot-damage.ts';
 import type { ShownRows } from './snapshot-filter.ts';
-import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
+import { bytesText, cellText, terminalLines, type Column } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
 import type { StateNames } from './snapshot-names.ts';
 import { TABLE_CONTENTS } from './snapshot-table-list.ts';
@@ -107,9 +107,10 @@ export function* stateLines(
   state: State,
   shown: ShownRows | null,
   names: StateNames,
+  width: number | undefined,
 ): Generator<string> {
   if (shown !== null) {
-    yield* shownLines(state, shown, names);
+    yield* shownLines(state, shown, names, width);
     return;
   }
   const sizes = Object.entries(sizesOf(state)).map(([table, rows]) => [
@@ -125,23 +126,29 @@ export function* stateLines(
   }
 }
 
-function* shownLines(state: State, { tables }: ShownRows, names: StateNames): Generator<string> {
+function* shownLines(
+  state: State,
+  { tables }: ShownRows,
+  names: StateNames,
+  width: number | undefined,
+): Generator<string> {
   for (const name of tables) {
     const { section } = TABLES[name];
     if (section === null || TABLES[name].layout === 'timers') {
-      yield* sectionLines(
-        name.toUpperCase(),
-        ['KEY', 'ROW'],
-        rowsAsStored(state, name, names),
-        true,
-      );
+      yield* sectionLines(name.toUpperCase(), ['KEY', 'ROW'], rowsAsStored(state, name, names), {
+        width,
+        isAskedFor: true,
+      });
     } else {
       const { columns, print, title } = section;
       // `--where` also selects the tables of expression checks, which most configurations do not have. Omit those
       // tables if they are empty.
       const isAskedFor =
         (name !== 'tracks' && name !== 'instances') || !tables.includes('breaches');
-      yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, names), isAskedFor);
+      yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, names), {
+        width,
+        isAskedFor,
+      });
     }
   }
 }
@@ -162,11 +169,19 @@ function rowsAsStored(state: State, name: TableName, names: StateNames): Section
   return { rows, count };
 }
 
-function* sectionLines(
+interface SectionOptions {
+  readonly width?: number | undefined;
+  /** Whether to print the section even if it has no rows. */
+  readonly isAskedFor?: boolean;
+  /** Says how to see the rows that are left out. */
+  readonly more?: string;
+}
+
+export function* sectionLines(
   title: string,
   columns: readonly string[] | null,
   { count, rows }: SectionRows,
-  isAskedFor = false,
+  { isAskedFor = false, more = '-o jsonl shows all', width }: SectionOptions = {},
 ): Generator<string> {
   if (count === 0 && !isAskedFor) return;
   yield '';
@@ -175,9 +190,8 @@ function* sectionLines(
     yield 'no rows';
     return;
   }
-  yield* columns === null ? pairLines(rows) : tableLines(columnsOf(columns), rows);
-  const more = count - rows.length;
-  if (more > 0) yield `… and ${more} more: -o jsonl shows all`;
+  yield* columns === null ? pairLines(rows) : terminalLines(columnsOf(columns), rows, width);
+  if (count > rows.length) yield `… and ${count - rows.length} more: ${more}`;
 }
 
 function columnsOf(titles: readonly string[]): readonly Column<readonly string[]>[] {

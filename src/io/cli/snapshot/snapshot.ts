@@ -43,6 +43,8 @@ export function snapshotCommand({
     now: Date.now,
     redact: redactSecrets,
   });
+  const widthFor = ({ output }: Flags): number | undefined =>
+    output === 'table' ? stdout.columns : undefined;
   const filterFor = (flags: Flags, command: Command): RowFilter => {
     const filter = filterOf(flags, command, closedTables);
     if (closedTables.length > 0 && filter.tables === null && flags.path === undefined)
@@ -76,7 +78,12 @@ export function snapshotCommand({
       refuseRepeatedPoints(show, ['at']);
       const { at: index = point, output: format, path = null } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, show)];
-      finish(await showCommand({ dataDir, index, path, filter, format, clock }, ioFor(flags)));
+      finish(
+        await showCommand(
+          { dataDir, index, path, filter, format, clock, width: widthFor(flags) },
+          ioFor(flags),
+        ),
+      );
     });
   const diff: Command = sub(
     'diff',
@@ -92,7 +99,12 @@ export function snapshotCommand({
       refuseRepeatedPoints(diff, ['from', 'to']);
       const { from = first, output: format, to = second } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, diff)];
-      finish(await diffCommand({ dataDir, from, to, filter, format, clock }, ioFor(flags)));
+      finish(
+        await diffCommand(
+          { dataDir, from, to, filter, format, clock, width: widthFor(flags) },
+          ioFor(flags),
+        ),
+      );
     });
   for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);
   const verify = sub('verify', 'read every snapshot completely, and report any damage')
@@ -105,7 +117,7 @@ export function snapshotCommand({
     .description('say what each table of the state holds')
     // The list is the same for every data directory, so a directory is accepted and ignored.
     .allowExcessArguments()
-    .action(() => new Output(stdout).lines(tableListLines()));
+    .action(() => new Output(stdout).lines(tableListLines(undefined, stdout.columns)));
   return [ls, show, diff, verify, tables].reduce(
     (parent, each) => parent.addCommand(each),
     new Command('snapshot').addHelpText('after', HELP),
@@ -135,6 +147,9 @@ fingerprint. The output then has those alerts, the breaches of their checks, the
 notifications. It also has the silences that match one of the alerts or that have the given
 matchers. Tables that do not concern alerts are omitted.
 
+show prints an overview: firing alerts, who is on call, active silences and failing integrations.
+--table shows the named tables, and -o wide shows the whole state.
+
 diff begins with what has changed for a user. It only counts the bookkeeping, such as timers.
 -o wide lists every row that differs, and --table lists the bookkeeping of the named tables.
 
@@ -162,7 +177,7 @@ Examples:
   tocsin snapshot verify data`;
 
 /** The output formats for a state. CSV is not offered, because a state consists of several tables. */
-const STATE_FORMATS = ['table', 'json', 'jsonl'] as const;
+const STATE_FORMATS = ['table', 'wide', 'json', 'jsonl'] as const;
 
 function sub(name: string, description: string, formats: readonly Format[] = FORMATS): Command {
   return new Command(name)
