@@ -81,10 +81,8 @@ const SELECTION = {
   author: ackRequestSchema.shape.author,
 };
 
-const givenTime = z.iso.datetime({
-  offset: true,
-  error: 'write a time such as 2026-01-05T03:00:00Z',
-});
+const TIME_HINT = 'write a time such as 2026-01-05T03:00:00Z';
+const givenTime = z.iso.datetime({ offset: true, error: TIME_HINT });
 
 export const noteRequestSchema = z.object({
   ...SELECTION,
@@ -94,10 +92,11 @@ export const noteRequestSchema = z.object({
     .describe(
       'Matchers such as {a="b"}. If no such alert fires or has just resolved, they select the newest incident, and the incidents that went on at the same time.',
     ),
-  incident: givenTime
+  incident: z
+    .union([givenTime, z.iso.datetime({ offset: true, precision: -1 })], { error: TIME_HINT })
     .optional()
     .describe(
-      'A time at which the alert fired, such as `startedAt` of the incident. Default: the newest incident.',
+      'A time at which the alert fired, such as `startedAt` of the incident. A start selects only the incidents with that start. Default: the newest incident.',
     ),
   text: z.string().describe('At most 1,024 characters.'),
 });

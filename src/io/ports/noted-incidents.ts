@@ -17,6 +17,8 @@ export interface WantedIncidents {
     | { readonly matchers: readonly Matcher[] };
   /** A time at which the alerts fired. Without it, the newest incidents are wanted. */
   readonly firedAt?: number | undefined;
+  /** The length of the period that begins at `firedAt`: a minute for 03:00, a second for 03:00:10. Default: 1. */
+  readonly precisionMs?: number | undefined;
   /** The text of the note that is to be written or withdrawn. */
   readonly text: string;
   /** For a withdrawal, only an incident that has the note is wanted. `writtenAt` tells apart notes with the same text. */
@@ -53,4 +55,10 @@ export function withRepetitions<Note extends { readonly author: string }>(
 ): readonly Note[] {
   const authors = new Set(notes.filter(isSelected).map(({ author }) => author));
   return notes.filter(({ author }) => authors.has(author));
+}
+
+/** Returns the precision with which a time is written: a millisecond, a second, or else a minute. */
+export function precisionMsOf(time: string): number {
+  if (/:\d\d\.\d/.test(time)) return 1;
+  return /:\d\d:\d\d/.test(time) ? 1_000 : 60_000;
 }

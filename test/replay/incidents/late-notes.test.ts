@@ -124,7 +124,7 @@ it('moves a note from the firing alert to its earlier incident', async () => {
   await desk.post(NOTES, CAUSE);
   wait(desk, MINUTE);
 
-  await desk.post(NOTES, { ...CAUSE, incident: iso(NOON - 30_000) });
+  await desk.post(NOTES, { ...CAUSE, incident: iso(NOON + 30_000) });
   wait(desk, MINUTE);
   await desk.post(WITHDRAW, CAUSE);
 
@@ -274,4 +274,42 @@ it('takes the fingerprint and the start that tocsin incidents prints', async () 
   expect(await notesOf(desk)).toEqual(['', 'the backup']);
   expect((await ask(alertCommand, ...flags, '--withdraw')).code).toBe(0);
   expect(await notesOf(desk)).toEqual(['', '']);
+});
+
+const noteOn = (desk: Desk, ...args: readonly string[]) =>
+  ask(alertCommand, 'note', '--url', desk.url, '--text', 'x', ...args);
+
+/** Two incidents that overlap: web1 begins at 12:00:10.956, and web3 at 12:00:35.956. */
+async function overlapping(): Promise<Desk> {
+  const desk = await quietDesk();
+  wait(desk, 10_956);
+  await push(desk, { ...A, host: 'web1' }, 5 * MINUTE);
+  wait(desk, 25_000);
+  await incident(desk, [{ ...A, host: 'web3' }]);
+  return desk;
+}
+
+const onFirstDay = (clock: string): string => `${iso(NOON).slice(0, 11)}${clock}Z`;
+
+it.for([
+  ['12:00:10.956', 'x', ''],
+  ['12:00:35.956', '', 'x'],
+  ['12:00:35', '', 'x'],
+  ['12:00:35.000', 'x', ''],
+  ['12:00:20', 'x', ''],
+  ['12:00:00', '', ''],
+  ['12:00', 'x', 'x'],
+  ['12:03:00', 'x', 'x'],
+] as const)('--incident %s notes "%s" on web1 and "%s" on web3', async ([clock, web1, web3]) => {
+  const desk = await overlapping();
+  await noteOn(desk, 'A', '--incident', onFirstDay(clock));
+  expect(await notesOf(desk)).toEqual([web3, web1]);
+});
+
+it('withdraws a note only from the incident with the given start, also at a second try', async () => {
+  const desk = await overlapping();
+  await noteOn(desk, 'A');
+  const withdraw = () => noteOn(desk, 'A', '--withdraw', '--incident', onFirstDay('12:00:35.956'));
+  expect([(await withdraw()).code, (await withdraw()).code]).toEqual([0, 1]);
+  expect(await notesOf(desk)).toEqual(['', 'x']);
 });

@@ -19,6 +19,7 @@ import { TOCSIN_API } from '../../api/operation.ts';
 import { upgradeSchema } from '../../api/status.ts';
 import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { precisionMsOf } from '../../ports/noted-incidents.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';
@@ -91,10 +92,9 @@ async function writeNote(
   io: Terminals,
 ): Promise<ExitCode> {
   const { author, text, tz, withdraw = false } = flags;
-  const firedAt = flags.incident?.at(tz ?? 'UTC', Date.now());
-  const tooEarly = withdraw || firedAt !== undefined ? await upgradeRefusal(flags) : null;
+  const incident = flags.incident && incidentTime(flags.incident, tz ?? 'UTC');
+  const tooEarly = withdraw || incident !== undefined ? await upgradeRefusal(flags) : null;
   if (tooEarly !== null) return new Output(io.stderr).fail(EXIT.refused, tooEarly);
-  const incident = firedAt === undefined ? undefined : timeText(firedAt);
   const body: NoteRequest = { ...selectionOf(matchers), author, text, incident };
   const path = `${TOCSIN_API}/alerts/notes${withdraw ? '/withdraw' : ''}`;
   const asked = await askNode({ method: 'POST', path, body }, noteAnswerSchema.partial(), flags);
@@ -109,6 +109,12 @@ async function writeNote(
   );
   await new Output(io.stdout).lines(noted);
   return EXIT.ok;
+}
+
+/** Returns the time in UTC, without the zeros that the user has not written, because 03:00 stands for a whole minute. */
+function incidentTime({ at, text }: TimeFlag, zone: string): string {
+  const [time, precisionMs] = [timeText(at(zone, Date.now())), precisionMsOf(text)];
+  return precisionMs === 1 ? time : time.replace(precisionMs === 1_000 ? '.000Z' : ':00.000Z', 'Z');
 }
 
 /** A single word of 16 hexadecimal digits is a fingerprint, and not the name of an alert. */

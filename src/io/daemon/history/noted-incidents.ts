@@ -21,7 +21,7 @@ import type { Work } from './event-queries.ts';
 const LOOK_BACK_MS = [DAY_MS, 8 * DAY_MS, 64 * DAY_MS, Infinity];
 /** Up to this look back, a withdrawal reads the incidents of all alerts. */
 const UNFILTERED_MS = 8 * DAY_MS;
-/** A given time may miss its incident by this much, because people leave out the seconds. */
+/** A given time may lie this long after the end of its incident, if no wanted alert fired at that time. */
 const TOLERANCE_MS = MINUTE_MS;
 
 export async function notedIncidents(recording: Recording, work: Work): Promise<Response> {
@@ -29,7 +29,7 @@ export async function notedIncidents(recording: Recording, work: Work): Promise<
   const { alerts, firedAt, withdrawal } = wanted;
   const { appliedAt } = work.asked.present;
   const at = firedAt === undefined ? appliedAt : recording.clock.logTimeOf(firedAt);
-  const to = at + TOLERANCE_MS < appliedAt ? pointAt(at + TOLERANCE_MS) : work.range.to;
+  const to = at + MINUTE_MS < appliedAt ? pointAt(at + MINUTE_MS) : work.range.to;
   const wantedCount = 'fingerprints' in alerts ? alerts.fingerprints.length : 1;
   let found: readonly NotedIncident[] = [];
   for (const ms of LOOK_BACK_MS) {
@@ -40,7 +40,6 @@ export async function notedIncidents(recording: Recording, work: Work): Promise<
       recording,
       { range, alertFilter, onProgress: work.asked.onProgress },
       wanted,
-      at,
     );
     // A carried incident began before this try's range, and its beginning may have the note.
     const mayFindMore =
@@ -54,18 +53,32 @@ export async function notedIncidents(recording: Recording, work: Work): Promise<
   return Response.json(found.slice(0, AMENDED_INCIDENTS_MAX + 1));
 }
 
-/** Returns for each wanted alert the incident that is nearest to the log time `at`. */
+/** How well an incident fits the given time. A lower number is a better fit. */
+const FIT = { beganThen: 0, firedThen: 1, endedJustBefore: 2 } as const;
+
+/** Returns a value of {@link FIT}, or null if the incident does not fit. The times are times of the wall clock. */
+function fitOf(
+  { firedAt, precisionMs = 1 }: WantedIncidents,
+  startedAt: number,
+  endedAt: number,
+): number | null {
+  if (firedAt === undefined) return FIT.firedThen;
+  if (startedAt >= firedAt + precisionMs || endedAt < firedAt - TOLERANCE_MS) return null;
+  if (startedAt >= firedAt && precisionMs < MINUTE_MS) return FIT.beganThen;
+  return endedAt >= firedAt ? FIT.firedThen : FIT.endedJustBefore;
+}
+
+/** Returns the incidents that fit the given time best. If an alert has several such incidents, the newest is returned. */
 async function nearestIncidents(
   recording: Recording,
   question: Pick<Question, 'alertFilter' | 'onProgress' | 'range'>,
-  { alerts, firedAt, text, withdrawal }: WantedIncidents,
-  at: number,
+  wanted: WantedIncidents,
 ): Promise<readonly NotedIncident[]> {
+  const { alerts, text, withdrawal } = wanted;
   const { clock } = recording;
   const named = new Set('fingerprints' in alerts ? alerts.fingerprints : []);
   const nearest = new Map<string, NotedIncident>();
-  const distanceOf = ({ endedAt, startedAt }: NotedIncident): number =>
-    Math.max(0, startedAt - at, at - (endedAt ?? Infinity));
+  let bestFit = Infinity;
   // A clock without corrections leaves all times in log time, which the commands need.
   await readIncidents(
     { ...recording, clock: new BelievedClock() },
@@ -76,6 +89,15 @@ async function nearestIncidents(
       onIncident({ end, fingerprint, isCarried, labels, notes: all, startedAt }) {
         if (!('matchers' in alerts ? matchesAll(alerts.matchers, labels) : named.has(fingerprint)))
           return;
+        // An incident without the note counts here too, so that a withdrawal never falls back on an incident that fits worse.
+        const fit = fitOf(
+          wanted,
+          clock.wallTimeOf(startedAt),
+          end ? clock.wallTimeOf(end.at) : Infinity,
+        );
+        if (fit === null || fit > bestFit) return;
+        if (fit < bestFit) nearest.clear();
+        bestFit = fit;
         const withText = all.filter((note) => note.text.trim() === text.trim());
         const notes = withRepetitions(
           withText,
@@ -87,13 +109,8 @@ async function nearestIncidents(
         const startText = timeText(clock.wallTimeOf(startedAt));
         const times = { startedAt, startText, endedAt: end?.at ?? null };
         const incident = { fingerprint, labels, isCarried, ...times, notes };
-        const other = nearest.get(fingerprint);
-        const distanceMax = other
-          ? distanceOf(other)
-          : firedAt === undefined
-            ? Infinity
-            : TOLERANCE_MS;
-        if (distanceOf(incident) <= distanceMax) nearest.set(fingerprint, incident);
+        if (startedAt >= (nearest.get(fingerprint)?.startedAt ?? 0))
+          nearest.set(fingerprint, incident);
       },
     },
   );

@@ -20,6 +20,7 @@ import { isFiring } from '../../../../projections/views.ts';
 import {
   AMENDED_INCIDENTS_MAX,
   NOTED_INCIDENTS_PATH,
+  precisionMsOf,
   type NotedIncident,
   type WantedIncidents,
 } from '../../../ports/noted-incidents.ts';
@@ -107,7 +108,8 @@ async function findIncidents(
   { incident }: NoteRequest,
   wanted: WantedIncidents,
 ): Promise<readonly NotedIncident[] | Response> {
-  const query = JSON.stringify({ ...wanted, firedAt: incident && Date.parse(incident) });
+  const time = incident && { firedAt: Date.parse(incident), precisionMs: precisionMsOf(incident) };
+  const query = JSON.stringify({ ...wanted, ...time });
   const url = `${NOTED_INCIDENTS_PATH}?${new URLSearchParams({ query }).toString()}`;
   const answer = await history.ask({ url }, c.get('exchange').endSignal());
   if (!answer.ok) return problem(c, answer.status, answer.message);
