@@ -99,17 +99,26 @@ export const noteRequestSchema = z.object({
       'A time at which the alert fired, such as `startedAt` of the incident. A start selects only the incidents with that start. Default: the newest incident.',
     ),
   text: z.string().describe('At most 1,024 characters.'),
+  withTitles: z.boolean().optional().describe('Adds `titles` to the response.'),
 });
 
 export type NoteRequest = z.infer<typeof noteRequestSchema>;
 
 const amendedIncidents = z.array(z.object({ fingerprint: z.string(), startedAt: time }));
 
+const titles = z
+  .array(z.object({ fingerprint: z.string(), title: z.string(), isFiring: z.boolean() }))
+  .optional()
+  .describe('With `withTitles`: the title of each alert, and whether its incident still goes on.');
+
+export type NoteTitles = z.infer<typeof titles>;
+
 export const noteAnswerSchema = z.object({
   noted: stringList.describe('The fingerprints of the alerts that have the note.'),
   incidents: amendedIncidents
     .optional()
     .describe('The past incidents that have got the note, if there are any.'),
+  titles,
 });
 
 export const withdrawalRequestSchema = noteRequestSchema.extend({
@@ -125,6 +134,7 @@ export const withdrawalRequestSchema = noteRequestSchema.extend({
 
 export const withdrawalAnswerSchema = z.object({
   incidents: amendedIncidents.describe('The incidents that have lost the note.'),
+  titles,
 });
 
 export const reassignRequestSchema = z.object({

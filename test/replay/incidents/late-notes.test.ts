@@ -269,7 +269,7 @@ it('takes the fingerprint and the start that tocsin incidents prints', async () 
 
   expect([code, talk]).toEqual([
     0,
-    `added the note to the incident of ${fingerprintOf(A)} that began at ${iso(NOON)}\n`,
+    `added the note to 1 alert:\n  A (the incident that began at ${iso(NOON)})\n`,
   ]);
   expect(await notesOf(desk)).toEqual(['', 'the backup']);
   expect((await ask(alertCommand, ...flags, '--withdraw')).code).toBe(0);
@@ -311,5 +311,34 @@ it('withdraws a note only from the incident with the given start, also at a seco
   await noteOn(desk, 'A');
   const withdraw = () => noteOn(desk, 'A', '--withdraw', '--incident', onFirstDay('12:00:35.956'));
   expect([(await withdraw()).code, (await withdraw()).code]).toEqual([0, 1]);
+  expect(await notesOf(desk)).toEqual(['', 'x']);
+});
+
+it('says which alerts got the note, firing alerts first, and prints every fingerprint', async () => {
+  const desk = await openDesk({}, onCall());
+  for (let i = 0; i < 12; i++) await push(desk, { ...A, host: `storm${i}` }, MINUTE);
+  await push(desk, { ...A, host: 'web1' });
+  for (const ms of [MINUTE, 2 * MINUTE]) wait(desk, ms);
+
+  const { talk, text } = await noteOn(desk, 'A');
+
+  expect(text).toMatch(/^([0-9a-f]{16}\n){13}$/);
+  expect(talk).toMatch(/^added the note to 13 alerts:\n {2}A on web1 \(firing\)\n/);
+  expect(talk).toMatch(/\(resolved\)\n {2}and 3 more\nnote: 12 of these .* --incident now/);
+  wait(desk, 1_000);
+  const narrow = await noteOn(desk, 'A', '--text', 'y', '--incident', iso(desk.clock.now()));
+  expect(narrow.talk).toBe('added the note to 1 alert:\n  A on web1 (firing)\n');
+});
+
+it.for(['web1', '21f9ba2a'])('says how it has read %s, and how to find the alert', async (word) => {
+  const { code, talk } = await noteOn(await overlapping(), word);
+  expect(code).toBe(1);
+  expect(talk).toContain(`${word} was read as the exact name of an alert`);
+  expect(talk).toContain(`tocsin explain ${word}`);
+});
+
+it('takes a fingerprint in brackets, as tocsin explain prints it', async () => {
+  const desk = await overlapping();
+  await noteOn(desk, `[${fingerprintOf({ ...A, host: 'web1' })}]`);
   expect(await notesOf(desk)).toEqual(['', 'x']);
 });

@@ -17,6 +17,8 @@ import {
 } from '../../api/acks.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { upgradeSchema } from '../../api/status.ts';
+import { countedWithCommas } from '../../lib/text/counted.ts';
+import { shellQuoted } from '../../lib/text/text.ts';
 import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { precisionMsOf } from '../../ports/noted-incidents.ts';
@@ -41,6 +43,9 @@ interface ReassignFlags extends NodeFlags {
   readonly to: string;
   readonly comment?: string;
 }
+
+/** The most alerts that the confirmation of a note names. Further alerts are only counted. */
+const TITLES_MAX = 10;
 
 const NOTE_HELP = `
 In place of matchers, you can give a FINGERPRINT from tocsin incidents.
@@ -95,20 +100,46 @@ async function writeNote(
   const incident = flags.incident && incidentTime(flags.incident, tz ?? 'UTC');
   const tooEarly = withdraw || incident !== undefined ? await upgradeRefusal(flags) : null;
   if (tooEarly !== null) return new Output(io.stderr).fail(EXIT.refused, tooEarly);
-  const body: NoteRequest = { ...selectionOf(matchers), author, text, incident };
+  const body: NoteRequest = { ...selectionOf(matchers), author, text, incident, withTitles: true };
   const path = `${TOCSIN_API}/alerts/notes${withdraw ? '/withdraw' : ''}`;
   const asked = await askNode({ method: 'POST', path, body }, noteAnswerSchema.partial(), flags);
-  if (!asked.ok) return printFailure(asked, io);
+  if (!asked.ok) {
+    const hint = asked.status === 404 && body.filter !== undefined ? nameHint(matchers) : '';
+    return printFailure({ ...asked, message: asked.message + hint }, io);
+  }
   const { incidents = [], noted = incidents.map(({ fingerprint }) => fingerprint) } = asked.value;
-  const done = withdraw ? 'withdrew the note from' : 'added the note to';
-  await new Output(io.stderr).lines(
-    incidents.map(
-      ({ fingerprint, startedAt }) =>
-        `${done} the incident of ${fingerprint} that began at ${timeTextIn(Date.parse(startedAt), tz ?? null)}`,
-    ),
-  );
   await new Output(io.stdout).lines(noted);
+  // The confirmation comes last, so that a long list of fingerprints does not push it off the screen.
+  await new Output(io.stderr).lines(confirmationLines({ ...asked.value, noted }, flags));
   return EXIT.ok;
+}
+
+/** Says where the note went, with the firing alerts first. A node of release 0.5.0 sends no titles. */
+function* confirmationLines(
+  { incidents = [], noted, titles = [] }: z.infer<typeof noteAnswerSchema>,
+  { incident, tz, withdraw }: NoteFlags,
+): Generator<string> {
+  const done = withdraw ? 'withdrew the note from' : 'added the note to';
+  yield `${done} ${countedWithCommas(noted.length, 'alert')}${titles.length > 0 ? ':' : ''}`;
+  const firing = titles.filter(({ isFiring }) => isFiring);
+  const resolved = titles.filter(({ isFiring }) => !isFiring);
+  for (const { fingerprint, isFiring, title } of [...firing, ...resolved].slice(0, TITLES_MAX)) {
+    const start = incidents.find((each) => each.fingerprint === fingerprint)?.startedAt;
+    const began =
+      start && `the incident that began at ${timeTextIn(Date.parse(start), tz ?? null)}`;
+    yield `  ${cellText(title)} (${began ?? (isFiring ? 'firing' : 'resolved')})`;
+  }
+  if (titles.length > TITLES_MAX) yield `  and ${titles.length - TITLES_MAX} more`;
+  if (!withdraw && !incident && firing.length > 0 && resolved.length > 0)
+    yield `note: ${resolved.length} of these alerts had already resolved (hint: --incident now selects only the firing alerts)`;
+}
+
+/** Says how a bare word was read. `explain` searches for such a word, but a command that writes must not guess. */
+function nameHint(matchers: readonly Matcher[]): string {
+  const matcher = matchers.find(({ name, op }) => name === 'alertname' && op === '=');
+  if (matcher === undefined) return '';
+  const word = shellQuoted(matcher.value);
+  return `\nhint: ${word} was read as the exact name of an alert. If it is a part of a label or of a fingerprint, run tocsin explain ${word}, and give tocsin alert note the whole fingerprint that is shown in [brackets]`;
 }
 
 /** Returns the time in UTC, without the zeros that the user has not written, because 03:00 stands for a whole minute. */
@@ -117,10 +148,10 @@ function incidentTime({ at, text }: TimeFlag, zone: string): string {
   return precisionMs === 1 ? time : time.replace(precisionMs === 1_000 ? '.000Z' : ':00.000Z', 'Z');
 }
 
-/** A single word of 16 hexadecimal digits is a fingerprint, and not the name of an alert. */
+/** A single word of 16 hexadecimal digits, with or without square brackets, is a fingerprint, and not the name of an alert. */
 function selectionOf(matchers: readonly Matcher[]): Pick<NoteRequest, 'alerts' | 'filter'> {
   const filter = filterText(matchers);
-  const [, fingerprint] = /^\{alertname="([0-9a-f]{16})"\}$/.exec(filter) ?? [];
+  const [, fingerprint] = /^\{alertname="\[?([0-9a-f]{16})\]?"\}$/.exec(filter) ?? [];
   return fingerprint === undefined ? { filter } : { alerts: [fingerprint] };
 }
 

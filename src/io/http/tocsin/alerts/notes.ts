@@ -5,6 +5,7 @@ import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
 import { directoryOf } from '../../../../projections/on-call/directory.ts';
 import { hasRule, ruleRefusal } from '../../../../projections/rules.ts';
 import { get } from '../../../../projections/store/table.ts';
+import type { SelectedAlerts } from '../../../actions/action.ts';
 import { note, withdrawNotes } from '../../../actions/note.ts';
 import { reassign } from '../../../actions/reassign.ts';
 import {
@@ -12,11 +13,13 @@ import {
   reassignRequestSchema,
   withdrawalRequestSchema,
   type NoteRequest,
+  type NoteTitles,
 } from '../../../api/acks.ts';
 import { API } from '../../../api/operations.ts';
 import { proposeInTurn } from '../../../lib/proposals.ts';
+import { alertTitle } from '../../../lib/text/alert-title.ts';
 import { listText } from '../../../lib/text/message-words.ts';
-import { isFiring } from '../../../../projections/views.ts';
+import { isFiring, labelsObject } from '../../../../projections/views.ts';
 import {
   AMENDED_INCIDENTS_MAX,
   NOTED_INCIDENTS_PATH,
@@ -75,6 +78,7 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   return c.json({
     noted: planned.alerts,
     ...(past.length > 0 && { incidents: past.map(incidentJson) }),
+    ...(body.withTitles && { titles: titlesOf(target, planned.alerts, past) }),
   });
 }
 
@@ -96,9 +100,27 @@ async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promis
   const planned = withdrawNotes(principal, target, found);
   if (!planned.ok) return refusedAction(c, planned);
   const proposed = await proposeInTurn(modules.node, planned.commands);
-  return proposed?.ok === false
-    ? refusalResponse(c, proposed)
-    : c.json({ incidents: found.map(incidentJson) });
+  if (proposed?.ok === false) return refusalResponse(c, proposed);
+  const alerts = found.map(({ fingerprint }) => fingerprint);
+  const titles = body.withTitles ? titlesOf(target, alerts, found) : undefined;
+  return c.json({ incidents: found.map(incidentJson), titles });
+}
+
+/** Names each of `alerts` by its incident in `incidents`, or else by its row in the state. */
+function titlesOf(
+  { now, state }: SelectedAlerts,
+  alerts: readonly string[],
+  incidents: readonly NotedIncident[],
+): NoteTitles {
+  const byAlert = new Map(incidents.map((each) => [each.fingerprint, each]));
+  return alerts.map((fingerprint) => {
+    const [incident, alert] = [byAlert.get(fingerprint), get(state.alerts, fingerprint)];
+    return {
+      fingerprint,
+      title: alertTitle((incident ?? alert)?.labels ?? [], labelsObject(alert?.annotations ?? [])),
+      isFiring: incident ? incident.endedAt === null : !!alert && isFiring(alert, now),
+    };
+  });
 }
 
 /** Asks the history thread for the incidents of a request. Returns an error response if there is no usable answer. */
