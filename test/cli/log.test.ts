@@ -137,6 +137,23 @@ describe('the readings of a series', () => {
     expect((await readings(folder, '*')).talk).toContain('no reading of a series that matches');
   });
 
+  test('take one line each on a terminal, under their date', async () => {
+    const desk = deskWith().at('21:00').reading('servers.web1.cpu', 0.5, '20:30');
+    desk.wait('24h').reading('servers.web1.cpu', 97, '20:40');
+    const stdout = Object.assign(new Captured({ isTTY: true }), { columns: 80 });
+    const io = { stdout, stderr: new Captured(), finish: () => undefined };
+    await logCommand(io).parseAsync([await recorded(desk), '--series', '*.*.*'], { from: 'user' });
+    expect(
+      stdout.lines.map((line) => line.replace(/^\d+ +(?=00:)/, '').replace(/ +/g, ' ')),
+    ).toEqual([
+      'INDEX TIME SERIES VALUE OWN TIME SOURCE',
+      '2026-01-05 (UTC)',
+      '00:21:00.000 servers.web1.cpu 0.5 00:20:30.000 carbon',
+      '2026-01-06 (UTC)',
+      '00:21:00.000 servers.web1.cpu 97 2026-01-05T00:20:40.000Z carbon',
+    ]);
+  });
+
   test('stay numbers in CSV', async () => {
     const folder = await recorded(deskWith().reading('a', -1.5e-7));
     expect((await log(folder, '--series', 'a', '-o', 'csv')).text).toContain(',a,-0.00000015,');

@@ -37,6 +37,8 @@ export async function* logLines(
 ): AsyncGenerator<readonly string[]> {
   const titles = TITLES[name];
   const widths = titles.map(() => 0);
+  const terminal =
+    name === 'readings' && format === 'table' && width ? { width, widths, day: '' } : null;
   let isFirst = true;
   if (format === 'json') yield [`{"schema":"tocsin.${name}/1","${name}":[`];
   if (format === 'csv') yield [csvHead(titles)];
@@ -54,9 +56,11 @@ export async function* logLines(
         ...(isFirst ? [titles] : []),
         ...rows.map((row) => cellsOf(row, zone).map(cellText)),
       ];
-      yield alignedLines(table, widths).flatMap((line) =>
-        format === 'table' ? fitted(line, width) : line,
-      );
+      if (terminal) yield [...readingLines(table, terminal)];
+      else
+        yield alignedLines(table, widths).flatMap((line) =>
+          format === 'table' ? fitted(line, width) : line,
+        );
     }
     isFirst = false;
   }
@@ -118,6 +122,33 @@ function alignedLines(table: readonly (readonly string[])[], widths: number[]): 
   for (const cells of table)
     for (let i = 0; i < last; i++) widths[i] = Math.max(widths[i] ?? 0, widthOf(cells[i] ?? ''));
   return table.map((cells) => cells.map((cell, i) => padToWidth(cell, widths[i] ?? 0)).join('  '));
+}
+
+/**
+ * Yields one line for each reading, and a line with the date before the first reading of a day. `terminal` holds the
+ * column widths and the last printed date, and is updated.
+ */
+function* readingLines(
+  table: readonly (readonly string[])[],
+  terminal: { readonly width: number; readonly widths: number[]; day: string },
+): Generator<string> {
+  const short = table.map((cells) => {
+    const [time, own] = [splitTime(cells[1]), splitTime(cells[4])];
+    return (own.day === time.day ? cells.with(4, own.clock) : cells).with(1, time.clock);
+  });
+  for (const [i, line] of alignedLines(short, terminal.widths).entries()) {
+    const { day } = splitTime(table[i]?.[1]);
+    if (day !== terminal.day) yield (terminal.day = day);
+    // Only OWN TIME and SOURCE may be cut, because a part of a name or of a value would mislead.
+    const uncutWidth = terminal.widths.slice(0, 4).reduce((sum, each) => sum + each + 2, 0);
+    yield fitLine(line, Math.max(terminal.width, uncutWidth));
+  }
+}
+
+/** Splits a cell into the date with its offset from UTC, and the time of day. A cell without a time is kept as `clock`. */
+function splitTime(cell = ''): { readonly day: string; readonly clock: string } {
+  const [, date, clock = cell, offset] = /^(.+)T([\d:.]+)Z?(.*)$/.exec(cell) ?? [];
+  return { day: date === undefined ? '' : `${date} (UTC${offset})`, clock };
 }
 
 function fitted(line: string, width: number | undefined): readonly string[] {
