@@ -94,6 +94,24 @@ describe('the commands', () => {
     expect(found.commands.map(({ kind }) => kind)).toEqual(['newLeader', 'clock']);
   });
 
+  const sampled = async (...kinds: readonly Command['kind'][]) => {
+    const all = kinds.flatMap((kind) => fc.sample(commandsOf(kind), { seed: 1, numRuns: 1 }));
+    return (await written([encodeBatch({ at: 1, commands: all })])).folder;
+  };
+
+  test('of the kind note include the notes on past incidents', async () => {
+    const found = await commands(await sampled('note', 'ack', 'lateNote'), '--kind', 'note');
+    expect(found.commands.map(({ kind }) => kind)).toEqual(['note', 'lateNote']);
+  });
+
+  test('have a short request in a table, and a hint on fingerprints', async () => {
+    const folder = await sampled('request', 'ack');
+    const { talk, text } = await log(folder);
+    expect(text).toMatch(/request +node=.{1,8} sequence=\d+\n/);
+    expect(talk).toContain('tocsin replay');
+    expect((await log(folder, '-o', 'wide')).text).toContain('incarnation=');
+  });
+
   test('are all named in the manual', async () => {
     const page = await readFile('docs/reference/log.md', 'utf8');
     expect(ROW_KINDS.filter((kind) => !page.includes(`\`${kind}\``))).toEqual([]);
@@ -152,6 +170,12 @@ describe('the readings of a series', () => {
       '2026-01-06 (UTC)',
       '00:21:00.000 servers.web1.cpu 97 2026-01-05T00:20:40.000Z carbon',
     ]);
+  });
+
+  test.for(['web1', '*WEB1*', 'web1.cpu'])('are suggested for %s', async (word) => {
+    const desk = deskWith().readings({ 'servers.web1.cpu': 1, 'servers.web2.cpu': 2 });
+    const { talk } = await readings(await recorded(desk), word);
+    expect(talk).toContain('try --series servers.web1.cpu)');
   });
 
   test('stay numbers in CSV', async () => {

@@ -54,7 +54,9 @@ export async function* logLines(
     else {
       const table = [
         ...(isFirst ? [titles] : []),
-        ...rows.map((row) => cellsOf(row, zone).map(cellText)),
+        ...rows.map((row) =>
+          cellsOf(format === 'table' ? shortened(row) : row, zone).map(cellText),
+        ),
       ];
       if (terminal) yield [...readingLines(table, terminal)];
       else
@@ -78,6 +80,13 @@ async function* evenly(batches: AsyncIterable<readonly Row[]>): AsyncGenerator<r
     }
   }
   if (rows.length > 0) yield rows;
+}
+
+/** Shortens a `request`. Most entries begin with a request, so its long ids would bury the other commands. */
+function shortened(row: Row): Row {
+  if ('series' in row || row.kind !== 'request') return row;
+  const { node, sequence } = row.content;
+  return { ...row, content: { node: String(node).slice(0, 8), sequence } };
 }
 
 function jsonText(row: Row): string {

@@ -8,6 +8,7 @@ import { globMatches, parseGlob } from '../../../projections/match/glob.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
+import { shellQuoted } from '../../lib/text/text.ts';
 import { commandRows, ReadingRows, ROW_KINDS } from '../../replay/entries/entry-rows.ts';
 import { EntryScan } from '../../replay/entries/entry-scan.ts';
 import type { Range } from '../../replay/recording/point.ts';
@@ -21,10 +22,18 @@ import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-opti
 import { inRange } from './recorded-range.ts';
 import { exitOfUnknown, missingLines, problemLines, unknownJson } from './replay-summary.ts';
 
+interface SeriesPattern {
+  readonly matches: (name: string) => boolean;
+  /** The first names that `matches` was called with, and that contain every word of the pattern. */
+  readonly similar: ReadonlySet<string>;
+}
+
+/** The most series that are suggested if no series matches. */
+const SIMILAR_MAX = 3;
+
 interface Flags extends RangeFlags {
   readonly kind?: ReadonlySet<string>;
-  /** Returns whether a series matches the pattern. */
-  readonly series?: (name: string) => boolean;
+  readonly series?: SeriesPattern;
   readonly output: Format;
 }
 
@@ -61,15 +70,21 @@ export function logCommand(io: CommandIo): Command {
 function parseKinds(text: string): Parsed<readonly string[]> {
   const kinds = text.split(',').map((word) => word.trim());
   const wrong = kinds.find((kind) => !ROW_KINDS.includes(kind));
-  if (wrong === undefined) return good(kinds);
+  if (wrong === undefined) return good(kinds.includes('note') ? [...kinds, 'lateNote'] : kinds);
   return bad(`"${wrong}" is not a kind of command`, `the kinds are ${ROW_KINDS.join(', ')}`);
 }
 
-function parsePattern(text: string): Parsed<(name: string) => boolean> {
+function parsePattern(text: string): Parsed<SeriesPattern> {
   const parsed = parseGlob(text);
   if (!parsed.ok) return bad(`${parsed.message}, at character ${parsed.position + 1}`);
-  // A name that was copied from a page may have characters that are special in a pattern.
-  return good((name) => name === text || globMatches(parsed.glob, name));
+  const [words, similar] = [text.toLowerCase().split(/[.*?]/), new Set<string>()];
+  const matches = (name: string): boolean => {
+    if (similar.size < SIMILAR_MAX && words.every((word) => name.toLowerCase().includes(word)))
+      similar.add(name);
+    // A name that was copied from a page may have characters that are special in a pattern.
+    return name === text || globMatches(parsed.glob, name);
+  };
+  return good({ matches, similar });
 }
 
 const HELP = `${POINT_HELP}
@@ -101,11 +116,15 @@ async function printLog(
 ): Promise<ExitCode> {
   const { clock, healed } = recording;
   const scan = new EntryScan(recording, range);
-  const readings = series && new ReadingRows(recording, series);
+  const readings = series && new ReadingRows(recording, series.matches);
   let count = 0;
+  let hasFingerprints = false as boolean;
   async function* batches() {
     for await (const rows of readings ? scan.rows(readings.decode) : scan.rows(commandRows(kind))) {
       count += rows.length;
+      hasFingerprints ||= rows.some(
+        (row) => 'kind' in row && row.kind !== 'alerts' && 'alerts' in row.content,
+      );
       yield rows.map((row) => ({ ...row, at: row.at && clock.wallTimeOf(row.at) }));
     }
   }
@@ -134,18 +153,24 @@ async function printLog(
   const { damages, entries, unknown, unnamedReadings, unreadable } = found;
   const unnamed = `unknown: the series of ${countedWithCommas(unnamedReadings, 'reading')} cannot be named, because earlier entries or snapshots are missing`;
   await new Output(stderr).lines([
+    ...(hasFingerprints && format === 'table' ? [FINGERPRINTS_NOTE] : []),
     ...problemLines({ ...found, healed }),
     ...missingLines(unknown),
     ...(unnamedReadings > 0 ? [unnamed] : []),
-    ...(count > 0 ? [] : [entries === 0 ? 'note: the range contains no log entries' : NONE[name]]),
+    ...(count > 0
+      ? []
+      : [entries === 0 ? 'note: the range contains no log entries' : noMatchNote(series)]),
   ]);
   if (damages.length > 0) return EXIT.corrupt;
   if (unreadable.length > 0) return EXIT.refused;
   return unnamedReadings > 0 ? EXIT.unknown : exitOfUnknown(unknown);
 }
 
-const NONE = {
-  commands: 'note: the range has no command of these kinds',
-  readings:
-    'note: the range has no reading of a series that matches (hint: a * matches within one part of a name, as in servers.*.cpu)',
-} as const;
+const FINGERPRINTS_NOTE =
+  'note: alerts=[…] lists fingerprints; tocsin replay shows the same range with the names of the alerts';
+
+function noMatchNote(series: SeriesPattern | undefined): string {
+  if (series === undefined) return 'note: the range has no command of these kinds';
+  const flags = Array.from(series.similar, (name) => `--series ${shellQuoted(name)}`).join(' or ');
+  return `note: the range has no reading of a series that matches (hint: a pattern must match the whole name, and a * matches within one part${flags ? `; try ${flags}` : ', as in servers.*.cpu'})`;
+}
