@@ -96,6 +96,10 @@ process.stderr.on('error', () => undefined);
 try {
   if (suggestion !== null) program.error(suggestion);
   if (Object.hasOwn(NODE_FLAGS, called) && asksNode()) {
+    const { excessForNode } = await import('./history/optional-directory.ts');
+    const tool = program.commands.find((each) => each.name() === called);
+    const excess = tool && excessForNode(tool, args.slice(1));
+    if (excess) program.error(excess);
     // Imported only here, because loading the HTTP client takes a third of the start-up time.
     const { askTool } = await import('./history/ask-tool.ts');
     finish(await askTool(args, io));

@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { EXIT } from '../../daemon/process/exit.ts';
 import { escapedLine } from '../../lib/text/characters.ts';
+import { counted } from '../../lib/text/counted.ts';
 import { shellQuoted } from '../../lib/text/text.ts';
 import { parsePoint } from '../../replay/recording/point.ts';
 import { beforeArguments } from '../shared/aliases.ts';
@@ -105,13 +106,8 @@ function mayBeDirectory(text: string): boolean {
 /** Makes a history tool whose only argument is the data directory say where the name of an alert belongs. */
 export function withAlertHint(command: Command, { stderr }: CommandIo): void {
   if (command.registeredArguments.map((each) => each.name()).join() !== 'data-dir') return;
-  const flag = ['--alert', '--check', '--series'].find((name) =>
-    command.options.some(({ long }) => long === name),
-  );
-  const hintFor = (text: string): string => {
-    const other = flag === undefined ? '' : `add ${flag} ${shellQuoted(text)}, or `;
-    return `hint: the only argument of ${command.name()} is a data directory; for an alert, ${other}run tocsin explain ${shellQuoted(text)}`;
-  };
+  const hintFor = (text: string): string =>
+    `hint: the only argument of ${command.name()} is a data directory; ${alertHint(command, text)}`;
   beforeArguments(command, () => {
     const [, excess] = command.args;
     if (excess !== undefined)
@@ -120,6 +116,44 @@ export function withAlertHint(command: Command, { stderr }: CommandIo): void {
   command.hook('postAction', async ({ args: [first = ''] }) => {
     if (!mayBeDirectory(first)) await new Output(stderr).lines([hintFor(first)]);
   });
+}
+
+function alertHint({ options }: Command, text: string): string {
+  const word = shellQuoted(text);
+  const flag = ['--alert', '--check', '--series'].find((name) =>
+    options.some(({ long }) => long === name),
+  );
+  if (flag === '--series')
+    return `for a series, add --series ${word}; for an alert, run tocsin explain ${word}`;
+  return `for an alert, ${flag === undefined ? '' : `add ${flag} ${word}, or `}run tocsin explain ${word}`;
+}
+
+/**
+ * Returns the error for a command line with `--url` that has too many arguments, or null. The node's own error would count
+ * the node's data directory as an argument. `args` are the words after the name of the tool.
+ */
+export function excessForNode(tool: Command, args: readonly string[]): string | null {
+  const command =
+    tool.commands.find((each) => [each.name(), ...each.aliases()].includes(args[0] ?? '')) ?? tool;
+  const given: string[] = [];
+  for (let i = command === tool ? 0 : 1; i < args.length; i++) {
+    const [name] = /^--[^=]*|^-\D/.exec(args[i] ?? '') ?? [];
+    const option = command.options.find(({ long, short }) => name === long || name === short);
+    if (name === undefined) given.push(args[i] ?? '');
+    // The node reports a flag that it does not accept.
+    else if (!option || refusedFlag(tool, [{ name, value: undefined }])) return null;
+    else if (name === args[i] && (option.required || option.optional)) i++;
+  }
+  const [directory, ...expected] = command.registeredArguments;
+  if (!directory || given.length <= expected.length || expected.at(-1)?.variadic) return null;
+  const limit =
+    expected.length === 0 ? 'no arguments' : `at most ${counted(expected.length, 'argument')}`;
+  const error = `error: too many arguments: with --url, ${command.name()} takes ${limit}, but got ${given.length}`;
+  const [first = ''] = given;
+  if (mayBeDirectory(first)) return `${error}\nhint: to read a data directory, leave out --url`;
+  return command === tool && expected.length === 0
+    ? `${error}\nhint: ${escapedLine(alertHint(command, first))}`
+    : error;
 }
 
 function refusedFlag(tool: Command, flags: readonly WrittenFlag[]): WrittenFlag | undefined {
