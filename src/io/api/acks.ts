@@ -99,7 +99,10 @@ export const noteRequestSchema = z.object({
       'A time at which the alert fired, such as `startedAt` of the incident. A start selects only the incidents with that start. Default: the newest incident.',
     ),
   text: z.string().describe('At most 1,024 characters.'),
-  withTitles: z.boolean().optional().describe('Adds `titles` to the response.'),
+  withTitles: z
+    .boolean()
+    .optional()
+    .describe('Adds `titles` to the response, if the client has the scope `read`.'),
 });
 
 export type NoteRequest = z.infer<typeof noteRequestSchema>;

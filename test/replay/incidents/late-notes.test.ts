@@ -342,3 +342,16 @@ it('takes a fingerprint in brackets, as tocsin explain prints it', async () => {
   await noteOn(desk, `[${fingerprintOf({ ...A, host: 'web1' })}]`);
   expect(await notesOf(desk)).toEqual(['', 'x']);
 });
+
+it('gives no titles to a client without the scope read', async () => {
+  const desk = await quietDesk();
+  await incident(desk);
+  withTokens(desk);
+  const body = JSON.stringify({ ...CAUSE, withTitles: true });
+  const answer = await desk.request(NOTES, {
+    method: 'POST',
+    headers: { authorization: 'Bearer own' },
+    body,
+  });
+  expect(Object.keys(answer.json())).toEqual(['noted', 'incidents']);
+});

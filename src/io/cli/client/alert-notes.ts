@@ -114,7 +114,7 @@ async function writeNote(
   return EXIT.ok;
 }
 
-/** Says where the note went, with the firing alerts first. A node of release 0.5.0 sends no titles. */
+/** Says where the note went, with the firing alerts first. Titles are missing without the scope `read`, and from release 0.5.0. */
 function* confirmationLines(
   { incidents = [], noted, titles = [] }: z.infer<typeof noteAnswerSchema>,
   { incident, tz, withdraw }: NoteFlags,

@@ -4,6 +4,7 @@ import type { Context } from 'hono';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
 import { directoryOf } from '../../../../projections/on-call/directory.ts';
 import { hasRule, ruleRefusal } from '../../../../projections/rules.ts';
+import type { Steps } from '../../../../projections/store/steps.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { SelectedAlerts } from '../../../actions/action.ts';
 import { note, withdrawNotes } from '../../../actions/note.ts';
@@ -27,6 +28,7 @@ import {
   type NotedIncident,
   type WantedIncidents,
 } from '../../../ports/noted-incidents.ts';
+import { hasScope } from '../../../ports/principal.ts';
 import { ackRefusal } from '../../../queries/shards/shard-writes.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../../body/answers.ts';
 import type { HttpEnv } from '../../env.ts';
@@ -78,7 +80,9 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   return c.json({
     noted: planned.alerts,
     ...(past.length > 0 && { incidents: past.map(incidentJson) }),
-    ...(body.withTitles && { titles: titlesOf(target, planned.alerts, past) }),
+    titles: wantsTitles(c, body)
+      ? await c.get('work').steps(titlesOf(target, planned.alerts, past))
+      : undefined,
   });
 }
 
@@ -102,25 +106,35 @@ async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promis
   const proposed = await proposeInTurn(modules.node, planned.commands);
   if (proposed?.ok === false) return refusalResponse(c, proposed);
   const alerts = found.map(({ fingerprint }) => fingerprint);
-  const titles = body.withTitles ? titlesOf(target, alerts, found) : undefined;
+  const titles = wantsTitles(c, body)
+    ? await c.get('work').steps(titlesOf(target, alerts, found))
+    : undefined;
   return c.json({ incidents: found.map(incidentJson), titles });
 }
 
+/** A title shows labels from the history, so only a client that may read gets titles. */
+function wantsTitles(c: Context<HttpEnv>, { withTitles }: NoteRequest): boolean {
+  return withTitles === true && hasScope(c.get('scopes'), 'read');
+}
+
 /** Names each of `alerts` by its incident in `incidents`, or else by its row in the state. */
-function titlesOf(
+function* titlesOf(
   { now, state }: SelectedAlerts,
   alerts: readonly string[],
   incidents: readonly NotedIncident[],
-): NoteTitles {
+): Steps<NoteTitles> {
   const byAlert = new Map(incidents.map((each) => [each.fingerprint, each]));
-  return alerts.map((fingerprint) => {
+  const titles: NoteTitles = [];
+  for (const fingerprint of alerts) {
     const [incident, alert] = [byAlert.get(fingerprint), get(state.alerts, fingerprint)];
-    return {
+    titles.push({
       fingerprint,
       title: alertTitle((incident ?? alert)?.labels ?? [], labelsObject(alert?.annotations ?? [])),
       isFiring: incident ? incident.endedAt === null : !!alert && isFiring(alert, now),
-    };
-  });
+    });
+    yield;
+  }
+  return titles;
 }
 
 /** Asks the history thread for the incidents of a request. Returns an error response if there is no usable answer. */
