@@ -28,7 +28,17 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   review: [...PERIOD, ...OUTPUT, '--team', '--table'],
   config: [...OUTPUT, '--tz'],
   report: [...RANGE, ...OUTPUT, '--title', '--what-if', '--verbose'],
-  snapshot: [...OUTPUT, '--tz', '--path', '--table', '--where', '--verbose'],
+  snapshot: [
+    ...OUTPUT,
+    '--tz',
+    '--at',
+    '--from',
+    '--to',
+    '--path',
+    '--table',
+    '--where',
+    '--verbose',
+  ],
 };
 
 /**

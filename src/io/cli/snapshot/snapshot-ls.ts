@@ -16,7 +16,9 @@ export function listCommand(
 ): Promise<ExitCode> {
   return inSession(dataDir, io, async (session) => {
     const columns = columnsIn(printedZone(flags));
-    await session.out.lines(listLines('snapshots', columns, await rowsOf(session), flags.output));
+    await session.out.lines(
+      listLines('snapshots', columns, await rowsOf(session), flags.output, session.out.columns),
+    );
     return EXIT.ok;
   });
 }

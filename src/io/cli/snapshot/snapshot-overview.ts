@@ -41,7 +41,6 @@ export function* overviewLines(
       createdBy,
       comment,
     ]);
-  const { columns, print, title } = TABLES.failures.section;
   const first = (rows: readonly string[][]): SectionRows => ({
     rows: rows.slice(0, ROWS_MAX),
     count: rows.length,
@@ -62,7 +61,11 @@ export function* overviewLines(
     width,
     more: '--table silences lists them',
   });
-  yield* sectionLines(title, columns, print(state, ROWS_MAX, names), { width });
+  for (const table of ['breaches', 'failures'] as const) {
+    const { columns, print, title } = TABLES[table].section;
+    const more = `--table ${table} lists them`;
+    yield* sectionLines(title, columns, print(state, ROWS_MAX, names), { width, more });
+  }
   const sizes = Object.entries(sizesOf(state)).map(([table, rows]) => `${table} ${rows}`);
   yield* [
     '',

@@ -15,7 +15,9 @@ export function verifyCommand(
 ): Promise<ExitCode> {
   return inSession(dataDir, io, async (session) => {
     const columns = columnsIn(printedZone(flags));
-    await session.out.lines(listLines('verified', columns, await rowsOf(session), flags.output));
+    await session.out.lines(
+      listLines('verified', columns, await rowsOf(session), flags.output, session.out.columns),
+    );
     return EXIT.ok;
   });
 }

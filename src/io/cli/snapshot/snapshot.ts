@@ -147,8 +147,8 @@ fingerprint. The output then has those alerts, the breaches of their checks, the
 notifications. It also has the silences that match one of the alerts or that have the given
 matchers. Tables that do not concern alerts are omitted.
 
-show prints an overview: firing alerts, who is on call, active silences and failing integrations.
---table shows the named tables, and -o wide shows the whole state.
+show prints an overview: firing alerts, who is on call, active silences, pending checks and failing
+integrations. --table shows the named tables, and -o wide shows the whole state.
 
 diff begins with what has changed for a user. It only counts the bookkeeping, such as timers.
 -o wide lists every row that differs, and --table lists the bookkeeping of the named tables.
