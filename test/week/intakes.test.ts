@@ -99,6 +99,39 @@ test.for([
   },
 );
 
+test("a page that was open while the sender's own severity rose must be answered again", async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.toolSends('trigger', '4711', { senderRank: 4 }),
+      '03:01': (week) => week.opensLink('ana'),
+      '03:02': (week) => week.toolSends('trigger', '4711', { senderRank: 7 }),
+      '03:03': (week) => week.pressesOnOpenPage('acknowledge'),
+      '03:18': (week) => week.opensLink('ana'),
+      '03:19': (week) => week.pressesOnOpenPage('acknowledge'),
+    },
+    OWN_ROUTE,
+  );
+  expect(ledger.match(/status \d+/g)).toEqual(['status 409', 'status 200']);
+  expect(woken.join()).toContain('ben');
+});
+
+test('the old button of a warning does not work again after the critical alert has flapped', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.toolSends('trigger', '4711', { senderRank: 4 }),
+      '03:01': (week) => week.opensLink('ana'),
+      '03:02': (week) => week.toolSends('trigger', '4711', { senderRank: 7 }),
+      '03:03': (week) => week.toolSends('close', '4711'),
+      '03:04': (week) => week.toolSends('trigger', '4711', { senderRank: 7 }),
+      '03:05': (week) => week.pressesOldButton(),
+      '03:25': null,
+    },
+    OWN_ROUTE,
+  );
+  expect(ledger).toContain('status 409');
+  expect(woken.join()).toContain('ben');
+});
+
 test('the code of the newest SMS acknowledges an alert whose severity has risen', async () => {
   const { woken } = await play(
     {

@@ -30,5 +30,5 @@ export function* worsenedAmong(
 }
 
 export function worsenedText(count: number): string {
-  return `This does not cover ${counted(count, 'alert')} that got worse after the message. Answer a newer message, or open the link.`;
+  return `This does not cover ${counted(count, 'alert')} that got worse after the message. Open the link, or answer the message about that change, which may still be on its way.`;
 }

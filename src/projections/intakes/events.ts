@@ -38,14 +38,7 @@ import {
   statusOf,
   updateAlert,
 } from './open-alerts.ts';
-import {
-  forgetAnswer,
-  forgetAnswerInDip,
-  isFlap,
-  isNewProblem,
-  isWorseReturn,
-  markRenewed,
-} from './renewals.ts';
+import { forgetAnswer, isFlap, isNewProblem, markRenewed, openOrRenew } from './renewals.ts';
 import { hasRisen, rankOfSeverity } from './severities.ts';
 
 /** Folds the `intake` command. Its events apply in the order of the list. */
@@ -69,7 +62,7 @@ export function* takeEvents(tx: Transaction, command: IntakeRequest): Steps<void
     });
     if (row !== undefined && event.note !== undefined) yield* noteOf(tx, row, event, event.note);
     if (row === undefined) {
-      if (effect === 'opened') yield* open(tx, intake, newRow(tx, name, event));
+      if (effect === 'opened') yield* openOrRenew(tx, intake, newRow(tx, name, event));
     } else if (effect === 'updated') updateAlert(tx, intake, changedRow(tx, row, event));
     else if (effect === 'closed') close(tx, row);
     else if (effect === 'opened') yield* reopen(tx, intake, row, event);
@@ -146,14 +139,6 @@ function withFallenRank(tx: Transaction, row: OpenAlert, event: IntakeEvent): Op
 
 function rankOfLabels({ labels }: { readonly labels: Labels }): number {
   return rankOfSeverity(labelValue(labels, 'severity'));
-}
-
-/** Opens an alert that was not open. An answer to a warning must not cover its return as a critical alert. */
-function* open(tx: Transaction, intake: Intake, row: OpenAlert): Steps<void> {
-  const isWorse = isWorseReturn(tx, row);
-  if (isWorse) yield* forgetAnswerInDip(tx, row);
-  const opened = openAlert(tx, intake, row);
-  if (isWorse) markRenewed(tx, opened);
 }
 
 /** Ends the occurrence of an open alert, and opens the alert again for the new problem that a trigger reports. */

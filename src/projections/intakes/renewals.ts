@@ -4,7 +4,7 @@
  * reports a higher severity that is no label, even after a short recovery.
  */
 
-import type { IntakeEvent } from '../../commands/input/intakes.ts';
+import type { Intake, IntakeEvent } from '../../commands/input/intakes.ts';
 import { fingerprint, labelValue } from '../../commands/labels.ts';
 import { endHolds } from '../on-call/ack-holds.ts';
 import { endAck } from '../on-call/acks.ts';
@@ -13,7 +13,7 @@ import { scheduleExtraTick } from '../on-call/pauses.ts';
 import type { Steps } from '../store/steps.ts';
 import type { OpenAlert } from '../tables/intakes.ts';
 import type { Transaction } from '../transaction.ts';
-import { notifyNow } from './open-alerts.ts';
+import { notifyNow, openAlert } from './open-alerts.ts';
 
 /** Two starts that differ by at most this much belong to one problem, because replicas evaluate at different times. */
 const SAME_START_MS = 2 * 60_000;
@@ -44,19 +44,22 @@ export function* forgetAnswer(tx: Transaction, row: OpenAlert, keepsAck: boolean
   if (labelValue(row.labels, 'alertname') === row.intake) yield* endHolds(tx, [key]);
 }
 
-/** Whether `row` opens a resolved alert again, with a higher severity that is no label. */
-export function isWorseReturn(tx: Transaction, { labels, senderRank }: OpenAlert): boolean {
-  if (senderRank === undefined) return false;
-  return senderRank > (tx.get('alerts', fingerprint(labels))?.senderRank ?? Infinity);
-}
-
-/** Ends the acknowledgement and the holds that would cover a resolved alert when it returns. */
-export function* forgetAnswerInDip(tx: Transaction, row: OpenAlert): Steps<void> {
+/** Opens an alert that was not open. An answer to a warning must not cover its return with a higher `senderRank`. */
+export function* openOrRenew(tx: Transaction, intake: Intake, row: OpenAlert): Steps<void> {
+  if (row.senderRank === undefined) return void openAlert(tx, intake, row);
   const key = fingerprint(row.labels);
-  tx.update('alerts', key, (alert) => {
-    if (alert.dip?.suspended !== undefined) delete alert.dip;
-  });
-  yield* endHolds(tx, [key]);
+  const { renewedAt, senderRank } = tx.get('alerts', key) ?? {};
+  if (senderRank !== undefined && row.senderRank > senderRank) {
+    tx.update('alerts', key, (alert) => {
+      if (alert.dip?.suspended !== undefined) delete alert.dip;
+    });
+    yield* endHolds(tx, [key]);
+    return markRenewed(tx, openAlert(tx, intake, row));
+  }
+  openAlert(tx, intake, row);
+  // An earlier rise outlasts the dip. Otherwise the button of the warning would answer for the critical alert again.
+  if (senderRank !== undefined && renewedAt !== undefined)
+    tx.update('alerts', key, (alert) => void (alert.renewedAt = renewedAt));
 }
 
 /** Makes a firing alert news to everybody who was notified of it, and lets its escalation start now. */

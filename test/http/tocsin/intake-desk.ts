@@ -27,6 +27,7 @@ export async function deskWithIntakes(intakes = `{name: zabbix, key: ${KEY}}`): 
 }
 
 export interface Sketch {
+  readonly senderRank?: number;
   readonly intake?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
@@ -54,6 +55,7 @@ export function event(
     url: annotations['url'] ?? '',
     senderAt: 0,
     user,
+    ...(sketch.senderRank && { senderRank: sketch.senderRank }),
   };
   return { kind: 'intake', intake, format: 'opsgenie', events: [only] };
 }

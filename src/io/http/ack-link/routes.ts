@@ -102,7 +102,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   if (listsBundle) link = { ...link, part: form.value('part') || undefined };
   const action = form.value('action');
   comment = form.value('comment').trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
-  const isSeen = readSeen(form.value('seen'));
+  const isSeen = readSeen((field) => form.value(field), node.view().state);
   const { alerts, inDip, isPaused } = await covered();
   if (isSeen !== undefined && alerts.length > 0 && !alerts.some(isSeen))
     return show(
