@@ -41,6 +41,8 @@ describe('a time that looks ahead', () => {
     ['start', '@1767582000', '2026-01-05T03:00Z'],
     ['end', 'Monday 9am', '2026-10-26T08:00Z'],
     ['end', 'saturday 18:00', '2026-10-24T16:00Z'],
+    ['end', 'saturday 12:00', '2026-10-31T11:00Z'],
+    ['past', 'saturday 22:00', '2026-10-17T20:00Z'],
     ['last day', 'friday', '2026-10-30T23:00Z'],
     ['past', 'friday 03:00', '2026-10-23T01:00Z'],
     ['from', '2h', '2026-10-24T08:00Z'],

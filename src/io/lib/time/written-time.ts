@@ -8,6 +8,7 @@
 import { bad, good, type Parsed } from '../parsed.ts';
 import { DAY_MS, parseDuration } from './durations.ts';
 import { timeText } from './time-text.ts';
+import { WEEKDAYS } from './weekdays.ts';
 import { offsetAt } from './zone.ts';
 
 export type WrittenTime =
@@ -29,7 +30,6 @@ export interface CalendarTime {
 }
 
 const NAMED_DAYS = ['yesterday', 'today', 'tomorrow'];
-const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 /** Matches a unit that is written as a word, as in `2 hours`. */
 const UNIT_WORD = /(?<=\d) ?(sec(?:ond)?|min(?:ute)?|hour|day|week)s?$/;
 const CALENDAR =
@@ -109,10 +109,13 @@ export function localTimeOf(
 ): number {
   const { clockMs = 0, day = 'today', offsetMs } = time;
   if (!isNamed(day)) return Date.parse(day) + clockMs;
-  const today = Math.floor((now + (offsetMs ?? offsetAt(now, zone))) / DAY_MS);
+  const localNow = now + (offsetMs ?? offsetAt(now, zone));
+  const today = Math.floor(localNow / DAY_MS);
   if (!isWeekday(day)) return (today + NAMED_DAYS.indexOf(day) - 1) * DAY_MS + clockMs;
   const daysAhead = (WEEKDAYS.indexOf(day) - new Date(today * DAY_MS).getUTCDay() + 7) % 7;
-  return (today + (direction === 'ahead' ? daysAhead : (daysAhead - 7) % 7)) * DAY_MS + clockMs;
+  const local = (today + daysAhead) * DAY_MS + clockMs;
+  if (direction === 'back') return local > localNow ? local - 7 * DAY_MS : local;
+  return time.clockMs !== undefined && local <= localNow ? local + 7 * DAY_MS : local;
 }
 
 /**
