@@ -3,7 +3,13 @@
 import { csvHead, csvLine } from '../../lib/text/csv.ts';
 import { timeOrNull, timeTextIn } from '../../lib/time/time-text.ts';
 import type { CommandRow, ReadingRow } from '../../replay/entries/entry-rows.ts';
-import { fitLine, markdownHead, markdownLine, wrapLine } from '../shared/render-cells.ts';
+import {
+  fitLine,
+  markdownHead,
+  markdownLine,
+  splitTime,
+  wrapLine,
+} from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
 
@@ -152,12 +158,6 @@ function* readingLines(
     const uncutWidth = terminal.widths.slice(0, 4).reduce((sum, each) => sum + each + 2, 0);
     yield fitLine(line, Math.max(terminal.width, uncutWidth));
   }
-}
-
-/** Splits a cell into the date with its offset from UTC, and the time of day. A cell without a time is kept as `clock`. */
-function splitTime(cell = ''): { readonly day: string; readonly clock: string } {
-  const [, date, clock = cell, offset] = /^(.+)T([\d:.]+)Z?(.*)$/.exec(cell) ?? [];
-  return { day: date === undefined ? '' : `${date} (UTC${offset})`, clock };
 }
 
 function fitted(line: string, width: number | undefined): readonly string[] {

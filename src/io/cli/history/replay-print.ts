@@ -15,7 +15,7 @@ import {
   type TimelineEvent,
 } from '../../replay/timeline/timeline-event.ts';
 import { csvHead, csvLine } from '../../lib/text/csv.ts';
-import { markdownHead, markdownLine, WIDTH_MIN } from '../shared/render-cells.ts';
+import { markdownHead, markdownLine, splitTime, WIDTH_MIN } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padToWidth, prefixOf, widthOf } from '../shared/render-width.ts';
 
@@ -135,9 +135,8 @@ async function* tableLines(
   for await (const { cells, what } of rows) {
     let row: Row = { what, cells: cells.map(cellText) };
     if (isNarrow) {
-      const time = cells[1] ?? '';
-      const day = `${time.slice(0, 10)} (UTC${time.slice(23).replace('Z', '')})`;
-      row = { what, cells: row.cells.with(1, time.slice(11, 19)), ...(day !== lastDay && { day }) };
+      const { clock, day } = splitTime(cells[1]);
+      row = { what, cells: row.cells.with(1, clock.slice(0, 8)), ...(day !== lastDay && { day }) };
       lastDay = day;
     }
     if (waiting === null) {

@@ -44,3 +44,9 @@ export const INDENT = ' '.repeat(6);
 
 /** A width below this is taken to mean that the terminal did not report its size. Lines are then left as they are. */
 export const WIDTH_MIN = 20;
+
+/** Splits a cell into the date with its offset from UTC, and the time of day. A cell without a time is kept as `clock`. */
+export function splitTime(cell = ''): { readonly day: string; readonly clock: string } {
+  const [, date, clock = cell, offset] = /^(.+)T([\d:.]+)Z?(.*)$/.exec(cell) ?? [];
+  return { day: date === undefined ? '' : `${date} (UTC${offset})`, clock };
+}
