@@ -269,6 +269,13 @@ it("diff counts the hash of a member's configuration as bookkeeping", () => {
   );
 });
 
+it('compares --from with now, and warns of a comparison that goes backwards', async () => {
+  const run = await aMinuteInWhichAnAlertFires();
+  expect(await run('diff', '--from', '2')).toEqual(await run('diff', '2', 'now'));
+  expect((await run('diff', '4', '2')).stderr).toContain('backwards in time');
+  expect((await run('diff', '2', '4')).stderr).not.toContain('backwards');
+});
+
 it('takes points as --at, --from and --to, but not twice', async () => {
   const run = await aMinuteInWhichAnAlertFires();
   expect(await run('show', '--at', '3')).toEqual(await run('show', '3'));

@@ -133,6 +133,10 @@ async function printChanges(
   const [from, to] = ends.map(({ at, index }) => `entry ${index} (${timeTextIn(at, clock.zone)})`);
   const summary = `from ${from} to ${to}: ${rowsText(changes)}`;
   await session.printNotice(filter.noMatchNote());
+  if ((ends[0]?.index ?? 0) > (ends[1]?.index ?? 0))
+    await session.printNotice(
+      'note: this comparison goes backwards in time (hint: for the changes up to the present, give now as the second point)',
+    );
   if (format === 'json' || format === 'jsonl' || format === 'csv') {
     await session.printDetail(summary);
     const columns = csvColumns((id) => rowAt(series, id));

@@ -18,6 +18,7 @@ import { IndexPart, MatcherIndex } from '../../../projections/match/matcher-inde
 import { rowsOfPage, type StateRow } from '../../../projections/store/page-rows.ts';
 import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
 import type { KeysAndRows } from '../../../projections/store/row-page.ts';
+import { shellQuoted } from '../../lib/text/text.ts';
 import {
   pagesOf,
   stateFrom,
@@ -168,7 +169,7 @@ export class RowFilter {
     const hint =
       this.#similar === null
         ? 'without --where, you see all alerts'
-        : `write --where '${this.#similar.replaceAll("'", `'"'"'`)}'`;
+        : `write --where ${shellQuoted(this.#similar)}`;
     return `note: --where is read as ${queryText(where)}, which matches no alert (hint: ${hint})`;
   }
 

@@ -93,11 +93,15 @@ export function snapshotCommand({
     .argument('[from]', WHICH, 'previous')
     .argument('[to]', WHICH, 'latest')
     .option('--from <point>', 'the same as the argument [from]')
-    .option('--to <point>', 'the same as the argument [to]')
+    .option('--to <point>', 'the same as the argument [to] (default with --from: now)')
     .addOption(zoneOption())
     .action(async (dataDir: string, first: string, second: string, flags: Flags) => {
       refuseRepeatedPoints(diff, ['from', 'to']);
-      const { from = first, output: format, to = second } = flags;
+      const {
+        from = first,
+        output: format,
+        to = flags.from === undefined ? second : 'now',
+      } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, diff)];
       finish(
         await diffCommand(
