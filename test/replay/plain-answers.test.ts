@@ -45,6 +45,23 @@ it('the story of an alert names the reload that has raised its threshold', async
   expect(stdout).toMatch(/its check HighCpu was changed: above 90 → above 99[^]*it resolved/);
 });
 
+it('the story names the reload of one of two checks with the same name', async () => {
+  const file = `${FILE}  - {name: HighCpu, series: 'servers.*.cpu', above: 50, labels: {team: db}}\n`;
+  const desk = deskWith(file).at('1:00').reading('servers.a.cpu', 95).at('2:00');
+  const source = file.replace('above: 90', 'above: 99');
+  desk.append({
+    kind: 'config',
+    origin: 'tocsin.yml',
+    source,
+    externalUrl: null,
+    config: configOf(source),
+  });
+
+  const { stdout } = await inProcess('explain', await recorded(desk), 'team=web');
+
+  expect(stdout).toContain('was changed: {team="web"}: above 90 → above 99');
+});
+
 it('a host is found in the series of a breach that never fired', async () => {
   const desk = deskWith();
   desk.at('1:00').reading('servers.web3.cpu', 95).at('1:05').reading('servers.web3.cpu', 0);

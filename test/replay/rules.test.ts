@@ -146,6 +146,15 @@ describe('a what-if', () => {
   });
 });
 
+test('config log names changed params of a rule group without their values', async () => {
+  const later = await recorded(
+    desk.append(await commandOf(`${RULES}  params: {token: [hunter2]}\n`)),
+  );
+  const { text } = await ask(configCommand, 'log', later, '-o', 'json');
+  expect(text).toContain('params');
+  expect(text).not.toContain('hunter2');
+});
+
 test('config log names the rules that changed, and snapshot show the label sets', async () => {
   const changed = `${RULES.replace('2m', '5m')}  - {alert: Slow, expr: slow}\n  interval: 30s\n`;
   const later = await recorded(desk.append(await commandOf(changed)));

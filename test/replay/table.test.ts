@@ -5,6 +5,8 @@ import { toolLineSchema } from '../../src/io/api/history.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
 import { configOf } from '../../src/projections/match/routing.ts';
+import { readDefinition } from '../../src/io/config/definitions/read.ts';
+import { define } from '../support/scenario-definitions.ts';
 import { override } from '../support/schedules.ts';
 import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
 
@@ -119,6 +121,35 @@ escalations: [{name: web, steps: [{notify: [web-primary]}]}]
   }
 });
 
+test('the table of one alert shows a change of a person who is on call only by an override', async () => {
+  const hook = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
+  const desk = deskWith(`
+route: {receiver: chat, escalation: web}
+receivers: [{name: chat}]
+people: [${JSON.stringify({ name: 'ana', ...hook })}]
+schedules: [{name: primary, rotations: [{people: [ana], start: 2026-01-05T00:00, shift: 1d}]}]
+escalations: [{name: web, steps: [{notify: [primary]}]}]
+`);
+  const saveBen = (url: string) => {
+    const context = { applied: configOf(desk.state).command, classicNames: false };
+    const { definition } = readDefinition(
+      'people',
+      'ben',
+      JSON.stringify({ webhook_configs: [{ url }] }),
+      context,
+    );
+    desk.append(define({ kind: 'people', name: 'ben', expected: null, definition }));
+  };
+  saveBen('http://127.0.0.1:1/');
+  desk.append({ ...override('swap', 'ben', desk.now, desk.now + 600_000), schedule: 'primary' });
+  desk.push({ alertname: 'Down' }).at('1:00');
+  saveBen('http://127.0.0.1:2/');
+
+  const { lines } = await ask(replayCommand, await recorded(desk), 'Down');
+
+  expect(lines.join('\n')).toContain('01:00 | definition | people/ben');
+});
+
 test('a storm has one line for its page, which names the alert that --alert selects', async () => {
   const desk = deskWith();
   desk.readings(
@@ -196,6 +227,6 @@ test('healthy pings are counted, until the heartbeat is overdue', async () => {
 test.for([
   [['--what', 'page'], '--what outcome shows who was paged'],
   [['--alert', 'a'], 'give that word without --alert'],
-])('the first guess %j gets a hint', async ([flags, hint]) => {
+] as const)('the first guess %j gets a hint', async ([flags, hint]) => {
   expect((await ask(replayCommand, await recorded(incident()), ...flags)).talk).toContain(hint);
 });

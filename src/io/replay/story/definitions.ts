@@ -43,10 +43,13 @@ export function reloadLine(
   { actor, changes }: EventOf<'config'>,
   check: string | null,
 ): LineContent | null {
-  const prefix = `check ${check}: `;
-  const own = changes?.filter((each) => check !== null && each.startsWith(prefix)) ?? [];
+  if (check === null) return null;
+  // If several checks have one name, their labels follow the name.
+  const prefix = `check ${check}`;
+  const own =
+    changes?.filter((each) => [': ', '{'].some((next) => each.startsWith(prefix + next))) ?? [];
   if (own.length === 0) return null;
-  const change = own.map((each) => each.slice(prefix.length)).join('; ');
+  const change = own.map((each) => each.slice(prefix.length).replace(/^: /, '')).join('; ');
   return { what: 'config', text: `its check ${check} was changed: ${change}${bySuffix(actor)}` };
 }
 

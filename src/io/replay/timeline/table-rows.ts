@@ -5,6 +5,9 @@
  * its first row, and the outcome of a notification takes the place of the row about its decision.
  */
 
+import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import type { State } from '../../../projections/state.ts';
+import { entries } from '../../../projections/store/table.ts';
 import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Replay } from '../recording/run.ts';
 import { isOnRoutes, SOURCE_KINDS } from '../story/definitions.ts';
@@ -165,9 +168,17 @@ function isUnrelated(event: TimelineEvent, { alertFilter, state, stateBefore }: 
   if (event.what === 'definition' && event.changes?.length === 0) return true;
   const changed = changedDefinitionOf(event);
   if (changed === null || alertFilter.size > ROUTED_ALERTS_MAX) return false;
+  if (changed.kind === 'people' && hasOverride(stateBefore, changed.name)) return false;
   // The state before the change counts too, because the change may have taken an alert off a route.
   return ![stateBefore, state].some((each) =>
     [...alertFilter.alerts.values()].some((labels) => isOnRoutes(changed, labels, each)),
+  );
+}
+
+/** Whether an override or an absence puts the person on call. No route shows that. */
+function hasOverride({ overrides }: State, person: string): boolean {
+  return [...entries(overrides)].some(([, { list }]) =>
+    list.some((each) => peopleOfOverride(each).includes(person)),
   );
 }
 
