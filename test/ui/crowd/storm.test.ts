@@ -62,7 +62,11 @@ describe.skipIf(CHROMIUM === '')('a storm of held alerts in a browser', () => {
     await fire('Reboot', 'info', 'db-1');
     while ((await count('tocsin/v1/escalations')) < 4) await pause(100);
     await post('tocsin/v1/acks', { filter: '{alertname="HostDown"}', author: 'ana' });
-    await fire('HostDown', 'critical', ...Array.from({ length: 120 }, (_, n) => `web-${n + 1}`));
+    await fire(
+      'HostDown',
+      'critical',
+      ...Array.from({ length: 120 }, (_, n) => `web-${n + 1}:9100`),
+    );
     await fire('Noise', 'critical', 'db-1');
     while ((await count('tocsin/v1/acks')) < 121) await pause(100);
   });
