@@ -42,6 +42,14 @@ it.for([
       folder,
       `route: {receiver: team, group_wait: 100ms}\nreceivers: [{name: team, webhook_configs: [{url: '${team.url}'}]}]`,
     );
+    // The release creates the cluster, because it can restore only a backup from before the upgrade is finalized.
+    const founder = await start({
+      main: await releasedBuild('044f716f', skip),
+      config,
+      dataDir: `${folder}/first`,
+    });
+    await until(() => isReady(founder));
+    await founder.kill('SIGTERM');
     const first = await start({ main: writer, config, dataDir: `${folder}/first` });
     await until(() => isReady(first));
     expect(await push(first, { alertname: 'Down' })).toBe(true);

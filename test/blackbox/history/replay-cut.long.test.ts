@@ -94,7 +94,7 @@ describe('a store that the retention has cut', () => {
 
       const before = await asked('--to', between);
       const across = await asked('--from', between);
-      const after = await asked('--from', known);
+      const after = await asked('--from', known, '--verbose');
       const all = await asked();
       const denied = await asked('--alert', 'DiskLow');
       const table = await tocsin('replay', data, '--to', between);
