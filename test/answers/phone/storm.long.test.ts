@@ -199,7 +199,7 @@ interface Alert {
 
 it.runIf(hasTool('prometheus') && hasTool('ntfy'))(
   'a storm reaches a phone as a few bundles across a failover, and only the unanswered alerts reach the secondary',
-  { timeout: 600_000 },
+  { timeout: 900_000 },
   async () => {
     const [folder, ntfy] = [await scratch(), await startNtfy()];
     const twilio = await new TwilioMock().start();
@@ -292,7 +292,8 @@ it.runIf(hasTool('prometheus') && hasTool('ntfy'))(
       await expect
         .poll(async () => alertsIn(await messagesOf(member, 'ben', channel)), {
           interval: 2_000,
-          timeout: 3 * MINUTE_MS,
+          // The late problems reach step 2 in the fifth minute. Ben knows of them, so they may wait five more minutes.
+          timeout: 7 * MINUTE_MS,
         })
         .toEqual(uncovered.toSorted());
       const received = await ledgers.of('ben', channel);
