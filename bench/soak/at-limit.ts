@@ -13,7 +13,6 @@ import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Level } from 'level';
-import { DEFAULT_RETENTION } from '../../src/io/cli/shared/flag-values.ts';
 import { WITNESS_FOLDER } from '../../src/io/daemon/data/storage.ts';
 import { dayBytesOf } from '../../src/io/daemon/journal/limits.ts';
 import { brotliCompressor } from '../../src/io/disk/compressor.ts';
@@ -39,6 +38,7 @@ import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
 import type { State } from '../../src/projections/state.ts';
+import { DEFAULT_RETENTION } from '../../src/io/daemon/options.ts';
 
 export interface FilledDirectory {
   /** The value of `--retention` with which the directory is at its size limit. */

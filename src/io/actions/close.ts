@@ -1,7 +1,6 @@
 /** Closes the alerts of intakes, and pages by hand. Any other alert goes on firing until its source resolves it. */
 
 import type { ClosePage } from '../../commands/on-call/pages.ts';
-import { intakeOriginOf } from '../../projections/intakes/open-alerts.ts';
 import type { Alert } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { existing } from '../../projections/store/table.ts';
@@ -11,6 +10,7 @@ import { canClose, whyNotClosed } from '../queries/alerts/closing.ts';
 import { refusal, type Planned, type Refusal, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 import { commentCommands } from './note.ts';
+import { intakeOriginOf } from '../../projections/life-cycle/shared-alerts.ts';
 
 /** The most alerts that one request closes. Each alert adds a record to the audit trail, which has a limited length. */
 export const CLOSED_MAX = 10_000;

@@ -45,11 +45,7 @@ import { writeBackupKey } from './data/backup-key.ts';
 import { SecretFiles } from './troubles/secret-files.ts';
 import { logTroubles } from './troubles/trouble-log.ts';
 import { startCommand } from './process/start-command.ts';
-
-/**
- * The folder of the built web interface. The relative path is the same from the compiled program and from the sources.
- */
-const WEB_FOLDER = path.join(import.meta.dirname, '../../../dist/ui');
+import { WEB_FOLDER } from './web-folder.ts';
 
 export interface HttpPortModules extends KeptHistory {
   /** Called with the watch over the files of secrets, once it runs. */

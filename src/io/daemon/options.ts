@@ -117,3 +117,10 @@ export interface DaemonSignals {
   /** Emits `reload` to read the configuration file again, and `clock` to accept the wall clock. */
   readonly reload: EventTarget;
 }
+
+export interface Retention {
+  readonly ms: number;
+  readonly bytes: number;
+}
+
+export const DEFAULT_RETENTION: Retention = { ms: 14 * 86_400_000, bytes: 20e9 };

@@ -30,7 +30,7 @@ import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { RuleEvaluations } from './rule-results.ts';
 import { ExpiringSeries } from './expiring-series.ts';
-import { seriesExpiryMs } from '../../projections/state-limits.ts';
+import { seriesExpiryMs } from '../../projections/series/series-expiry.ts';
 
 /** The results of a run. All times are in milliseconds since the start of the test. */
 export interface Run {

@@ -9,7 +9,6 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from '../../commands/command.ts';
-import { DEFAULT_RETENTION } from '../cli/shared/flag-values.ts';
 import { NodeFile } from '../daemon/data/node-file.ts';
 import { WITNESS_FOLDER } from '../daemon/data/storage.ts';
 import { dayBytesOf } from '../daemon/journal/limits.ts';
@@ -41,6 +40,7 @@ import type { State } from '../../projections/state.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import { EMPTY_CONFIG } from '../../raft/confchange.ts';
 import type { StoryLog } from './story/stage.ts';
+import { DEFAULT_RETENTION } from '../daemon/options.ts';
 
 /** What differs between the directories that two releases write. */
 export interface Release {

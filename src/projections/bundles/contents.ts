@@ -6,7 +6,6 @@
 import { labelValue } from '../../commands/labels.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../commands/input/intakes.ts';
 import { BUNDLE } from '../../commands/notifications/decisions.ts';
-import { rankOfSeverity } from '../intakes/severities.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import type { NotificationContent } from '../notifications/creation.ts';
 import { escalatesIn } from '../on-call/directory.ts';
@@ -26,6 +25,7 @@ import {
   statePrefixOf,
   type Medium,
 } from './problems.ts';
+import { rankOfSeverity } from '../alerts/severity-ranks.ts';
 
 /** The most sets that a bundle names. More would not fit into an SMS, and nobody could follow them in a call. */
 const NAMED_SETS_MAX = 5;

@@ -15,6 +15,7 @@ import { positionsIn } from '../store/list-changes.ts';
 import { runToCompletion, type Steps } from '../store/steps.ts';
 import { compileFormula, type Formula } from './formula.ts';
 import { quietRangeOf, type QuietRange } from './quiet-range.ts';
+import { isSameData } from '../store/collections.ts';
 
 export interface CompiledExpressionCheck {
   /** The id stays the same across reloads. */
@@ -150,22 +151,6 @@ export function compileCheck(id: number, check: ExpressionCheck): CompiledExpres
     throw new Error(`check ${check.name}: ${compiled.mistake.message}: the reader refuses this`);
   }
   return { id, check, formula: compiled.formula, quiet: quietRangeOf(check, compiled.formula) };
-}
-
-/**
- * Compares two values deeply. JSON strings cannot be compared for this, because keys have a different order in a
- * snapshot than in the log, and members would disagree.
- */
-export function isSameData(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b;
-  if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((each, i) => isSameData(each, b[i]));
-  const pairs = Object.entries(a);
-  return (
-    pairs.length === Object.keys(b).length &&
-    pairs.every(([key, value]) => isSameData(value, (b as Record<string, unknown>)[key]))
-  );
 }
 
 /**

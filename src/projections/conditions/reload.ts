@@ -33,7 +33,6 @@ import type { Transaction } from '../transaction.ts';
 import {
   checkWithId,
   expressionChecksOf,
-  isSameData,
   requiredSeries,
   type CompiledExpressionCheck,
   type ExpressionChecks,
@@ -62,6 +61,7 @@ import {
   type Samples,
 } from '../windows/samples.ts';
 import { samplesFor } from '../windows/conversion.ts';
+import { isSameData } from '../store/collections.ts';
 
 export class ConditionsReload {
   readonly #tx: Transaction;

@@ -28,7 +28,6 @@ import {
 import {
   checkWithId,
   expressionChecksOf,
-  isSameData,
   type CompiledExpressionCheck,
   type ExpressionChecks,
 } from './compiled-checks.ts';
@@ -36,6 +35,7 @@ import { instanceKey } from './instance-rows.ts';
 import { checksOfNewPolls } from './new-polls.ts';
 import { shapeOf, shapeOfPlain, type CheckShape, type Orphan } from './orphans.ts';
 import type { Samples } from '../windows/samples.ts';
+import { isSameData } from '../store/collections.ts';
 
 /** The plain checks and the expression checks, either before or after an edit. */
 export interface AllChecks {

@@ -15,10 +15,9 @@ import {
   RESUME_WITHIN_MS_DEFAULT,
   type EscalationPolicy,
 } from '../../commands/on-call/escalations.ts';
-import { isSameData } from '../conditions/compiled-checks.ts';
 import { compileFormula } from '../conditions/formula.ts';
 import { nodeOf, type RouteNode } from '../match/route-nodes.ts';
-import { addToList } from '../store/collections.ts';
+import { addToList, isSameData } from '../store/collections.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, MergedConfig } from '../tables/config.ts';

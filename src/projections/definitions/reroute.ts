@@ -9,7 +9,7 @@
 import type { Config, Route } from '../../commands/config/config.ts';
 import { INTAKE_LABEL } from '../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
-import { joinGroup, removeGroup, withoutMembers } from '../alerts/groups.ts';
+import { joinGroup } from '../alerts/groups.ts';
 import { matchesAll } from '../match/matching.ts';
 import {
   configOf,
@@ -21,12 +21,8 @@ import {
   routingOf,
 } from '../match/routing.ts';
 import { PREPARED_PER_YIELD } from '../match/route-nodes.ts';
-import { replaceNotification } from '../notifications/notifications.ts';
-import { awaitedOf, countAwaited, withOwedResolutions } from '../on-call/departed.ts';
-import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
-import { withoutEscalation } from '../on-call/escalations.ts';
-import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
-import { RELOAD } from '../reload/merges.ts';
+import { countAwaited } from '../on-call/departed.ts';
+import { withDeparted } from '../on-call/group-parts.ts';
 import { moveDips } from '../reload/rerouted-dips.ts';
 import { moveNotified } from '../reload/rerouted.ts';
 import { addToList } from '../store/collections.ts';
@@ -34,6 +30,7 @@ import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
+import { leave } from '../reload/leave-group.ts';
 
 /** Says which alerts a change of definitions may route differently. */
 export interface Rerouted {
@@ -149,35 +146,6 @@ function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
     tx.put('groups', key, withDeparted(group, departed));
     yield* countAwaited(tx, [fingerprint], -1);
   }
-}
-
-/**
- * Takes `alerts` out of group `key`. The group keeps as departed the alerts whose resolution it still owes, and is
- * removed if nothing is left.
- */
-export function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
-  yield;
-  const stored = tx.get('groups', key);
-  if (stored === undefined) return;
-  const left = new Set(alerts);
-  const staying = stored.alerts.filter((each) => !left.has(each));
-  const group = yield* withOwedResolutions(tx, stored, staying);
-  const isInUse = usesOnCall(configOf(tx).command.config, group);
-  const awaited = isInUse ? yield* awaitedOf(tx, group, alerts) : [];
-  yield* countAwaited(tx, awaited, 1);
-  const departed = [...(group.departed ?? []), ...awaited].sort();
-  let rest = withDeparted(withoutMembers(group, alerts, awaited), departed);
-  if (rest.escalation !== undefined) {
-    const escalated = rest.escalation.alerts.filter((each) => !left.has(each));
-    rest =
-      escalated.length === 0 || rest.alerts.length === 0
-        ? withoutOwedSteps(tx, withoutEscalation(tx, key, rest, 'reload'))
-        : { ...rest, escalation: { ...rest.escalation, alerts: escalated } };
-    tx.escalationsToReview.add(key);
-  }
-  if (rest.alerts.length + departed.length > 0) return tx.put('groups', key, rest);
-  removeGroup(tx, key, rest);
-  for (const id of Object.values(rest.owed)) replaceNotification(tx, id, RELOAD);
 }
 
 /**

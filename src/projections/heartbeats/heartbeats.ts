@@ -34,6 +34,7 @@ import { heartbeatsOf } from './definitions.ts';
 import { withRecentPing } from './recent-pings.ts';
 import { renamedHeartbeats } from './renames.ts';
 import { endOfRun, openRunsAfterStart } from './runs.ts';
+import { asTemplate } from '../life-cycle/raised-alerts.ts';
 
 export function heartbeatTimer(name: string): string {
   return `heartbeat:${name}`;
@@ -314,14 +315,6 @@ function raiseDownAlert(
 
 function alertOf({ labels, name }: Heartbeat): SourceAlert {
   return { kind: 'heartbeat', check: name, labels };
-}
-
-/**
- * Escapes `text` so that it renders as itself. All annotations of the alert are rendered as templates, and a job's
- * output must not be executed as one.
- */
-export function asTemplate(text: string): string {
-  return text.replaceAll('{{', '{{"{{"}}');
 }
 
 function endDownAlert(

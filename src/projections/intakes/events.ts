@@ -39,7 +39,8 @@ import {
   updateAlert,
 } from './open-alerts.ts';
 import { forgetAnswer, isFlap, isNewProblem, markRenewed, openOrRenew } from './renewals.ts';
-import { hasRisen, rankOfSeverity } from './severities.ts';
+import { hasRisen } from './severities.ts';
+import { rankOfSeverity } from '../alerts/severity-ranks.ts';
 
 /** Folds the `intake` command. Its events apply in the order of the list. */
 export function* takeEvents(tx: Transaction, command: IntakeRequest): Steps<void> {

@@ -16,12 +16,12 @@ import {
 } from '../life-cycle/life-cycle.ts';
 import { withdrawAlert, type Withdrawal } from '../life-cycle/raised-alerts.ts';
 import { hasRule } from '../rules.ts';
-import type { Alert, Facts } from '../state.ts';
-import type { Origin } from '../tables/alerts.ts';
+import type { Facts } from '../state.ts';
 import type { IntakeRow, OpenAlert } from '../tables/intakes.ts';
 import { endOfWait, gapsSince } from '../time/gaps.ts';
 import type { Transaction } from '../transaction.ts';
 import { intakesOf, openAlertKey } from './definitions.ts';
+import { intakeOriginOf } from '../life-cycle/shared-alerts.ts';
 
 const NO_STATUS: IntakeRow = { open: 0, lastEvent: null, lastRefusal: null };
 
@@ -31,12 +31,6 @@ export function intakeTimer({ id, intake }: Pick<OpenAlert, 'id' | 'intake'>): s
 
 export function statusOf(tx: Transaction, intake: string): IntakeRow {
   return tx.get('intakes', intake) ?? NO_STATUS;
-}
-
-/** Returns the origin by which an intake fires the alert. Another source may fire the same labels, and come first. */
-export function intakeOriginOf({ origin, others = [] }: Alert): Origin | undefined {
-  if (origin?.kind === 'intake') return origin;
-  return others.find((each) => each.origin.kind === 'intake')?.origin;
 }
 
 /** Returns the log time at which an alert expires. Gaps in which no node listened do not count. */

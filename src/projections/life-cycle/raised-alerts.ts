@@ -176,3 +176,11 @@ export function withdrawAlert(
   const row = successors === undefined ? ended : { ...ended, ...successors };
   resolveAlert(tx, key, row, cause, pushedBy);
 }
+
+/**
+ * Escapes `text` so that it renders as itself. All annotations of the alert are rendered as templates, and a job's
+ * output must not be executed as one.
+ */
+export function asTemplate(text: string): string {
+  return text.replaceAll('{{', '{{"{{"}}');
+}

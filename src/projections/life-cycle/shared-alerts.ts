@@ -91,3 +91,9 @@ function withoutSource(row: Alert, others: readonly SourceContent[], ended: Orig
   const formerOrigins = isKnown ? before : [...before, ended];
   return others.length === 0 ? { ...row, formerOrigins } : { ...row, formerOrigins, others };
 }
+
+/** Returns the origin by which an intake fires the alert. Another source may fire the same labels, and come first. */
+export function intakeOriginOf({ origin, others = [] }: Alert): Origin | undefined {
+  if (origin?.kind === 'intake') return origin;
+  return others.find((each) => each.origin.kind === 'intake')?.origin;
+}

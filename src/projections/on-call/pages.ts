@@ -9,9 +9,9 @@ import { beginFiring, resolveAlert } from '../alerts/alerts.ts';
 import { tickNow } from '../alerts/groups.ts';
 import { audit } from '../cluster/audit.ts';
 import { closeByHand } from '../intakes/events.ts';
-import { intakeOriginOf } from '../intakes/open-alerts.ts';
 import type { Alert } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
+import { intakeOriginOf } from '../life-cycle/shared-alerts.ts';
 
 /** Folds a `page` command. A command that arrives twice opens one page. */
 export function openPage(tx: Transaction, { actor, author, labels, summary, to }: OpenPage): void {

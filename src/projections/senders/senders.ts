@@ -11,7 +11,6 @@ import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.
 import { SENDER_KEEP_MS, senderOf, SENDERS_MAX } from '../../commands/input/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../commands/input/senders.ts';
 import { audit } from '../cluster/audit.ts';
-import { asTemplate } from '../heartbeats/heartbeats.ts';
 import {
   DEFERRED_RETRY_MS,
   endAlert,
@@ -27,6 +26,7 @@ import type { Transaction } from '../transaction.ts';
 import type { SenderChange } from '../transitions.ts';
 import { isSilent } from '../alerts/holds.ts';
 import { isMoving } from './moves.ts';
+import { asTemplate } from '../life-cycle/raised-alerts.ts';
 
 export const SHARD_DOWN = 'TocsinShardDown';
 export const SHARD_DOWN_SEVERITY = 'critical';

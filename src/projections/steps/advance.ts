@@ -5,7 +5,7 @@
  * that begins and ends within one batch notifies nobody.
  */
 
-import { isSameData, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { heldShiftedBy } from '../conditions/held-times.ts';
 import {
   alertOfLevel,
@@ -34,6 +34,7 @@ import {
 import type { StepEvaluation } from './evaluation.ts';
 import { FAR_MS } from './points.ts';
 import { traitsOf } from './traits.ts';
+import { isSameData } from '../store/collections.ts';
 
 /** The most steps that one evaluation catches up on. Older steps are skipped. */
 const STEPS_MAX = 128;

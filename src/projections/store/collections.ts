@@ -1,4 +1,4 @@
-/** Groups and compares lists, and converts the values of records. Node.js 20 has no `Map.groupBy`. */
+/** Groups lists, compares lists and data, and converts the values of records. Node.js 20 has no `Map.groupBy`. */
 
 import type { Steps } from './steps.ts';
 
@@ -48,4 +48,20 @@ export function mapValues<From, To>(
   convert: (value: From) => To,
 ): Record<string, To> {
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, convert(value)]));
+}
+
+/**
+ * Compares two values deeply. JSON strings cannot be compared for this, because keys have a different order in a
+ * snapshot than in the log, and members would disagree.
+ */
+export function isSameData(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b;
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((each, i) => isSameData(each, b[i]));
+  const pairs = Object.entries(a);
+  return (
+    pairs.length === Object.keys(b).length &&
+    pairs.every(([key, value]) => isSameData(value, (b as Record<string, unknown>)[key]))
+  );
 }

@@ -5,7 +5,6 @@
 
 import path from 'node:path';
 import type { Command } from '../../../src/commands/command.ts';
-import { DEFAULT_RETENTION } from '../../../src/io/cli/shared/flag-values.ts';
 import { dayBytesOf, journalBytesOf } from '../../../src/io/daemon/journal/limits.ts';
 import { applyRetention, bytesOf } from '../../../src/io/daemon/journal/retention.ts';
 import { brotliCompressor } from '../../../src/io/disk/compressor.ts';
@@ -34,6 +33,7 @@ import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import type { State } from '../../../src/projections/state.ts';
 import type { Transition } from '../../../src/projections/transitions.ts';
 import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
+import { DEFAULT_RETENTION } from '../../../src/io/daemon/options.ts';
 
 const TERM = 1;
 /** The log is dropped in whole segments. A node's segment would hold months of this load. */

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { readingConditionsOf } from '../../../src/projections/conditions/reading-conditions.ts';
 import { valueOf } from '../../../src/projections/series/values.ts';
-import { seriesExpiryMs } from '../../../src/projections/state-limits.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import {
   check,
@@ -15,6 +14,7 @@ import {
   type ExpressionSketch,
 } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
+import { seriesExpiryMs } from '../../../src/projections/series/series-expiry.ts';
 
 const CPU = 'servers.a.cpu';
 const A = `HighCpu(${CPU})`;

@@ -7,7 +7,6 @@ import { NOTIFICATIONS_KEPT } from '../../../src/projections/notifications/notif
 import { rowAt, rowsOf } from '../../../src/projections/store/pages.ts';
 import { seriesTotal } from '../../../src/projections/series/series-ids.ts';
 import { sizesOf } from '../../../src/projections/tables/snapshot-pages.ts';
-import { seriesExpiryMs } from '../../../src/projections/state-limits.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
@@ -22,6 +21,7 @@ import {
 } from '../../support/scenario-histories.ts';
 import { Desk } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
+import { seriesExpiryMs } from '../../../src/projections/series/series-expiry.ts';
 
 const model = config({
   checks: [

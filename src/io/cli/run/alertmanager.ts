@@ -14,13 +14,8 @@ import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import type { ExitCode } from '../../daemon/process/exit.ts';
 import type { FlagNames } from '../../daemon/process/flag-names.ts';
-import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
-import {
-  DEFAULT_RETENTION,
-  journalRetentionFor,
-  parseAddress,
-  parseJoin,
-} from '../shared/flag-values.ts';
+import { DEFAULT_RETENTION, type DaemonOptions, type HostPort } from '../../daemon/options.ts';
+import { journalRetentionFor, parseAddress, parseJoin } from '../shared/flag-values.ts';
 import {
   addAlertmanagerFlags,
   type AlertmanagerFlags,

@@ -5,10 +5,14 @@
 
 import type { Command, Option } from 'commander';
 import { SENDS_PER_INTEGRATION } from '../../../projections/next-commands.ts';
-import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
-import { envOption, toggleOption } from '../shared/environment.ts';
 import {
   DEFAULT_RETENTION,
+  type DaemonOptions,
+  type HostPort,
+  type Retention,
+} from '../../daemon/options.ts';
+import { envOption, toggleOption } from '../shared/environment.ts';
+import {
   durationFlag,
   notEmpty,
   parseAddress,
@@ -21,7 +25,6 @@ import {
   parseProxies,
   journalRetentionFor,
   parseRetention,
-  type Retention,
 } from '../shared/flag-values.ts';
 
 export interface CommonFlags {

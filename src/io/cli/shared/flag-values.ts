@@ -8,15 +8,13 @@ import { parseDuration } from '../../lib/time/durations.ts';
 import { parseNetwork } from '../../config/networks.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { parseHttpUrl } from '../../schema/urls.ts';
-import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
+import {
+  DEFAULT_RETENTION,
+  type DaemonOptions,
+  type HostPort,
+  type Retention,
+} from '../../daemon/options.ts';
 import { MEMORY_LIMIT_MIN } from '../../daemon/process/memory-shares.ts';
-
-export interface Retention {
-  readonly ms: number;
-  readonly bytes: number;
-}
-
-export const DEFAULT_RETENTION: Retention = { ms: 14 * 86_400_000, bytes: 20e9 };
 
 const DEFAULT_JOURNAL_RETENTION_MS = 400 * 86_400_000;
 

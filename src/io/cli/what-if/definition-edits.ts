@@ -6,7 +6,6 @@ import {
   type DefinitionKind,
   type WrittenRoute,
 } from '../../../commands/config/definitions.ts';
-import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import { targetsOf, usesOf } from '../../../projections/definitions/references.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
 import { comingOf, readDefinition } from '../../config/definitions/read.ts';
@@ -17,6 +16,7 @@ import { isFields, Scalar, type Value } from '../../schema/tree.ts';
 import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
+import { isSameData } from '../../../projections/store/collections.ts';
 
 /**
  * Returns the definition with those `edits` applied whose paths name it, and adds them to `used`. A path with a numeric

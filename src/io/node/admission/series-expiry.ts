@@ -15,10 +15,10 @@ import { rowAt } from '../../../projections/store/pages.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { listenedSince, RETURN_MS } from '../../../projections/time/gaps.ts';
 import { mayForget } from '../../../projections/series/series-forgetting.ts';
-import { seriesExpiryMs } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
 import { rowsVisited } from '../../../projections/store/visited.ts';
 import type { Proposed } from '../../ports/ingest.ts';
+import { seriesExpiryMs } from '../../../projections/series/series-expiry.ts';
 
 /** The most series that one tick checks. That takes well under a millisecond. */
 const IDS_PER_TICK = 65_536;

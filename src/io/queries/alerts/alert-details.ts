@@ -7,7 +7,6 @@ import {
   isUnansweredCall,
   type DeliveryView,
 } from '../../../projections/notifications/deliveries.ts';
-import { intakeOriginOf } from '../../../projections/intakes/open-alerts.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import {
   configOf,
@@ -49,6 +48,7 @@ import { NoDataFinder } from '../../../projections/census/no-data.ts';
 import { policiesOf, teamsOfAlert } from './alert-teams.ts';
 import { canClose } from './closing.ts';
 import { findingJson, ReachFinder } from './reach.ts';
+import { intakeOriginOf } from '../../../projections/life-cycle/shared-alerts.ts';
 
 type EscalationDetails = NonNullable<AlertDetails['escalation']>;
 

@@ -11,7 +11,6 @@ import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
 import { matchersTo } from '../../../projections/match/example-alerts.ts';
-import { intakeOriginOf } from '../../../projections/intakes/open-alerts.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { sourceOfRoute } from '../../../projections/match/own-routes.ts';
 import {
@@ -40,6 +39,7 @@ import type { ReachingNobody } from '../../api/status.ts';
 import { ackInForce } from '../on-call/acks.ts';
 import { TopN } from '../top-n.ts';
 import { droppedSeverities, isMereSignal, severityOfLabels } from './intended-drops.ts';
+import { intakeOriginOf } from '../../../projections/life-cycle/shared-alerts.ts';
 
 /** A route on which nobody is notified. */
 interface DeadEnd {

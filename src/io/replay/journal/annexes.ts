@@ -6,7 +6,6 @@
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { policyOfGroup } from '../../../projections/on-call/directory.ts';
 import { checkOfAlert } from '../../../projections/conditions/check-of-alert.ts';
-import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import type { PairedIntegration } from '../../../projections/reload/pairing.ts';
 import { pairingSince } from '../../../projections/reload/renames.ts';
 import { valueOf } from '../../../projections/series/values.ts';
@@ -25,6 +24,7 @@ import { zoneOfPerson } from '../messages/nights.ts';
 import { isPageOf } from '../messages/pages.ts';
 import { SOURCE_KINDS } from '../story/definitions.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
+import { isSameData } from '../../../projections/store/collections.ts';
 
 export interface Annex {
   /**

@@ -2,7 +2,6 @@
 
 import { labelsFrom } from '../../../commands/labels.ts';
 import { NoDataFinder } from '../../../projections/census/no-data.ts';
-import { intakeOriginOf } from '../../../projections/intakes/open-alerts.ts';
 import type { StateView } from '../../../projections/sources/source.ts';
 import { runToCompletion } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -18,6 +17,7 @@ import type { Recording } from '../recording/recording.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import { withOutages } from './outage-lines.ts';
 import { StoryCollector } from './stories.ts';
+import { intakeOriginOf } from '../../../projections/life-cycle/shared-alerts.ts';
 
 export interface ExplainOptions extends Pick<
   Question,

@@ -2,11 +2,11 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import { renamedTurn, type OnCallSchedule } from '../../../commands/on-call/schedules.ts';
-import { isSameData } from '../../conditions/compiled-checks.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';
 import type { Steps } from '../../store/steps.ts';
 import type { FormerSchedule } from '../../tables/on-call/schedule-watches.ts';
 import { directoryOf } from '../directory.ts';
+import { isSameData } from '../../store/collections.ts';
 
 /** Returns the former version of each schedule that an edit has changed. Schedules and people have their new names. */
 export function* formerSchedules(

@@ -2,7 +2,6 @@
 
 import { annotationsFrom, fingerprint, labelsFrom, type Labels } from '../../../commands/labels.ts';
 import type { Period } from '../../../commands/on-call/schedules.ts';
-import { asTemplate } from '../../heartbeats/heartbeats.ts';
 import {
   endAlert,
   fireAlert,
@@ -13,6 +12,7 @@ import {
 import type { NearGap } from '../../tables/on-call/schedule-watches.ts';
 import type { Transaction } from '../../transaction.ts';
 import { periodText } from './period-text.ts';
+import { asTemplate } from '../../life-cycle/raised-alerts.ts';
 
 export const SCHEDULE_GAP = 'TocsinScheduleGap';
 

@@ -12,7 +12,6 @@ import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts'
 import { joinGroup } from '../../alerts/groups.ts';
 import { markEscalatedSirens } from '../../answers/messages.ts';
 import { audit } from '../../cluster/audit.ts';
-import { leave } from '../../definitions/reroute.ts';
 import { configOf, groupOf, ownRoutesOf, routingOf, type RouteNode } from '../../match/routing.ts';
 import { hasRule } from '../../rules.ts';
 import type { Alert, State } from '../../state.ts';
@@ -27,6 +26,7 @@ import { directoryOf, escalatingRoutesOf, policyOf } from '../directory.ts';
 import { withoutOwedSteps } from '../escalation-ends.ts';
 import { withoutEscalation } from '../escalations.ts';
 import { scheduleExtraTick } from '../pauses.ts';
+import { leave } from '../../reload/leave-group.ts';
 
 /** Whether the alert pages somebody now, and would only cause quiet messages under `policy`. */
 export function wouldLowerUrgency(

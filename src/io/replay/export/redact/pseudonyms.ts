@@ -27,11 +27,11 @@ import {
   receiverOfSubscription,
   subscriptionOfReceiver,
 } from '../../../../commands/config/subscriptions.ts';
-import { SEVERITY_WORDS } from '../../../../projections/intakes/severities.ts';
 import { PAGE_RECEIVER, REASSIGNED_RECEIVER } from '../../../../projections/match/page-routes.ts';
 import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';
 import { FAILURES_ALERT_NAME, FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
+import { SEVERITY_WORDS } from '../../../../projections/alerts/severity-ranks.ts';
 
 /** The start of the name of each series of failed deliveries. The key of an integration follows. */
 export const FAILURES = `${FAILURES_SERIES};integration=`;

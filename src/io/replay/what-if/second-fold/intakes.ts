@@ -6,16 +6,16 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import type { Intake, IntakeRequest } from '../../../../commands/input/intakes.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
-import { isSameData } from '../../../../projections/conditions/compiled-checks.ts';
 import {
   intakesOf,
   intakeWithKey,
   openAlertKey,
 } from '../../../../projections/intakes/definitions.ts';
 import { withIntakeName } from '../../../../projections/intakes/edits.ts';
-import { intakeOriginOf } from '../../../../projections/intakes/open-alerts.ts';
 import type { State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
+import { isSameData } from '../../../../projections/store/collections.ts';
+import { intakeOriginOf } from '../../../../projections/life-cycle/shared-alerts.ts';
 
 /** The recorded state (`a`) and the state of the second fold (`b`). */
 interface States {
