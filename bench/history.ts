@@ -14,7 +14,7 @@ import { createServer } from 'node:http';
 import { DAY_MS } from '../src/io/lib/time/durations.ts';
 import { timeText } from '../src/io/lib/time/time-text.ts';
 import { listJournal } from '../src/io/replay/journal/files.ts';
-import { freezeStates } from '../src/projections/transaction.ts';
+import { freezeStates } from '../src/projections/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 import type { AgedOptions, Installation } from '../src/io/sample/installation.ts';

@@ -16,7 +16,7 @@ import path from 'node:path';
 import type { HistoryReach } from '../src/io/api/status.ts';
 import { OLDER_LOG_FOLDER } from '../src/io/replay/recording/older-log.ts';
 import { NODE_NAME, readInstallation } from '../src/io/sample/installation.ts';
-import { freezeStates } from '../src/projections/transaction.ts';
+import { freezeStates } from '../src/projections/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 import { startNode, type Member } from './cluster/members.ts';

@@ -21,12 +21,12 @@ import { Previewer } from '../src/io/replay/preview/previewer.ts';
 import { limitedTo, openRecording } from '../src/io/replay/recording/recording.ts';
 import { encodeBatch } from '../src/log/codec.ts';
 import { openLog } from '../src/log/open-log.ts';
-import { INITIAL_STATE } from '../src/projections/initial.ts';
-import { configOf } from '../src/projections/match/routing.ts';
+import { INITIAL_STATE } from '../src/projections/state/initial.ts';
+import { configOf } from '../src/projections/state/match/routing.ts';
 import { Projection } from '../src/projections/projection.ts';
-import { REDUCERS_MAX } from '../src/projections/reducers.ts';
-import { runToCompletion } from '../src/projections/store/steps.ts';
-import { freezeStates } from '../src/projections/transaction.ts';
+import { REDUCERS_MAX } from '../src/projections/state/reducers.ts';
+import { runToCompletion } from '../src/projections/state/store/steps.ts';
+import { freezeStates } from '../src/projections/state/transaction.ts';
 import { check, config } from '../test/support/scenario-config.ts';
 
 const SERIES = 100;

@@ -20,7 +20,7 @@ import { FIRST_ACTIONS } from '../test/simulator/schedule.ts';
 import { SeededRandom } from '../src/io/lib/seeded-random.ts';
 import { VirtualClock } from '../test/simulator/virtual-clock.ts';
 import { VirtualTime } from '../test/simulator/virtual-time.ts';
-import { freezeStates } from '../src/projections/transaction.ts';
+import { freezeStates } from '../src/projections/state/transaction.ts';
 import { runCluster, type RunOptions } from '../test/sim/runs.ts';
 
 const EPOCH_MS = Date.parse('2026-01-05T00:00:00Z');

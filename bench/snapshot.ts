@@ -18,9 +18,9 @@ import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config/config.ts';
 import { openSnapshotStore } from '../src/io/snapshots/open.ts';
 import type { SnapshotStore, SnapshotWritten } from '../src/io/ports/snapshots.ts';
-import { INITIAL_STATE } from '../src/projections/initial.ts';
+import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
-import { REDUCER_VERSION } from '../src/projections/tables/reducers.ts';
+import { REDUCER_VERSION } from '../src/projections/state/tables/reducers.ts';
 import { check, config } from '../test/support/scenario-config.ts';
 
 const SERIES = Number(process.env['SERIES'] ?? 1_000_000);

@@ -14,7 +14,7 @@ import { localTimeIn } from '../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
 import { simulate } from '../test/simulator/simulation.ts';
 import type { LogEntry } from '../src/log/entry.ts';
-import { freezeStates } from '../src/projections/transaction.ts';
+import { freezeStates } from '../src/projections/state/transaction.ts';
 import { nullWhatIf } from '../test/replay/null-what-if.ts';
 import { predictShadow } from '../test/replay/shadow-oracle.ts';
 import { CONFIG } from '../test/sim/runs.ts';

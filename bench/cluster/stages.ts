@@ -21,7 +21,7 @@ import type { Clock, Logger } from '../../src/io/ports/system.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { GENESIS } from '../../src/log/entry.ts';
 import { encodeGroup } from '../../src/log/group.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { check, config, route } from '../../test/support/scenario-config.ts';
 

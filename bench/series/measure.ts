@@ -3,16 +3,15 @@
  * phase. The fold is loaded from the `dist` folder of a build, so that this build and a release run the same code here.
  */
 
-import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { Command } from '../../src/commands/command.ts';
 import type { Config } from '../../src/commands/config/config.ts';
-import type * as Initial from '../../src/projections/initial.ts';
+import type * as Initial from '../../src/projections/state/initial.ts';
 import type * as Projections from '../../src/projections/projection.ts';
-import type * as Reducers from '../../src/projections/reducers.ts';
-import type * as Transactions from '../../src/projections/transaction.ts';
+import type * as Reducers from '../../src/projections/state/reducers.ts';
+import type * as Transactions from '../../src/projections/state/transaction.ts';
 import { check, config } from '../../test/support/scenario-config.ts';
 import { coreMs } from '../turns/pieces.ts';
+import { importFromBuild } from '../../test/released/modules.ts';
 
 const SERIES = 200_000;
 /** The number of new names in one entry, as a node proposes them. */
@@ -32,10 +31,12 @@ export interface Costs {
 }
 
 export async function loadFold(dist: string): Promise<Fold> {
-  const modules = ['initial', 'projection', 'reducers', 'transaction'].map(
-    (name) => import(pathToFileURL(path.resolve(dist, `projections/${name}.js`)).href),
-  );
-  const fold: Fold = Object.assign({}, ...(await Promise.all(modules)));
+  const fold = await importFromBuild<Fold>(dist, [
+    'projections/projection',
+    'projections/state/initial',
+    'projections/state/reducers',
+    'projections/state/transaction',
+  ]);
   fold.freezeStates(false);
   return fold;
 }

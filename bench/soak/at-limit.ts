@@ -37,7 +37,7 @@ import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
-import type { State } from '../../src/projections/state.ts';
+import type { State } from '../../src/projections/state/state.ts';
 import { DEFAULT_RETENTION } from '../../src/io/daemon/options.ts';
 
 export interface FilledDirectory {

@@ -14,7 +14,7 @@ const MODULES = /\/(?:table|pages|timers|table-changes)\.ts$/;
 const SMALL = new Set(['members', 'requests', 'audit']);
 
 const message =
-  'A table may have millions of rows: walk it in a generator that pauses (projections/store/steps.ts).';
+  'A table may have millions of rows: walk it in a generator that pauses (projections/state/store/steps.ts).';
 
 const inSteps = {
   create(context) {

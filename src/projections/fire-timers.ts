@@ -1,26 +1,26 @@
 /** Hands each timer of the fold that is due to the reducer of its kind. */
 
-import { answerDue } from './answers/answers.ts';
-import { messageDue } from './answers/messages.ts';
-import { alertDue } from './alerts/alerts.ts';
-import { instanceDue } from './conditions/named-instances.ts';
-import { trackDue } from './conditions/tracks.ts';
-import { heartbeatDue } from './heartbeats/heartbeats.ts';
-import { openAlertDue } from './intakes/open-alerts.ts';
-import { notificationDue } from './notifications/notifications.ts';
-import { ruleDue } from './prometheus/evaluations.ts';
-import { ackDue } from './on-call/acks.ts';
-import { overridesDue } from './on-call/schedules/overrides.ts';
-import { hasRule } from './rules.ts';
-import { endSession } from './cluster/sessions.ts';
-import { importedDue } from './notifications/imported.ts';
-import { senderDue } from './senders/senders.ts';
-import { pendingDue } from './series/breaches.ts';
-import { missingDue } from './series/series.ts';
-import { silenceDue } from './suppressors/silences.ts';
-import { type Steps } from './store/steps.ts';
-import { allDue, hasDue } from './store/timers.ts';
-import type { Transaction } from './transaction.ts';
+import { answerDue } from './alerting/answers/answers.ts';
+import { messageDue } from './alerting/answers/messages.ts';
+import { alertDue } from './alerting/alerts/alerts.ts';
+import { instanceDue } from './sources/conditions/named-instances.ts';
+import { trackDue } from './sources/conditions/tracks.ts';
+import { heartbeatDue } from './sources/heartbeats/heartbeats.ts';
+import { openAlertDue } from './sources/intakes/open-alerts.ts';
+import { notificationDue } from './alerting/notifications/notifications.ts';
+import { ruleDue } from './sources/prometheus/evaluations.ts';
+import { ackDue } from './alerting/on-call/acks.ts';
+import { overridesDue } from './alerting/on-call/schedules/overrides.ts';
+import { hasRule } from './state/rules.ts';
+import { endSession } from './admin/cluster/sessions.ts';
+import { importedDue } from './alerting/notifications/imported.ts';
+import { senderDue } from './sources/senders/senders.ts';
+import { pendingDue } from './sources/series/breaches.ts';
+import { missingDue } from './sources/series/series.ts';
+import { silenceDue } from './alerting/suppressors/silences.ts';
+import { type Steps } from './state/store/steps.ts';
+import { allDue, hasDue } from './state/store/timers.ts';
+import type { Transaction } from './state/transaction.ts';
 
 /**
  * The most timers that fire in one entry. Each takes about 300 bytes until the entry is folded, and the timers of all

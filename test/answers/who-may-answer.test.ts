@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { addresseeOf } from '../../src/io/answers/addressee.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { readToken, type AckLink } from '../../src/io/lib/ack-links.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { ANA, PhoneDesk, STRANGER } from './phone/phone-desk.ts';
 import type { Call } from './phone/twilio-mock.ts';
 import { ChatRig, CONFIG, paged } from './chat-rig.ts';

@@ -10,7 +10,7 @@ import { csvLine } from '../../src/io/lib/text/csv.ts';
 import { fitLine, markdownLine, wrapLine } from '../../src/io/cli/shared/render-cells.ts';
 import { tableLines, terminalLines } from '../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';
-import { openAttempts } from '../../src/projections/views.ts';
+import { openAttempts } from '../../src/projections/views/views.ts';
 import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, heartbeat, interval, receiver, route } from '../support/scenario-config.ts';

@@ -18,10 +18,10 @@ import type { Disk } from '../../src/log/disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import type { State } from '../../src/projections/state.ts';
-import { reducerVersionOf } from '../../src/projections/reducers.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { reducerVersionOf } from '../../src/projections/state/reducers.ts';
 import { onTestFinished } from 'vitest';
 
 export async function temporaryFolder(): Promise<string> {

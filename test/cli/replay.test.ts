@@ -13,8 +13,8 @@ import { parseAlertQuery, type AlertQuery } from '../../src/io/replay/timeline/a
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
-import { changedPages } from '../../src/projections/store/pages.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { changedPages } from '../../src/projections/state/store/pages.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { thorough } from '../support/thorough.ts';

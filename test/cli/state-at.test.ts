@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { PageHashes, rootOf } from '../../src/io/snapshots/root.ts';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { Desk } from '../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';

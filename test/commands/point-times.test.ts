@@ -12,7 +12,7 @@ import {
   type Observe,
 } from '../../src/commands/input/observe.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { readableCommands } from '../../src/projections/readable-commands.ts';
+import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
 
 const NOW = Date.parse('2026-01-05T00:00:00Z');
 

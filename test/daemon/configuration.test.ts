@@ -7,10 +7,10 @@ import { describe, expect, it } from 'vitest';
 import type { ApplyConfig } from '../../src/commands/config/config.ts';
 import { asReadBy, commandFor, configHash } from '../../src/io/daemon/config/configuration.ts';
 import { ignoredWarnings, versionRefusal } from '../../src/io/daemon/config/versioned-settings.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { readableCommands } from '../../src/projections/readable-commands.ts';
-import type { State } from '../../src/projections/state.ts';
+import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
+import type { State } from '../../src/projections/state/state.ts';
 import { configOf } from '../config/reading.ts';
 import { config } from '../support/scenario-config.ts';
 

@@ -9,7 +9,7 @@ import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
 import type { DaemonOptions, Remedy } from '../../src/io/daemon/options.ts';
 import { storageError } from '../../src/io/daemon/process/failure.ts';
 import { SYSTEM_PORTS } from '../../src/io/daemon/process/system-ports.ts';
-import { pagesOf } from '../../src/projections/tables/snapshot-pages.ts';
+import { pagesOf } from '../../src/projections/state/tables/snapshot-pages.ts';
 import { scratch } from '../blackbox/program.ts';
 import { KeepingLogger } from '../monitors/world.ts';
 import { busyDesk, metaOf } from '../snapshots/store.ts';

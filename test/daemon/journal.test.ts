@@ -15,7 +15,7 @@ import { DAY_MS } from '../../src/io/lib/time/durations.ts';
 import { listJournal, type JournalFile } from '../../src/io/replay/journal/files.ts';
 import type { Stretch } from '../../src/io/replay/journal/stretches.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { deskWith, FILE } from '../replay/incident.ts';

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { readConfig } from '../../src/io/config/read.ts';
 import { warnOfLocalLinks } from '../../src/io/daemon/config/local-links.ts';
 import { reachOf } from '../../src/io/daemon/reach.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import type { State } from '../../src/projections/state.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import type { State } from '../../src/projections/state/state.ts';
 
 const reach = (url: string, http: string) => reachOf(url, { http, carbon: '' }, []);
 

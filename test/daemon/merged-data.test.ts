@@ -10,8 +10,8 @@ import { carryOver } from '../../src/io/daemon/merge/carry-over.ts';
 import { MERGES_KEPT, type Merge } from '../../src/io/daemon/merge/merged-data.ts';
 import { canMerge } from '../../src/io/daemon/merge/restart.ts';
 import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
-import { auditEvents } from '../../src/projections/cluster/audit.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { auditEvents } from '../../src/projections/state/audit.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { InstantNode } from '../support/instant-node.ts';
 
 const PARTS = ['log', 'snapshots', 'acknowledged', 'node.json'];

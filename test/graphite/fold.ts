@@ -3,8 +3,11 @@
 import type { EvaluationAnswer } from '../../src/io/api/evaluations.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { instancesOfCheck } from '../../src/io/queries/checks/instances.ts';
-import { checksNamed, type AnyCheck } from '../../src/projections/census/checks.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import {
+  checksNamed,
+  type AnyCheck,
+} from '../../src/projections/sources/conditions/check-census.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { BASE } from '../config/reading.ts';
 import { Desk } from '../support/scenario.ts';
 import { STEP_SECONDS, type Delivery } from './points.ts';

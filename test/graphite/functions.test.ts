@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../src/io/config/read.ts';
-import { globMatches, parseGlob } from '../../src/projections/match/glob.ts';
+import { globMatches, parseGlob } from '../../src/projections/state/match/glob.ts';
 import { BASE, warningsOf } from '../config/reading.ts';
 import { readPage } from '../reference/markdown.ts';
 import { closedStepOf, deliver, deskWith, valuesOf } from './fold.ts';

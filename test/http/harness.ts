@@ -46,7 +46,7 @@ import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import { sendTest } from '../../src/io/notify/test-notification.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { config } from '../support/scenario-config.ts';
 
 /** 2024-03-05T12:00:00.000Z, a Tuesday. */

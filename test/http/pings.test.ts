@@ -9,7 +9,7 @@ import { OPEN } from '../../src/io/http/auth/web-settings.ts';
 import type { HttpOptions } from '../../src/io/http/modules.ts';
 import { keyHashOf } from '../../src/io/lib/key-hash.ts';
 import { heartbeatStatus } from '../../src/io/queries/sources/heartbeats.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
 import { check, heartbeat } from '../support/scenario-config.ts';
 import { openDesk, type Desk } from './harness.ts';
 

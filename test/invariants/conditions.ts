@@ -9,27 +9,31 @@
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../../src/commands/labels.ts';
-import type { State } from '../../src/projections/state.ts';
-import { rowsOf } from '../../src/projections/store/pages.ts';
-import { itemsOf } from '../../src/projections/store/sorted-list.ts';
-import { entries, get } from '../../src/projections/store/table.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { rowsOf } from '../../src/projections/state/store/pages.ts';
+import { itemsOf } from '../../src/projections/state/store/sorted-list.ts';
+import { entries, get } from '../../src/projections/state/store/table.ts';
 import {
   checkWithId,
   expressionChecksOf,
   labelsOfLevel,
-} from '../../src/projections/conditions/compiled-checks.ts';
+} from '../../src/projections/sources/conditions/compiled-checks.ts';
 import {
   instanceKey,
   rowOfSeries,
   sharedRowsOf,
-} from '../../src/projections/conditions/instance-rows.ts';
-import { waitsForSharedRow } from '../../src/projections/conditions/named-instances.ts';
-import { instancesOf } from '../../src/projections/conditions/views.ts';
-import { rowsOfState } from '../../src/projections/conditions/instance-series.ts';
-import { offsetOfWindow } from '../../src/projections/legacy/buckets.ts';
-import { endOfSection, hasPointTimes, pointsAt } from '../../src/projections/windows/layout.ts';
-import { HOLES } from '../../src/projections/legacy/header.ts';
-import type { Samples } from '../../src/projections/windows/samples.ts';
+} from '../../src/projections/sources/conditions/instance-rows.ts';
+import { waitsForSharedRow } from '../../src/projections/sources/conditions/named-instances.ts';
+import { instancesOf } from '../../src/projections/views/conditions/views.ts';
+import { rowsOfState } from '../../src/projections/sources/conditions/instance-series.ts';
+import { offsetOfWindow } from '../../src/projections/sources/legacy/buckets.ts';
+import {
+  endOfSection,
+  hasPointTimes,
+  pointsAt,
+} from '../../src/projections/sources/windows/layout.ts';
+import { HOLES } from '../../src/projections/sources/legacy/header.ts';
+import type { Samples } from '../../src/projections/sources/windows/samples.ts';
 
 export function* faultsOfConditions(state: State): Generator<string> {
   yield* differences('the tracks', tracksOfChecks(state), storedTracks(state));

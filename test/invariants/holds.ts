@@ -1,11 +1,11 @@
 /** Checks that no alert stays held after its hold has gone. */
 
 import { labelPairs, labelValue, type Labels } from '../../src/commands/labels.ts';
-import { escalatesIn, policyOfGroup } from '../../src/projections/on-call/directory.ts';
-import { hasRule } from '../../src/projections/rules.ts';
-import type { State } from '../../src/projections/state.ts';
-import { get } from '../../src/projections/store/table.ts';
-import type { Ack } from '../../src/projections/tables/on-call/acks.ts';
+import { escalatesIn, policyOfGroup } from '../../src/projections/alerting/on-call/directory.ts';
+import { hasRule } from '../../src/projections/state/rules.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { get } from '../../src/projections/state/store/table.ts';
+import type { Ack } from '../../src/projections/state/tables/on-call/acks.ts';
 
 const ENVIRONMENT = ['env', 'environment', 'stage', 'cluster', 'namespace', 'region'];
 

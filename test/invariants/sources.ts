@@ -10,10 +10,10 @@
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../../src/commands/labels.ts';
-import { isOver } from '../../src/projections/life-cycle/successors.ts';
-import type { State } from '../../src/projections/state.ts';
-import { entries, get } from '../../src/projections/store/table.ts';
-import { ALERT_SOURCES } from '../../src/projections/sources/registry.ts';
+import { isOver } from '../../src/projections/alerting/life-cycle/successors.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { entries, get } from '../../src/projections/state/store/table.ts';
+import { ALERT_SOURCES } from '../../src/projections/views/sources/registry.ts';
 
 export function* faultsOfSuccessors({ alerts }: State): Generator<string> {
   for (const [key, { others, replacedBy, resolved, undecidedUntil }] of entries(alerts)) {

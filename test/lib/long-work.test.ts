@@ -6,7 +6,7 @@ import { runInSlices } from '../../src/io/lib/long-work.ts';
 import { preparedTexts } from '../../src/io/notify/notification-texts.ts';
 import { templateDataInSteps } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
-import type { Steps } from '../../src/projections/store/steps.ts';
+import type { Steps } from '../../src/projections/state/store/steps.ts';
 import { alert, notification } from '../notify/notifications.ts';
 
 it('yields to other work, however many works there are', async () => {

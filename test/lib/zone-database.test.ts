@@ -8,7 +8,7 @@ import { machineZone, machineZoneName } from '../../src/io/lib/time/machine-zone
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { forgetZones } from '../../src/io/lib/time/zone-database.ts';
 import { localTimeIn, offsetAt, zoneNamed } from '../../src/io/lib/time/zone.ts';
-import { firstInstantAtLocalTime } from '../../src/projections/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '../../src/projections/alerting/on-call/schedules/schedules.ts';
 import { scratch } from '../blackbox/program.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../config/reading.ts';
 

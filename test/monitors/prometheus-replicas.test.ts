@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
 import { failingReplicas } from '../../src/io/metrics/replica-gauges.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import {
   failure,
   marked,

@@ -4,7 +4,7 @@
  */
 
 import type { MonitorContext } from '../../src/io/monitors/monitor-type.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import type { Observe } from '../../src/commands/input/observe.ts';
 import type { Ingest, OnReadingsLost } from '../../src/io/ports/ingest.ts';
 import type { Clock, LogFields, Logger } from '../../src/io/ports/system.ts';

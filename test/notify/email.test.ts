@@ -13,7 +13,7 @@ import { readConfig } from '../../src/io/config/read.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';
-import type { Notification } from '../../src/projections/state.ts';
+import type { Notification } from '../../src/projections/state/state.ts';
 import { scratch, until } from '../blackbox/program.ts';
 import { KeepingLogger } from '../monitors/world.ts';
 import { HandClock } from '../support/hand-clock.ts';

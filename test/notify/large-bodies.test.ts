@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery } from '../../src/io/ports/notifier.ts';
-import type { NotifiedAlert } from '../../src/projections/state.ts';
+import type { NotifiedAlert } from '../../src/projections/state/state.ts';
 import { Receiver } from '../blackbox/program.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { alert, notification } from './notifications.ts';

@@ -8,7 +8,7 @@ import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import type { Delivery } from '../../src/io/ports/notifier.ts';
-import { RULES } from '../../src/projections/rules.ts';
+import { RULES } from '../../src/projections/state/rules.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 import type { Answer } from './sink.ts';

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { timeZones } from '../../src/io/lib/time/zone.ts';
 import { integrationAt } from '../../src/io/node/delivery/integrations.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
 import { configOf } from '../config/reading.ts';
 import { openDesk } from '../http/harness.ts';
 

@@ -3,8 +3,8 @@ import { withSender, withVia } from '../../src/commands/input/senders.ts';
 import { alertLink } from '../../src/io/lib/alert-link.ts';
 import { templateData } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
-import type { Notification } from '../../src/projections/state.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import type { Notification } from '../../src/projections/state/state.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { alert, notification, STARTED } from './notifications.ts';
 
 function payload(others: Partial<Notification>, alertsMax = 0) {

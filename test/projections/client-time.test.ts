@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { get } from '../../src/projections/store/table.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { get } from '../../src/projections/state/store/table.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { check, config, matchers, route } from '../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../support/scenario-fold.ts';
 import { Desk } from '../support/scenario.ts';

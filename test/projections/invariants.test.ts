@@ -5,8 +5,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { checkState } from '../invariants/state.ts';
-import type { Group, Notification, State } from '../../src/projections/state.ts';
-import { changedTable, entries, type Table } from '../../src/projections/store/table.ts';
+import type { Group, Notification, State } from '../../src/projections/state/state.ts';
+import { changedTable, entries, type Table } from '../../src/projections/state/store/table.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, route } from '../support/scenario-config.ts';
 

@@ -6,8 +6,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { decide } from '../../src/projections/decide.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { decide } from '../../src/projections/decisions/decide.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 

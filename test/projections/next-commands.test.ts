@@ -5,7 +5,7 @@ import {
   nextCommands,
   nextWakeAt,
   SENDS_PER_INTEGRATION,
-} from '../../src/projections/next-commands.ts';
+} from '../../src/projections/decisions/next-commands.ts';
 import { nextCronTime } from '../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { critical, FILE, Site } from './reload/site.ts';

@@ -6,16 +6,16 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
-import { IndexPart, MatcherIndex } from '../../src/projections/match/matcher-index.ts';
-import { matchesAll } from '../../src/projections/match/matching.ts';
+import { IndexPart, MatcherIndex } from '../../src/projections/state/match/matcher-index.ts';
+import { matchesAll } from '../../src/projections/state/match/matching.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { routesOf, routingOf } from '../../src/projections/match/routing.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { routesOf, routingOf } from '../../src/projections/state/match/routing.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import {
   activeTargetsOf,
   inhibitionRulesOf,
-} from '../../src/projections/suppressors/inhibition-rules.ts';
-import { sourcesOf } from '../../src/projections/suppressors/inhibition-sources.ts';
+} from '../../src/projections/decisions/suppressors/inhibition-rules.ts';
+import { sourcesOf } from '../../src/projections/decisions/suppressors/inhibition-sources.ts';
 import { check, config, inhibit, matchers, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 import { NEW_CLUSTER } from '../support/scenario-fold.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { alertTexts } from '../../src/io/template/alert-texts.ts';
-import { pendingAlerts } from '../../src/projections/views.ts';
+import { pendingAlerts } from '../../src/projections/views/views.ts';
 import { check, config, inhibit, interval, receiver, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 

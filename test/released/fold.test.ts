@@ -1,6 +1,5 @@
 /** The fold of a release and that of today give the same pages for a log that today's code decided. */
 
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { expect, it, type TestContext } from 'vitest';
@@ -11,15 +10,15 @@ import { FIRST_ACTIONS } from '../simulator/schedule.ts';
 import { simulate } from '../simulator/simulation.ts';
 import { decodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { hasRule } from '../../src/projections/rules.ts';
-import type { State } from '../../src/projections/state.ts';
+import { hasRule } from '../../src/projections/state/rules.ts';
+import type { State } from '../../src/projections/state/state.ts';
 import {
   pagesOf,
   storedPage,
   type StatePage,
-} from '../../src/projections/tables/snapshot-pages.ts';
+} from '../../src/projections/state/tables/snapshot-pages.ts';
 import * as edits from '../projections/definitions/histories.ts';
 import { CONFIG } from '../sim/runs.ts';
 import { ruleMonitors } from '../support/rule-groups.ts';
@@ -38,6 +37,7 @@ import {
 import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 import { releasedBuild, RELEASES, type Release } from './builds.ts';
+import { importFromBuild } from './modules.ts';
 
 /** What this test needs of a release; the names are the same in all. */
 interface ReleasedFold {
@@ -56,21 +56,16 @@ const TODAY: Pages = { encodeCanonical, pagesOf, storedPage };
 
 type Entry = Pick<LogEntry, 'index' | 'data'>;
 
-/** Each release has `snapshot-pages.js` in one of the three folders. */
 const MODULES = [
-  'log/codec.js',
-  'projections/initial.js',
-  'projections/projection.js',
-  'projections/snapshot-pages.js',
-  'projections/store/snapshot-pages.js',
-  'projections/tables/snapshot-pages.js',
+  'log/codec',
+  'projections/projection',
+  'projections/state/initial',
+  'projections/state/tables/snapshot-pages',
 ];
 
 async function foldOf(release: Release, skip: TestContext['skip']): Promise<ReleasedFold> {
   const dist = path.resolve(await releasedBuild(release, skip), '../../..');
-  const files = MODULES.map((name) => path.join(dist, name)).filter((file) => existsSync(file));
-  const modules = await Promise.all(files.map((file) => import(file)));
-  return Object.assign({}, ...modules) as ReleasedFold;
+  return importFromBuild(dist, MODULES);
 }
 
 /** Folds a log with both builds, and compares all pages after every `nth` entry and after the last one. */

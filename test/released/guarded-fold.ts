@@ -3,11 +3,11 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
-import { RULES, type Rule } from '../../src/projections/rules.ts';
+import { RULES, type Rule } from '../../src/projections/state/rules.ts';
 import { FOLD_MODULES, loadFold, type Fold } from './pinned-logs.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const RULES_MODULE = 'projections/rules';
+const RULES_MODULE = 'projections/state/rules';
 
 /** This text is appended to the copy of `rules.js`. */
 const PROBE = `

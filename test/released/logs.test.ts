@@ -10,9 +10,9 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { COMMAND_KINDS } from '../../src/commands/command.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import type { RuleDefinition } from '../../src/projections/rule-definition.ts';
-import { RULES } from '../../src/projections/rules.ts';
-import { entries as rowsOf } from '../../src/projections/store/table.ts';
+import type { RuleDefinition } from '../../src/projections/state/rule-definition.ts';
+import { RULES } from '../../src/projections/state/rules.ts';
+import { entries as rowsOf } from '../../src/projections/state/store/table.ts';
 import { RELEASES } from './from-git.ts';
 import { LOGS, pinnedFiles, readLogs, rootsOf, statesOf } from './pinned-logs.ts';
 

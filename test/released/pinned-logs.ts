@@ -10,10 +10,11 @@ import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { pack, unpack } from 'msgpackr/pack';
 import { PageHashes, rootOf } from '../../src/io/snapshots/root.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import type { State } from '../../src/projections/state.ts';
+import type { State } from '../../src/projections/state/state.ts';
 import { reloaded } from '../support/scenario-fold.ts';
+import { importFromBuild } from './modules.ts';
 
 export const LOGS = path.join(import.meta.dirname, 'logs');
 
@@ -25,16 +26,13 @@ export type Fold = typeof TODAY;
 export const FOLD_MODULES = [
   'io/snapshots/root',
   'log/codec',
-  'projections/initial',
+  'projections/state/initial',
   'projections/projection',
 ];
 
 /** Loads the fold of another build from its folder `dist`. */
-export async function loadFold(dist: string): Promise<Fold> {
-  const modules = await Promise.all(
-    FOLD_MODULES.map((name) => import(path.join(dist, `${name}.js`))),
-  );
-  return Object.assign({}, ...modules) as Fold;
+export function loadFold(dist: string): Promise<Fold> {
+  return importFromBuild(dist, FOLD_MODULES);
 }
 
 export interface Roots {

@@ -18,8 +18,8 @@ import type { Command } from '../../src/commands/command.ts';
 import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { readableCommands } from '../../src/projections/readable-commands.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { Checker } from '../simulator/checker.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { Desk } from '../support/scenario.ts';
@@ -38,7 +38,7 @@ const [release, name] = vi.hoisted(
   () => (process.env['TOCSIN_RECORD_LOGS'] ?? '').split('/') as [Release, string?],
 );
 
-vi.mock('../../src/projections/reducers.ts', async (original) => {
+vi.mock('../../src/projections/state/reducers.ts', async (original) => {
   const { reducers } = (await import('./from-git.ts')).RELEASES[release];
   const newest = { REDUCERS_MAX: reducers, THIS_BUILD: { reducersMax: reducers } };
   return { ...(await original<object>()), ...newest };

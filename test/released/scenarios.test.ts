@@ -5,8 +5,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { RULES, type Rule } from '../../src/projections/rules.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { RULES, type Rule } from '../../src/projections/state/rules.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
 import { CALL, critical, edited, FILE, hook, PUSH, Site } from '../projections/reload/site.ts';
 import { Watch } from '../projections/steps/watch.ts';
 import { override } from '../support/schedules.ts';

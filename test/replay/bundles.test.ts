@@ -11,7 +11,7 @@ import { messageCommand } from '../../src/io/cli/history/message.ts';
 import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { storm, stormDesk } from '../projections/bundles/storm-desk.ts';
 import { ask, configOf } from './incident.ts';

@@ -9,7 +9,7 @@ import {
   changesBetween,
   type Applied,
 } from '../../src/io/replay/timeline/configuration-changes.ts';
-import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
+import { DEFAULT_STATE_LIMITS } from '../../src/projections/state/state-limits.ts';
 import { Captured } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, inhibit, interval, receiver, route } from '../support/scenario-config.ts';

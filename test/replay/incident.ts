@@ -8,7 +8,7 @@ import type { Config } from '../../src/commands/config/config.ts';
 import type { CommandIo } from '../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createSimulatedDisk } from '../simulator/simulated-disk.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 

@@ -16,7 +16,7 @@ import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { keyHashOf } from '../../src/io/lib/key-hash.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { explain } from '../../src/io/queries/explain/explain.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { BASE, Tools, ZABBIX } from '../projections/intakes/tools.ts';
 import type { Desk } from '../support/scenario.ts';

@@ -11,7 +11,7 @@ import { NO_CHANGE } from '../../src/io/replay/what-if/change.ts';
 import { SecondFold } from '../../src/io/replay/what-if/second-fold/second-fold.ts';
 import { stateChecksum } from '../simulator/end-state.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 
 /** Entries between two comparisons of the whole states. */
 const COMPARE_EVERY = 500;

@@ -11,9 +11,9 @@ import { previewQueryOf } from '../../src/io/queries/checks/preview-query.ts';
 import { Previewer, type PreviewResult } from '../../src/io/replay/preview/previewer.ts';
 import { limitedTo, openRecording } from '../../src/io/replay/recording/recording.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import {
   check,

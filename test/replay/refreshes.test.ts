@@ -21,7 +21,7 @@ import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { EPOCH_MS } from '../simulator/cluster.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { threeMembers } from '../sim/cluster-by-hand.ts';
 import { ask } from './incident.ts';

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { reportSchema } from '../../src/io/api/report.ts';
 import { report, type ReportArgs } from '../../src/io/cli/history/report.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { toolLineSchema } from '../../src/io/api/history.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
-import { configOf } from '../../src/projections/match/routing.ts';
+import { configOf } from '../../src/projections/state/match/routing.ts';
 import { readDefinition } from '../../src/io/config/definitions/read.ts';
 import { define } from '../support/scenario-definitions.ts';
 import { override } from '../support/schedules.ts';

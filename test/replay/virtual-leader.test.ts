@@ -19,9 +19,9 @@ import {
 import { EntryLimitReached, VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { EPOCH_MS, SimulatedCluster } from '../simulator/cluster.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import type { State } from '../../src/projections/state.ts';
-import { entries } from '../../src/projections/store/table.ts';
-import type { Transition } from '../../src/projections/transitions.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
+import type { Transition } from '../../src/projections/state/transitions.ts';
 import { witness } from '../sim/cluster-by-hand.ts';
 import { check, config, interval, matchers, receiver, route } from '../support/scenario-config.ts';
 import { NEW_CLUSTER } from '../support/scenario-fold.ts';

@@ -6,7 +6,7 @@ import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
 import { simulate } from '../simulator/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { freezeStates, notificationId } from '../../src/projections/transaction.ts';
+import { freezeStates, notificationId } from '../../src/projections/state/transaction.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';

@@ -5,7 +5,7 @@ import { storiesSchema } from '../../src/io/api/stories.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { explain } from '../../src/io/queries/explain/explain.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { blockerText, STAGES, waitsUntil } from '../../src/io/queries/why-not/blocker.ts';
 import { firstBlocker } from '../../src/io/queries/why-not/first-blocker.ts';

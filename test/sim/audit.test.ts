@@ -9,10 +9,10 @@ import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { canRead, FINALIZE_AFTER_MS, NEWEST_BUILD } from '../simulator/builds.ts';
 import { SimulatedCluster } from '../simulator/cluster.ts';
 import { type Host, type Witness } from '../simulator/host.ts';
-import { auditEvents } from '../../src/projections/cluster/audit.ts';
+import { auditEvents } from '../../src/projections/state/audit.ts';
 import { witness } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 
 const ANN = { kind: 'user', name: 'ann' } as const;
 const BOT = { kind: 'token', name: 'bot' } as const;

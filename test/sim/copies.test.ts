@@ -5,7 +5,7 @@ import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import { fingerprint } from '../../src/commands/labels.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { Host } from '../simulator/host.ts';
-import { get } from '../../src/projections/store/table.ts';
+import { get } from '../../src/projections/state/store/table.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 

@@ -10,7 +10,7 @@ import type { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host } from '../simulator/host.ts';
 import { GRAY_ACTIONS } from '../simulator/schedule.ts';
 import { Coverage } from '../simulator/coverage.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { sampled, thorough } from '../support/thorough.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';

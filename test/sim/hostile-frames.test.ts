@@ -10,7 +10,7 @@ import type { Wire } from '../../src/commands/schema.ts';
 import { encodeFrame } from '../../src/io/node/consensus/wire.ts';
 import { EPOCH_MS } from '../simulator/cluster.ts';
 import { decodeCanonical, encodeWire } from '../../src/log/codec.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { thorough } from '../support/thorough.ts';
 import {
   isServed,

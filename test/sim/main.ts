@@ -5,7 +5,7 @@
  * trace is printed with the seed.
  */
 
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { Coverage } from '../simulator/coverage.ts';
 import type { SimulationResult } from '../simulator/simulation.ts';
 import { runIntakes } from './intakes.ts';

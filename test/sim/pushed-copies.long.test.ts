@@ -6,7 +6,7 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { firstBuildWith, NEWEST_BUILD } from '../simulator/builds.ts';
 import { simulate } from '../simulator/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { nullWhatIf } from '../replay/null-what-if.ts';
 import { CONFIG } from './runs.ts';
 

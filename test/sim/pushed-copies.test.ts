@@ -6,7 +6,7 @@ import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import type { Proposed } from '../../src/io/ports/ingest.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { Host } from '../simulator/host.ts';
-import { get } from '../../src/projections/store/table.ts';
+import { get } from '../../src/projections/state/store/table.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 

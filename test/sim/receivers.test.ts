@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { Coverage } from '../simulator/coverage.ts';
 import { RECEIVER_ACTIONS } from '../simulator/schedule.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { runCluster } from './runs.ts';
 import { thorough } from '../support/thorough.ts';
 

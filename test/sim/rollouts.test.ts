@@ -6,8 +6,8 @@ import { PeerList } from '../../src/io/node/peer-list/peer-list.ts';
 import { RolloutLaws } from '../simulator/rollouts/laws.ts';
 import type { Pod } from '../simulator/rollouts/pod.ts';
 import type { Rollout } from '../simulator/rollouts/rollout.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { rollout, SEQUENCE_NAMES } from './rollouts.ts';
 import { thorough } from '../support/thorough.ts';
 

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { FIRST_ACTIONS } from '../simulator/schedule.ts';
 import { Coverage } from '../simulator/coverage.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { SEED } from '../support/seed.ts';
 import { thorough } from '../support/thorough.ts';
 import { runCluster } from './runs.ts';

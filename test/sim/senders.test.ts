@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { thorough } from '../support/thorough.ts';
 import { runCluster } from './runs.ts';
 

@@ -14,7 +14,7 @@ import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host, Witness } from '../simulator/host.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
-import { SENDS_PER_INTEGRATION } from '../../src/projections/next-commands.ts';
+import { SENDS_PER_INTEGRATION } from '../../src/projections/decisions/next-commands.ts';
 import type { Effect } from '../../src/raft/types.ts';
 import { check, config, inhibit, receiver, route } from '../support/scenario-config.ts';
 import { configCommand, observed, pushed, silence } from '../node/world.ts';

@@ -1,13 +1,13 @@
 /** The membership looks after itself without a list of peers, also beside members of release 0.5.0. */
 
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { describe, expect, test, type TestContext } from 'vitest';
 import { releasedBuild } from '../released/builds.ts';
 import type { Program } from '../simulator/process.ts';
 import { SEED } from '../support/seed.ts';
 import { thorough } from '../support/thorough.ts';
 import { play, SCENARIO_NAMES, SCENARIOS, type ScenarioName } from './turnover.ts';
+import { importFromBuild } from '../released/modules.ts';
 
 const PATIENCE = { timeout: 600_000 };
 const SEEDS = Array.from({ length: thorough(4, 1) }, (_, i) => SEED + i);
@@ -28,10 +28,8 @@ test.for(SCENARIO_NAMES.filter((name) => thorough(true, !SLOW.includes(name))))(
 
 /** The node of 0.5.0 itself, on the simulated disk and network. */
 async function releasedProgram(skip: TestContext['skip']): Promise<Program> {
-  const io = path.resolve(await releasedBuild('044f716f', skip), '../..');
-  const files = ['node/node.js', 'node/storage/open.js', 'snapshots/store.js'];
-  const loaded = files.map((file) => import(pathToFileURL(path.join(io, file)).href));
-  return Object.assign({}, ...(await Promise.all(loaded)));
+  const dist = path.resolve(await releasedBuild('044f716f', skip), '../../..');
+  return importFromBuild(dist, ['io/node/node', 'io/node/storage/open', 'io/snapshots/store']);
 }
 
 describe('beside members of 0.5.0', () => {

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { FINALIZE_AFTER_MS, NEWEST_BUILD } from '../simulator/builds.ts';
 import type { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host } from '../simulator/host.ts';
-import { auditEvents } from '../../src/projections/cluster/audit.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { auditEvents } from '../../src/projections/state/audit.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { config } from '../support/scenario-config.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 

@@ -11,7 +11,7 @@ import type { Config } from '../../src/commands/config/config.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { VOTE_RECORD_FILE } from '../../src/log/vote-record.ts';
 import type { Digest } from '../../src/log/disk.ts';
-import type { LocalTimeIn } from '../../src/projections/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../src/projections/alerting/suppressors/muting.ts';
 import type { Notifier } from '../../src/io/ports/notifier.ts';
 import type { JoinRequest } from '../../src/io/ports/membership.ts';
 import type { Logger } from '../../src/io/ports/system.ts';

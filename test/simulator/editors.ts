@@ -20,10 +20,10 @@ import {
   type WrittenRoute,
 } from '../../src/commands/config/definitions.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { wasDefined } from '../../src/projections/definitions/define.ts';
-import { hasRule } from '../../src/projections/rules.ts';
-import type { State } from '../../src/projections/state.ts';
-import { get } from '../../src/projections/store/table.ts';
+import { wasDefined } from '../../src/projections/admin/definitions/define.ts';
+import { hasRule } from '../../src/projections/state/rules.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { get } from '../../src/projections/state/store/table.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';

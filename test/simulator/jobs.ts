@@ -8,7 +8,7 @@
  */
 
 import type { Heartbeat, Ping } from '../../src/commands/input/heartbeats.ts';
-import { get } from '../../src/projections/store/table.ts';
+import { get } from '../../src/projections/state/store/table.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';

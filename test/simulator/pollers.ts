@@ -5,7 +5,11 @@
  * or if a voter of a recovered cluster is not listed as a poller.
  */
 
-import { membersOf, monitorsOf, needsPollers } from '../../src/projections/monitors/placement.ts';
+import {
+  membersOf,
+  monitorsOf,
+  needsPollers,
+} from '../../src/projections/state/config/placement.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 

@@ -9,7 +9,7 @@
 import type { Compressor, Digest, Disk } from '../../src/log/disk.ts';
 import type { LogIdentity } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
-import type { LocalTimeIn } from '../../src/projections/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../src/projections/alerting/suppressors/muting.ts';
 import { SyncTimes, timedDisk } from '../../src/io/node/cluster/sync-times.ts';
 import { Node } from '../../src/io/node/node.ts';
 import type { NodeOptions } from '../../src/io/node/options.ts';
@@ -21,7 +21,7 @@ import type { HeapUse } from '../../src/io/ports/status.ts';
 import type { Logger, Random } from '../../src/io/ports/system.ts';
 import type { Transport } from '../../src/io/ports/transport.ts';
 import type { SnapshotStore } from '../../src/io/ports/snapshots.ts';
-import type { Build } from '../../src/projections/reducers.ts';
+import type { Build } from '../../src/projections/state/reducers.ts';
 import { openStoreIn } from '../../src/io/snapshots/store.ts';
 import type { KeyValues } from '../../src/io/snapshots/key-value.ts';
 import type { VirtualClock } from './virtual-clock.ts';

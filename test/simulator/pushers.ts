@@ -11,11 +11,11 @@
 import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import type { Config } from '../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom, sameLabels } from '../../src/commands/labels.ts';
-import { END_AHEAD_MS, NEAR_END_MS } from '../../src/projections/alerts/pushed-ends.ts';
-import { logTimeOf } from '../../src/projections/time/client-time.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import type { Alert, State } from '../../src/projections/state.ts';
-import { get } from '../../src/projections/store/table.ts';
+import { END_AHEAD_MS, NEAR_END_MS } from '../../src/projections/alerting/alerts/pushed-ends.ts';
+import { logTimeOf } from '../../src/projections/state/time/client-time.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import type { Alert, State } from '../../src/projections/state/state.ts';
+import { get } from '../../src/projections/state/store/table.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { expandRefresh } from '../projections/alerts/expand-refresh.ts';
 import { LawBroken, RECURRING_LABEL } from './checker.ts';

@@ -7,7 +7,7 @@
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../src/commands/notifications/delivery.ts';
 import { labelPairs } from '../../src/commands/labels.ts';
-import { hashOf } from '../../src/projections/store/table.ts';
+import { hashOf } from '../../src/projections/state/store/table.ts';
 import type { Cancellation } from '../../src/io/ports/cancellation.ts';
 import type {
   Delivery,

@@ -18,7 +18,7 @@ import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { Disturbances } from './on-call/disturbances.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
-import { interactiveIntegrations } from '../../src/projections/answers/interactive.ts';
+import { interactiveIntegrations } from '../../src/projections/alerting/answers/interactive.ts';
 import { Answers } from './on-call/answers.ts';
 
 const PAUSE_MS_MAX = 1_500;

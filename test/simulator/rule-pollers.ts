@@ -11,16 +11,22 @@
 import { fingerprint, labelsFrom, labelValue, type Labels } from '../../src/commands/labels.ts';
 import type { Config } from '../../src/commands/config/config.ts';
 import type { AlertingRule, RuleGroup } from '../../src/commands/config/rule-groups.ts';
-import { indexRules, type RuleIndex } from '../../src/projections/prometheus/definitions.ts';
+import {
+  indexRules,
+  type RuleIndex,
+} from '../../src/projections/sources/prometheus/definitions.ts';
 import {
   activeSets,
   groupStatus,
   presentSets,
   ruleStatus,
-} from '../../src/projections/prometheus/views.ts';
-import type { State } from '../../src/projections/state.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
-import { evaluationCommands, type RuleOutcome } from '../../src/projections/prometheus/changes.ts';
+} from '../../src/projections/views/prometheus/views.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import {
+  evaluationCommands,
+  type RuleOutcome,
+} from '../../src/projections/views/prometheus/changes.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';

@@ -8,8 +8,8 @@
 import type { Config } from '../../src/commands/config/config.ts';
 import type { Digest } from '../../src/log/disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import type { LocalTimeIn } from '../../src/projections/suppressors/muting.ts';
-import { REDUCERS_MAX, UnsupportedReducerVersion } from '../../src/projections/reducers.ts';
+import type { LocalTimeIn } from '../../src/projections/alerting/suppressors/muting.ts';
+import { REDUCERS_MAX, UnsupportedReducerVersion } from '../../src/projections/state/reducers.ts';
 import type { Effect, Entry } from '../../src/raft/types.ts';
 import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
 import { BELIEF_MS } from '../../src/io/node/time/log-clock.ts';

@@ -4,13 +4,13 @@
  */
 
 import type { Batch } from '../../src/commands/command.ts';
-import { hasMissedTick } from '../../src/projections/alerts/missed-ticks.ts';
-import { rowAt } from '../../src/projections/store/pages.ts';
-import { hasRule } from '../../src/projections/rules.ts';
-import type { State } from '../../src/projections/state.ts';
-import { get } from '../../src/projections/store/table.ts';
-import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
-import { valueOfBreach } from '../../src/projections/series/values.ts';
+import { hasMissedTick } from '../../src/projections/alerting/alerts/missed-ticks.ts';
+import { rowAt } from '../../src/projections/state/store/pages.ts';
+import { hasRule } from '../../src/projections/state/rules.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { get } from '../../src/projections/state/store/table.ts';
+import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
+import { valueOfBreach } from '../../src/projections/alerting/alerts/values.ts';
 import { LawBroken } from './checker.ts';
 import type { Host } from './host.ts';
 

@@ -8,7 +8,7 @@ import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import type { Node } from '../../src/io/node/node.ts';
-import { get } from '../../src/projections/store/table.ts';
+import { get } from '../../src/projections/state/store/table.ts';
 import { members } from '../../src/raft/confchange.ts';
 import { config, route } from '../support/scenario-config.ts';
 import { Checker, LawBroken } from './checker.ts';

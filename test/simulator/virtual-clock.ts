@@ -6,7 +6,7 @@
  * yielding throws an error.
  */
 
-import { rowsVisited } from '../../src/projections/store/visited.ts';
+import { rowsVisited } from '../../src/projections/state/store/visited.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

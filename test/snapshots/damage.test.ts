@@ -17,8 +17,8 @@ import {
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import type { LoadedSnapshot, Manifest } from '../../src/io/ports/snapshots.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import type { State } from '../../src/projections/state.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import type { State } from '../../src/projections/state/state.ts';
 import {
   busyDesk,
   changeChunk,

@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { redactedConfig } from '../../src/io/cli/snapshot/snapshot-redact.ts';
-import { fileConfigOf } from '../../src/projections/definitions/lists.ts';
-import { configOf } from '../../src/projections/match/routing.ts';
+import { fileConfigOf } from '../../src/projections/state/config/lists.ts';
+import { configOf } from '../../src/projections/state/match/routing.ts';
 import { describeChanges } from '../../src/io/cli/snapshot/snapshot-sentences.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { TABLES } from '../../src/projections/tables.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import { TABLES } from '../../src/projections/state/tables.ts';
 import { inProcess } from '../blackbox/in-process.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { A, ack, fingerprintOf, onCall } from '../projections/on-call/desk.ts';

@@ -26,8 +26,8 @@ import type { SetMember } from '../../src/commands/cluster/membership.ts';
 import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
 import { ABSENCES } from '../../src/commands/on-call/overrides.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import { labelHash } from '../../src/projections/notifications/label-hash.ts';
-import { entries, get } from '../../src/projections/store/table.ts';
+import { labelHash } from '../../src/projections/alerting/notifications/label-hash.ts';
+import { entries, get } from '../../src/projections/state/store/table.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { Captured } from '../cli/recording.ts';
 import {

@@ -9,7 +9,7 @@ import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import { realPace, type Pace } from '../../src/io/lib/event-loop-yield.ts';
 import { droppedFrom } from '../../src/io/node/storage/thinning.ts';
 import type { SnapshotMeta, SnapshotStore } from '../../src/io/ports/snapshots.ts';
-import { reducerVersionOf } from '../../src/projections/reducers.ts';
+import { reducerVersionOf } from '../../src/projections/state/reducers.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config } from '../support/scenario-config.ts';

@@ -14,7 +14,7 @@ import { SimulatedDatabase } from '../simulator/simulated-database.ts';
 import type { Loss } from '../simulator/simulated-disk.ts';
 import { snapshotIndexes } from '../simulator/stored-snapshots.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
-import type { State } from '../../src/projections/state.ts';
+import type { State } from '../../src/projections/state/state.ts';
 import { bring, chunkOf, hashesOf, offer, openSimulated, transfer } from './machines.ts';
 import {
   busyDesk,

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { manifestKey } from '../../src/io/snapshots/format.ts';
 import type { Manifest } from '../../src/io/ports/snapshots.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import type { Desk } from '../support/scenario.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
 import {

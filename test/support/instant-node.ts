@@ -21,16 +21,16 @@ import type { AppliedListener, LogTime, NodeHandle, View } from '../../src/io/po
 import type { FitnessReport, NodeStatus } from '../../src/io/ports/status.ts';
 import type { Trouble } from '../../src/io/ports/troubles.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
-import { decide } from '../../src/projections/decide.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { readableCommands } from '../../src/projections/readable-commands.ts';
-import { hasRule } from '../../src/projections/rules.ts';
+import { decide } from '../../src/projections/decisions/decide.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
+import { hasRule } from '../../src/projections/state/rules.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import type { Transition } from '../../src/projections/transitions.ts';
-import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
+import type { Transition } from '../../src/projections/state/transitions.ts';
+import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { reloaded } from './scenario-fold.ts';
 
 export class InstantNode implements NodeHandle {

@@ -4,10 +4,13 @@ import type { Config } from '../../src/commands/config/config.ts';
 import type { Evaluation } from '../../src/commands/input/evaluation.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import type { RuleGroup } from '../../src/commands/config/rule-groups.ts';
-import { evaluationCommands, type RuleOutcome } from '../../src/projections/prometheus/changes.ts';
-import { indexRules } from '../../src/projections/prometheus/definitions.ts';
-import type { State } from '../../src/projections/state.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import {
+  evaluationCommands,
+  type RuleOutcome,
+} from '../../src/projections/views/prometheus/changes.ts';
+import { indexRules } from '../../src/projections/sources/prometheus/definitions.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { span } from './scenario-config.ts';
 
 export interface RuleSketch {

@@ -1,9 +1,9 @@
 /** The invariants of a state, and of its index: each name of a series is stored under its id. */
 
 import { checkState } from '../invariants/state.ts';
-import { rowsOf } from '../../src/projections/store/pages.ts';
+import { rowsOf } from '../../src/projections/state/store/pages.ts';
 import type { Projection } from '../../src/projections/projection.ts';
-import type { State } from '../../src/projections/state.ts';
+import type { State } from '../../src/projections/state/state.ts';
 
 export function checkInvariants(state: State, projection: Projection): void {
   checkState(state);

@@ -15,28 +15,33 @@ import type { Flush } from '../../src/commands/notifications/decisions.ts';
 import { UNREADABLE_STATUS, type Receipt } from '../../src/commands/notifications/delivery.ts';
 import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { decide } from '../../src/projections/decide.ts';
-import { keyOf } from '../../src/projections/notifications/uncertain-deliveries.ts';
+import { decide } from '../../src/projections/decisions/decide.ts';
+import { keyOf } from '../../src/projections/alerting/notifications/uncertain-deliveries.ts';
 import type { Ping } from '../../src/commands/input/heartbeats.ts';
-import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { nextCommands, nextWakeAt } from '../../src/projections/decisions/next-commands.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { checkSources } from '../invariants/state.ts';
-import { hasRule } from '../../src/projections/rules.ts';
-import { messageOfAttempt } from '../../src/projections/bundles/bundles.ts';
-import { receiptFor } from '../../src/projections/notifications/notifications.ts';
+import { hasRule } from '../../src/projections/state/rules.ts';
+import { messageOfAttempt } from '../../src/projections/alerting/bundles/bundles.ts';
+import { receiptFor } from '../../src/projections/alerting/notifications/notifications.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
-import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
-import type { NotifiedAlert, State } from '../../src/projections/state.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
-import { Suppressions } from '../../src/projections/suppressors/suppressions.ts';
-import { entries } from '../../src/projections/store/table.ts';
-import { nextTimer } from '../../src/projections/store/timers.ts';
-import type { Transition } from '../../src/projections/transitions.ts';
-import { alertView, isFiring, openAttempts, type AlertView } from '../../src/projections/views.ts';
+import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
+import { DEFAULT_STATE_LIMITS } from '../../src/projections/state/state-limits.ts';
+import type { NotifiedAlert, State } from '../../src/projections/state/state.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import { Suppressions } from '../../src/projections/decisions/suppressors/suppressions.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
+import { nextTimer } from '../../src/projections/state/store/timers.ts';
+import type { Transition } from '../../src/projections/state/transitions.ts';
+import {
+  alertView,
+  isFiring,
+  openAttempts,
+  type AlertView,
+} from '../../src/projections/views/views.ts';
 import { nextCronTime } from '../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
 import { reloaded } from './scenario-fold.ts';
 import { checkInvariants } from './scenario-invariants.ts';

@@ -8,7 +8,7 @@ import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import { alertTexts } from '../../src/io/template/alert-texts.ts';
 import { TEMPLATE_LIMITS } from '../../src/io/template/limits.ts';
-import { runToCompletion } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { BASE, warningsOf } from '../config/reading.ts';
 import { alert, notification, STARTED } from '../notify/notifications.ts';
 import { CONTEXT } from './sample.ts';

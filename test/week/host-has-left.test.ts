@@ -9,9 +9,9 @@ import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import type { CommandIo } from '../../src/io/cli/shared/command-io.ts';
 import { timeZones } from '../../src/io/lib/time/zone.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import { notifiedAlert } from '../../src/projections/notifications/contents.ts';
-import type { Notification } from '../../src/projections/state.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { notifiedAlert } from '../../src/projections/alerting/notifications/contents.ts';
+import type { Notification } from '../../src/projections/state/state.ts';
+import { entries } from '../../src/projections/state/store/table.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import {

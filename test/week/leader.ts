@@ -11,7 +11,7 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { Dispatcher } from '../../src/io/node/delivery/dispatcher.ts';
 import { StatusPoller } from '../../src/io/node/delivery/status-poller.ts';
 import type { Notifier } from '../../src/io/ports/notifier.ts';
-import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts';
+import { nextCommands, nextWakeAt } from '../../src/projections/decisions/next-commands.ts';
 import type { Desk } from '../http/harness.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { EXTERNAL_URL } from './team.ts';

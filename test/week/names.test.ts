@@ -14,8 +14,8 @@ import { alertName } from '../../src/io/ui/web/components/notifications/alert-na
 import { titleOf } from '../../src/io/ui/web/components/notifications/alert-title.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { KEY } from '../http/tocsin/intake-desk.ts';
 import { ask } from '../replay/incident.ts';

@@ -5,7 +5,7 @@
 
 import type { Command } from '../../commands/command.ts';
 import { ACKS_PER_COMMAND } from '../../commands/on-call/acks.ts';
-import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import type { StateAtTime } from '../../projections/decisions/suppressors/suppressor.ts';
 
 /** The alerts that a person has selected, in the state in which the action is planned. */
 export interface SelectedAlerts extends StateAtTime {

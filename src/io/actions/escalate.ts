@@ -1,6 +1,6 @@
 /** Asks for the next escalation step of alerts. */
 
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import type { Principal } from '../ports/principal.ts';
 import { nextSteps, type NextSteps } from '../queries/on-call/next-steps.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';

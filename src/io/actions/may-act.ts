@@ -4,7 +4,7 @@
  */
 
 import { actorText, type AnswerChannel } from '../../commands/actor.ts';
-import type { State } from '../../projections/state.ts';
+import type { State } from '../../projections/state/state.ts';
 import type { WantedChange } from '../ports/definitions.ts';
 import type { NotedIncident } from '../ports/noted-incidents.ts';
 import { hasScope, type Principal } from '../ports/principal.ts';

@@ -2,9 +2,9 @@
 
 import type { Command } from '../../commands/command.ts';
 import { ACK_COMMENT_MAX } from '../../commands/on-call/acks.ts';
-import { canGetNote } from '../../projections/on-call/work/note-commands.ts';
-import { hasRule, ruleRefusal } from '../../projections/rules.ts';
-import { get } from '../../projections/store/table.ts';
+import { canGetNote } from '../../projections/alerting/on-call/work/note-commands.ts';
+import { hasRule, ruleRefusal } from '../../projections/state/rules.ts';
+import { get } from '../../projections/state/store/table.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';
 import { withRepetitions, type NotedIncident } from '../ports/noted-incidents.ts';
 import type { Principal } from '../ports/principal.ts';

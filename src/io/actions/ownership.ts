@@ -5,11 +5,11 @@
 
 import { actorText } from '../../commands/actor.ts';
 import { isOwnable, KINDS, type DefinitionKind } from '../../commands/config/kinds.ts';
-import { hasItem } from '../../projections/definitions/lists.ts';
-import { titleOf } from '../../projections/definitions/references.ts';
-import { teamOf, teamsByGroup, teamsOfPerson } from '../../projections/definitions/teams.ts';
-import type { State } from '../../projections/state.ts';
-import { compareStrings } from '../../projections/store/compare-strings.ts';
+import { hasItem } from '../../projections/state/config/lists.ts';
+import { titleOf } from '../../projections/admin/definitions/references.ts';
+import { teamOf, teamsByGroup, teamsOfPerson } from '../../projections/admin/definitions/teams.ts';
+import type { State } from '../../projections/state/state.ts';
+import { compareStrings } from '../../projections/state/store/compare-strings.ts';
 import { isObject } from '../lib/text/json-values.ts';
 import { listText } from '../lib/text/message-words.ts';
 import type { WantedChange } from '../ports/definitions.ts';

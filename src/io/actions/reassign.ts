@@ -1,15 +1,15 @@
 /** Gives firing alerts to another escalation policy. If one alert cannot go there, no alert goes. */
 
 import { labelsText } from '../../commands/labels.ts';
-import { directoryOf } from '../../projections/on-call/directory.ts';
-import { OnCallNow } from '../../projections/on-call/schedules/on-call-now.ts';
-import { canWake, notifiedBy, stepAfter } from '../../projections/on-call/step-targets.ts';
-import { wouldLowerUrgency } from '../../projections/on-call/work/reassignments.ts';
-import { PAGE_ROUTE } from '../../projections/match/page-routes.ts';
-import { ruleRefusal } from '../../projections/rules.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { existing } from '../../projections/store/table.ts';
-import { Suppressions } from '../../projections/suppressors/suppressions.ts';
+import { directoryOf } from '../../projections/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { canWake, notifiedBy, stepAfter } from '../../projections/alerting/on-call/step-targets.ts';
+import { wouldLowerUrgency } from '../../projections/alerting/on-call/work/reassignments.ts';
+import { PAGE_ROUTE } from '../../projections/state/match/page-routes.ts';
+import { ruleRefusal } from '../../projections/state/rules.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { existing } from '../../projections/state/store/table.ts';
+import { Suppressions } from '../../projections/decisions/suppressors/suppressions.ts';
 import type { ReassignAnswer } from '../api/acks.ts';
 import type { Principal } from '../ports/principal.ts';
 import { firingAmong } from '../queries/on-call/acks.ts';

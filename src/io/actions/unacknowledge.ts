@@ -1,9 +1,9 @@
 /** Withdraws the acknowledgements of alerts, including the suspended acknowledgement of an alert in a dip. */
 
-import { suspendedAck } from '../../projections/on-call/dips.ts';
-import { ruleRefusal } from '../../projections/rules.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { get } from '../../projections/store/table.ts';
+import { suspendedAck } from '../../projections/alerting/on-call/dips.ts';
+import { ruleRefusal } from '../../projections/state/rules.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { get } from '../../projections/state/store/table.ts';
 import type { Principal } from '../ports/principal.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';

@@ -5,11 +5,11 @@ import {
   integrationOfMessage,
   interactiveIntegrations,
   isForKnownPeopleOnly,
-} from '../../projections/answers/interactive.ts';
-import { configOf, routingOf } from '../../projections/match/routing.ts';
-import type { Notification, State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { get } from '../../projections/store/table.ts';
+} from '../../projections/alerting/answers/interactive.ts';
+import { configOf, routingOf } from '../../projections/state/match/routing.ts';
+import type { Notification, State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { get } from '../../projections/state/store/table.ts';
 import { RECIPIENT_HAS_LEFT } from '../actions/may-act.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 

@@ -15,11 +15,11 @@ import { actorOf, type Actor, type AnswerChannel } from '../../commands/actor.ts
 import type { Command } from '../../commands/command.ts';
 import { receiptProblem, type Receipt } from '../../commands/notifications/delivery.ts';
 import { splitIntoEntries } from '../../commands/entry-size.ts';
-import { hasPerson } from '../../projections/on-call/directory.ts';
-import { hasRule } from '../../projections/rules.ts';
-import type { State } from '../../projections/state.ts';
-import { get } from '../../projections/store/table.ts';
-import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
+import { hasPerson } from '../../projections/alerting/on-call/directory.ts';
+import { hasRule } from '../../projections/state/rules.ts';
+import type { State } from '../../projections/state/state.ts';
+import { get } from '../../projections/state/store/table.ts';
+import type { LocalTimeIn } from '../../projections/alerting/suppressors/muting.ts';
 import type { AckTerms } from '../actions/acknowledge.ts';
 import { mayAct } from '../actions/may-act.ts';
 import type { AckLink } from '../lib/ack-links.ts';

@@ -1,13 +1,13 @@
 /** Selects the alerts of a bundle that an answer is about. */
 
 import { BUNDLE } from '../../commands/notifications/decisions.ts';
-import { problemKeyOf } from '../../projections/bundles/problems.ts';
-import { escalatesIn, policyOfGroup } from '../../projections/on-call/directory.ts';
-import { isSilent } from '../../projections/on-call/urgency.ts';
-import type { Notification, State } from '../../projections/state.ts';
-import { groupByInSteps } from '../../projections/store/collections.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { entries, get } from '../../projections/store/table.ts';
+import { problemKeyOf } from '../../projections/alerting/bundles/problems.ts';
+import { escalatesIn, policyOfGroup } from '../../projections/alerting/on-call/directory.ts';
+import { isSilent } from '../../projections/alerting/on-call/urgency.ts';
+import type { Notification, State } from '../../projections/state/state.ts';
+import { groupByInSteps } from '../../projections/state/store/collections.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { entries, get } from '../../projections/state/store/table.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 
 /** The part that has all alerts of a bundle. Another part is the fingerprint of an alert, or {@link setPart}. */

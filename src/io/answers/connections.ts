@@ -5,10 +5,10 @@
 
 import { CONNECTIONS_MAX, type ReportConnections } from '../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import type { InteractiveIntegration } from '../../projections/answers/interactive.ts';
-import { obstacleKeysOf, obstaclesOf } from '../../projections/notifications/obstacles.ts';
-import type { State } from '../../projections/state.ts';
-import { get } from '../../projections/store/table.ts';
+import type { InteractiveIntegration } from '../../projections/alerting/answers/interactive.ts';
+import { obstacleKeysOf, obstaclesOf } from '../../projections/alerting/notifications/obstacles.ts';
+import type { State } from '../../projections/state/state.ts';
+import { get } from '../../projections/state/store/table.ts';
 import type { Interactive } from '../ports/answers.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Notifier } from '../ports/notifier.ts';

@@ -6,15 +6,15 @@
  * when its silence ends. If an edit of a check has replaced a covered alert, the link covers its successors.
  */
 
-import { canAcknowledgeInDip } from '../../projections/on-call/acks.ts';
-import { suspendedAck } from '../../projections/on-call/dips.ts';
-import { escalatesIn, policyOfGroup } from '../../projections/on-call/directory.ts';
-import { areAlike, endOfHold, likenessOf } from '../../projections/on-call/held-alerts.ts';
-import { mutedAmong } from '../../projections/on-call/pauses.ts';
-import type { Group, State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { entries, existing, get } from '../../projections/store/table.ts';
-import type { Ack } from '../../projections/tables/on-call/acks.ts';
+import { canAcknowledgeInDip } from '../../projections/alerting/on-call/acks.ts';
+import { suspendedAck } from '../../projections/alerting/on-call/dips.ts';
+import { escalatesIn, policyOfGroup } from '../../projections/alerting/on-call/directory.ts';
+import { areAlike, endOfHold, likenessOf } from '../../projections/alerting/on-call/held-alerts.ts';
+import { mutedAmong } from '../../projections/alerting/on-call/pauses.ts';
+import type { Group, State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { entries, existing, get } from '../../projections/state/store/table.ts';
+import type { Ack } from '../../projections/state/tables/on-call/acks.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 import { endedBy, endingOf, type Ending } from '../lib/text/endings.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../queries/on-call/acks.ts';

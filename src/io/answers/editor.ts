@@ -15,15 +15,15 @@ import {
   integrationOfMessage,
   interactiveIntegrations,
   type InteractiveIntegration,
-} from '../../projections/answers/interactive.ts';
-import { routeLabelsOf } from '../../projections/match/route-labels.ts';
-import { firingInMessage } from '../../projections/answers/messages.ts';
-import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
-import type { Notification, State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { entries, get } from '../../projections/store/table.ts';
-import { matchingSilences } from '../../projections/suppressors/silence.ts';
-import type { Message } from '../../projections/tables/on-call/answers.ts';
+} from '../../projections/alerting/answers/interactive.ts';
+import { routeLabelsOf } from '../../projections/state/match/route-labels.ts';
+import { firingInMessage } from '../../projections/alerting/answers/messages.ts';
+import { deliveriesInSteps } from '../../projections/alerting/notifications/deliveries.ts';
+import type { Notification, State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { entries, get } from '../../projections/state/store/table.ts';
+import { matchingSilences } from '../../projections/decisions/suppressors/silence.ts';
+import type { Message } from '../../projections/state/tables/on-call/answers.ts';
 import { ackUrlOf, nameHash, tokenOf, withoutToken } from '../lib/ack-links.ts';
 import { buttonsOf } from '../lib/buttons.ts';
 import { runInSlices } from '../lib/long-work.ts';

@@ -1,17 +1,20 @@
 /** Works out what a message with buttons must show now: who has its alerts, and whether they are over. */
 
-import { firingInMessage, indexOfNotification } from '../../projections/answers/messages.ts';
-import { isOver } from '../../projections/life-cycle/successors.ts';
-import { dipEndOf } from '../../projections/on-call/dips.ts';
-import { hasRule } from '../../projections/rules.ts';
-import type { Alert, State } from '../../projections/state.ts';
-import { addToList } from '../../projections/store/collections.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { get } from '../../projections/store/table.ts';
-import type { MatchingSilences } from '../../projections/suppressors/silence.ts';
-import { silenceStatus } from '../../projections/suppressors/silences.ts';
-import type { Ack } from '../../projections/tables/on-call/acks.ts';
-import type { Message } from '../../projections/tables/on-call/answers.ts';
+import {
+  firingInMessage,
+  indexOfNotification,
+} from '../../projections/alerting/answers/messages.ts';
+import { isOver } from '../../projections/alerting/life-cycle/successors.ts';
+import { dipEndOf } from '../../projections/alerting/on-call/dips.ts';
+import { hasRule } from '../../projections/state/rules.ts';
+import type { Alert, State } from '../../projections/state/state.ts';
+import { addToList } from '../../projections/state/store/collections.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { get } from '../../projections/state/store/table.ts';
+import type { MatchingSilences } from '../../projections/decisions/suppressors/silence.ts';
+import { silenceStatus } from '../../projections/alerting/suppressors/silences.ts';
+import type { Ack } from '../../projections/state/tables/on-call/acks.ts';
+import type { Message } from '../../projections/state/tables/on-call/answers.ts';
 import { LINK_LIFETIME_MS } from '../lib/ack-links.ts';
 import { isOfIntake } from '../lib/text/alert-places.ts';
 import { endedBy, endingOf, type Ending } from '../lib/text/endings.ts';

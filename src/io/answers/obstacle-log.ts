@@ -1,6 +1,6 @@
 /** Logs each channel that can no longer be reached, and the end of its obstacle. Every member logs the same lines. */
 
-import type { State } from '../../projections/state.ts';
+import type { State } from '../../projections/state/state.ts';
 import { runInSlices } from '../lib/long-work.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Logger } from '../ports/system.ts';

@@ -3,11 +3,11 @@
 import type { Command } from '../../commands/command.ts';
 import { integrationKey, type Integration } from '../../commands/config/config.ts';
 import type { Obstacle, ReportObstacle } from '../../commands/notifications/obstacles.ts';
-import { missedPhone } from '../../projections/notifications/failures.ts';
-import { obstacleKeysOf, obstaclesOf } from '../../projections/notifications/obstacles.ts';
-import { hasRule } from '../../projections/rules.ts';
-import type { State } from '../../projections/state.ts';
-import { get } from '../../projections/store/table.ts';
+import { missedPhone } from '../../projections/alerting/notifications/failures.ts';
+import { obstacleKeysOf, obstaclesOf } from '../../projections/alerting/notifications/obstacles.ts';
+import { hasRule } from '../../projections/state/rules.ts';
+import type { State } from '../../projections/state/state.ts';
+import { get } from '../../projections/state/store/table.ts';
 import type { Interactive, ObstacleNews, Reply } from '../ports/answers.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { answerKey } from './answer.ts';

@@ -4,8 +4,8 @@
  * it sets no timer.
  */
 
-import { interactiveIntegrations } from '../../projections/answers/interactive.ts';
-import { get } from '../../projections/store/table.ts';
+import { interactiveIntegrations } from '../../projections/alerting/answers/interactive.ts';
+import { get } from '../../projections/state/store/table.ts';
 import { pause } from '../lib/time/within.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Notifier } from '../ports/notifier.ts';

@@ -15,15 +15,15 @@ import {
   integrationOfMessage,
   isInteractive,
   type InteractiveIntegration,
-} from '../../projections/answers/interactive.ts';
-import { firingInMessage } from '../../projections/answers/messages.ts';
-import { configOf, integrationsOf, routingOf } from '../../projections/match/routing.ts';
-import { receiverOfKey } from '../../projections/on-call/directory.ts';
-import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { entries, get } from '../../projections/store/table.ts';
-import { matchingSilences } from '../../projections/suppressors/silence.ts';
-import type { Message } from '../../projections/tables/on-call/answers.ts';
+} from '../../projections/alerting/answers/interactive.ts';
+import { firingInMessage } from '../../projections/alerting/answers/messages.ts';
+import { configOf, integrationsOf, routingOf } from '../../projections/state/match/routing.ts';
+import { receiverOfKey } from '../../projections/alerting/on-call/directory.ts';
+import type { State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { entries, get } from '../../projections/state/store/table.ts';
+import { matchingSilences } from '../../projections/decisions/suppressors/silence.ts';
+import type { Message } from '../../projections/state/tables/on-call/answers.ts';
 import { sirenTagOf, tokenOf } from '../lib/ack-links.ts';
 import { runInSlices } from '../lib/long-work.ts';
 import { HOUR_MS } from '../lib/time/durations.ts';

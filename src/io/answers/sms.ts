@@ -5,14 +5,17 @@
  * counts the same wrong codes, and comes to the same verdict if it finds an SMS again.
  */
 
-import { ANSWERS_MAX } from '../../projections/answers/answers.ts';
-import { destinationOfNumber, hasDestination } from '../../projections/answers/interactive.ts';
-import { linkKeyOf } from '../../projections/on-call/acks.ts';
-import type { State } from '../../projections/state.ts';
-import { addToList } from '../../projections/store/collections.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { entries, get } from '../../projections/store/table.ts';
-import type { Message, TakenAnswer } from '../../projections/tables/on-call/answers.ts';
+import { ANSWERS_MAX } from '../../projections/alerting/answers/answers.ts';
+import {
+  destinationOfNumber,
+  hasDestination,
+} from '../../projections/alerting/answers/interactive.ts';
+import { linkKeyOf } from '../../projections/alerting/on-call/acks.ts';
+import type { State } from '../../projections/state/state.ts';
+import { addToList } from '../../projections/state/store/collections.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { entries, get } from '../../projections/state/store/table.ts';
+import type { Message, TakenAnswer } from '../../projections/state/tables/on-call/answers.ts';
 import { smsCodeOf, tokenOf } from '../lib/ack-links.ts';
 import { runInSlices } from '../lib/long-work.ts';
 import { HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';

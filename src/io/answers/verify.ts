@@ -1,6 +1,6 @@
 /** Verifies the token that a link, a button or a call carries. */
 
-import { linkKeyOf } from '../../projections/on-call/acks.ts';
+import { linkKeyOf } from '../../projections/alerting/on-call/acks.ts';
 import { LINK_LIFETIME_MS, readToken, type AckLink } from '../lib/ack-links.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { notificationOf } from './addressee.ts';

@@ -4,9 +4,9 @@
  */
 
 import type { AnswerChannel } from '../../commands/actor.ts';
-import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { existing } from '../../projections/store/table.ts';
+import type { State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { existing } from '../../projections/state/store/table.ts';
 import type { AckLink } from '../lib/ack-links.ts';
 import { counted } from '../lib/text/counted.ts';
 import { isPartOfRise } from '../queries/why-not/replacement.ts';

@@ -2,7 +2,7 @@
 
 import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
-import { freezeStates } from '../../projections/transaction.ts';
+import { freezeStates } from '../../projections/state/transaction.ts';
 import { EXIT } from '../daemon/process/exit.ts';
 import { FULL_VERSION } from '../daemon/version.ts';
 import { PRIVATE_UMASK } from '../disk/private-files.ts';

@@ -8,7 +8,7 @@
 import { setPriority } from 'node:os';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { freezeStates } from '../../projections/transaction.ts';
+import { freezeStates } from '../../projections/state/transaction.ts';
 import { HISTORY_PATHS } from '../api/history.ts';
 import { pastRoutesOf } from '../daemon/history/past-routes-of.ts';
 import { Past, refused, type QueryContext } from '../daemon/history/past.ts';

@@ -5,7 +5,7 @@
 
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError } from 'commander';
-import { tableOf } from '../../projections/tables/snapshot-pages.ts';
+import { tableOf } from '../../projections/state/tables/snapshot-pages.ts';
 import type { ToolLine } from '../api/history.ts';
 import { EXIT, type ExitCode } from '../daemon/process/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';

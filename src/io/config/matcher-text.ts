@@ -7,9 +7,9 @@
  */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import { regexpFault, listFault } from '../../projections/match/regexps.ts';
-import { matches } from '../../projections/match/matching.ts';
-import { compareStrings } from '../../projections/store/compare-strings.ts';
+import { regexpFault, listFault } from '../../projections/state/match/regexps.ts';
+import { matches } from '../../projections/state/match/matching.ts';
+import { compareStrings } from '../../projections/state/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 /** Parses a list of matchers. With `classicNames`, only the classic parser is used. */

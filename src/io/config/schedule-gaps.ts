@@ -21,8 +21,8 @@ import {
   peopleOfRotations,
   peopleOfShift,
   shiftNumber,
-} from '../../projections/on-call/schedules/schedules.ts';
-import type { LocalTime, LocalTimeIn } from '../../projections/suppressors/muting.ts';
+} from '../../projections/alerting/on-call/schedules/schedules.ts';
+import type { LocalTime, LocalTimeIn } from '../../projections/alerting/suppressors/muting.ts';
 import { DAY_MS, MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import { localTimeIn } from '../lib/time/zone.ts';
 import type { Problem } from './problems.ts';

@@ -1,8 +1,8 @@
 /** Binds the carbon ports. Closes them with the daemon, and their TCP side while the node has no way to the log. */
 
-import { auditEvents } from '../../projections/cluster/audit.ts';
-import { shardOf } from '../../projections/match/ownership.ts';
-import { get } from '../../projections/store/table.ts';
+import { auditEvents } from '../../projections/state/audit.ts';
+import { shardOf } from '../../projections/state/match/ownership.ts';
+import { get } from '../../projections/state/store/table.ts';
 import { listenCarbon, type CarbonListener } from '../monitors/carbon/carbon.ts';
 import { turnAwayInTrouble } from '../monitors/carbon/turn-away.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';

@@ -6,7 +6,7 @@
  * build that cannot read the command.
  */
 
-import { hasRule } from '../../projections/rules.ts';
+import { hasRule } from '../../projections/state/rules.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Clock } from '../ports/system.ts';
 

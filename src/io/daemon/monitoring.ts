@@ -6,8 +6,8 @@
  */
 
 import { asyncScheduler } from 'rxjs';
-import { readingConditionsOf } from '../../projections/conditions/reading-conditions.ts';
-import { monitorsOf, needsPollers, shareOf } from '../../projections/monitors/placement.ts';
+import { readingConditionsOf } from '../../projections/views/conditions/reading-conditions.ts';
+import { monitorsOf, needsPollers, shareOf } from '../../projections/state/config/placement.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import { Monitors } from '../monitors/monitors.ts';
 import { parseAddress } from '../lib/net/addresses.ts';

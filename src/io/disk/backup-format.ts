@@ -26,13 +26,13 @@ import {
   encodeCanonicalInParts,
   rowsToEncode,
 } from '../../log/codec.ts';
-import { REDUCERS_MAX, reducerVersionOf } from '../../projections/reducers.ts';
+import { REDUCERS_MAX, reducerVersionOf } from '../../projections/state/reducers.ts';
 import {
   pagesOf,
   restoredPage,
   storedPageInSteps,
   type StatePage,
-} from '../../projections/tables/snapshot-pages.ts';
+} from '../../projections/state/tables/snapshot-pages.ts';
 import { JOURNAL_COPY_BYTES_MAX } from '../ports/journal-copies.ts';
 import type { View } from '../ports/node.ts';
 

@@ -10,8 +10,8 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
-import { seriesTotal } from '../../projections/series/series-ids.ts';
-import { stateLimitsOf } from '../../projections/state-limits.ts';
+import { seriesTotal } from '../../projections/sources/series/series-ids.ts';
+import { stateLimitsOf } from '../../projections/state/state-limits.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { problem, refusalResponse, type RefusedProposal } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';

@@ -6,8 +6,8 @@
  */
 
 import type { Context, MiddlewareHandler } from 'hono';
-import { rowAt } from '../../projections/store/pages.ts';
-import type { TableName } from '../../projections/tables.ts';
+import { rowAt } from '../../projections/state/store/pages.ts';
+import type { TableName } from '../../projections/state/tables.ts';
 import { TOCSIN_API } from '../api/operation.ts';
 import { ALERTMANAGER_PAST, API, OPERATIONS } from '../api/operations.ts';
 import { hasScope } from '../ports/principal.ts';

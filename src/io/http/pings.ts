@@ -14,10 +14,13 @@ import {
   signalOf,
   type Ping,
 } from '../../commands/input/heartbeats.ts';
-import { heartbeatsOf, heartbeatWithKey } from '../../projections/heartbeats/definitions.ts';
-import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
-import { ruleRefusal } from '../../projections/rules.ts';
-import type { State } from '../../projections/state.ts';
+import {
+  heartbeatsOf,
+  heartbeatWithKey,
+} from '../../projections/sources/heartbeats/definitions.ts';
+import { durationReading } from '../../projections/sources/heartbeats/heartbeats.ts';
+import { ruleRefusal } from '../../projections/state/rules.ts';
+import type { State } from '../../projections/state/state.ts';
 import { keyHashOf } from '../lib/key-hash.ts';
 import { isPreflight } from './auth/auth.ts';
 import { ownPages } from './auth/origins.ts';

@@ -1,9 +1,9 @@
 /** Builds the parts of the answer to `GET /tocsin/v1/status` from the status of the node. */
 
 import type { MonitorReport } from '../ports/status.ts';
-import { FINALIZE_COMMAND } from '../../projections/rules.ts';
-import { seriesTotal } from '../../projections/series/series-ids.ts';
-import type { DeliveryView } from '../../projections/notifications/deliveries.ts';
+import { FINALIZE_COMMAND } from '../../projections/state/rules.ts';
+import { seriesTotal } from '../../projections/sources/series/series-ids.ts';
+import type { DeliveryView } from '../../projections/alerting/notifications/deliveries.ts';
 import type { Trouble } from '../ports/troubles.ts';
 import type { FailedReload, HttpModules } from './modules.ts';
 import type { NodeStatusAnswer } from '../api/status.ts';

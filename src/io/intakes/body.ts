@@ -6,7 +6,7 @@
  * hash table as a form even if the script says `application/json`.
  */
 
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import { isObject } from '../lib/text/json-values.ts';
 import { inUtf8 } from './charsets.ts';
 import { encodedFields, multipartFields, percentDecoded, type FormField } from './forms.ts';

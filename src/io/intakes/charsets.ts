@@ -1,7 +1,7 @@
 /** Converts the text of a sender to UTF-8. UTF-16 and byte order marks are handled earlier, by lib/text/text.ts. */
 
 import { isUtf8 } from 'node:buffer';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 
 /** How many bytes are converted in one step. */
 const STEP_BYTES = 256 * 1024;

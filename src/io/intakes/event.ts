@@ -28,7 +28,7 @@ import { withoutKey } from './hidden-key.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 import type { Render } from './mapping.ts';
 import { urlWithoutCredentials, withoutUrlCredentials } from './url-credentials.ts';
-import { rankOfSeverity } from '../../projections/alerts/severity-ranks.ts';
+import { rankOfSeverity } from '../../projections/alerting/alerts/severity-ranks.ts';
 
 export interface EventRules {
   /** The key with which the request came, or the empty string. It is removed from every text of the event. */

@@ -1,6 +1,6 @@
 /** Splits a URL-encoded or a multipart form into its fields. The fields stay bytes, because their charset may be any. */
 
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 
 export type FormField = readonly [name: Buffer, value: Buffer];
 

@@ -9,7 +9,7 @@
  * - Memory is charged while the values are made, because `{}` takes twenty times as much memory as its text.
  */
 
-import { runToCompletion, type Steps } from '../../projections/store/steps.ts';
+import { runToCompletion, type Steps } from '../../projections/state/store/steps.ts';
 import { isObject, jsonValue } from '../lib/text/json-values.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 

@@ -5,7 +5,7 @@
 
 import type { Intake, IntakeEvent, IntakeFormat } from '../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import { isObject } from '../lib/text/json-values.ts';
 import { timeZones } from '../lib/time/template-zones.ts';
 import { bodyRenderer } from '../template/body-texts.ts';

@@ -2,7 +2,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 
 /** The clock and the pause between slices. Tests replace them to stop the work at any point. */
 export interface Pace {

@@ -6,7 +6,7 @@
  * built. If nothing else is waiting, work starts at once in the rest of the current slice.
  */
 
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 
 const PART_MS = 5;
 

@@ -18,7 +18,7 @@ import {
 } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { AlertingRule } from '../../commands/config/rule-groups.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import { cutName, cutText, fewerPairs, valueLengthFor } from './text/cut-labels.ts';
 import { Budget } from '../template/budget.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
@@ -32,7 +32,7 @@ import {
 } from '../template/prometheus/rule-texts.ts';
 import { readsVmalertData, vmalertData } from '../template/prometheus/vmalert.ts';
 import type { GoStruct } from '../template/values.ts';
-import type { RuleAlert } from '../../projections/prometheus/changes.ts';
+import type { RuleAlert } from '../../projections/views/prometheus/changes.ts';
 
 /** The maximum number of characters in the labels of one alert. The same limit applies to its annotations. */
 const ALERT_TEXT_MAX = 262_144;

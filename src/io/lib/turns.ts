@@ -6,7 +6,7 @@
  * turn has finished when `start` returns.
  */
 
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import type { Clock } from '../ports/system.ts';
 
 /** How long all work together may block the event loop between two polls of the sockets. */

@@ -3,7 +3,10 @@
  * scrape reads them from the replicated state, so all members show the same values.
  */
 
-import { deliveries, type DeliveryView } from '../../projections/notifications/deliveries.ts';
+import {
+  deliveries,
+  type DeliveryView,
+} from '../../projections/alerting/notifications/deliveries.ts';
 import { runInSlices } from '../lib/long-work.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { unreachableIn } from '../queries/notifications/unreachable.ts';

@@ -8,11 +8,11 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../commands/notifications/delivery.ts';
-import { unmatchedChecks } from '../../projections/census/checks.ts';
-import { failingRuleNames } from '../../projections/census/rules.ts';
-import { unknownChecks, type UnknownChecks } from '../../projections/census/unknown.ts';
-import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import { unmatchedChecks } from '../../projections/sources/conditions/check-census.ts';
+import { failingRuleNames } from '../../projections/views/census/rules.ts';
+import { unknownChecks, type UnknownChecks } from '../../projections/views/census/unknown.ts';
+import { deliveriesInSteps } from '../../projections/alerting/notifications/deliveries.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import { localTimeIn } from '../lib/time/zone.ts';
 import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '../ports/node.ts';
 import type { TransferReason, MonitorReport } from '../ports/status.ts';
@@ -48,7 +48,7 @@ import {
   type OmittingLimit,
 } from './state-limits.ts';
 import { failingReplicas, replicaGauges, type FailingReplica } from './replica-gauges.ts';
-import { downConnections } from '../../projections/answers/connections.ts';
+import { downConnections } from '../../projections/alerting/answers/connections.ts';
 
 export interface MetricsOptions {
   readonly version: string;

@@ -3,8 +3,8 @@
  * state. They cost nothing between scrapes.
  */
 
-import { seriesTotal } from '../../projections/series/series-ids.ts';
-import { nextTimer } from '../../projections/store/timers.ts';
+import { seriesTotal } from '../../projections/sources/series/series-ids.ts';
+import { nextTimer } from '../../projections/state/store/timers.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { FitnessReport, Role } from '../ports/status.ts';
 import { alertmanagerGauges } from './alertmanager-names.ts';

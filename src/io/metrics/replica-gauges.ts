@@ -3,11 +3,11 @@
  * members show the same values.
  */
 
-import { ruleIndexOf } from '../../projections/prometheus/definitions.ts';
-import { isFailing } from '../../projections/prometheus/replicas.ts';
-import { ruleStatus } from '../../projections/prometheus/views.ts';
-import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import { ruleIndexOf } from '../../projections/sources/prometheus/definitions.ts';
+import { isFailing } from '../../projections/sources/prometheus/replicas.ts';
+import { ruleStatus } from '../../projections/views/prometheus/views.ts';
+import type { State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import { linkOf, urlsById } from '../lib/replica-urls.ts';
 import type { MetricSet } from './metric-set.ts';
 

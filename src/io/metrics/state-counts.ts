@@ -5,21 +5,24 @@
  * state is.
  */
 
-import { waitingCounts } from '../../projections/sources/registry.ts';
-import { logTimeOf } from '../../projections/time/client-time.ts';
-import { silenceStatus, type SilenceStatus } from '../../projections/suppressors/silences.ts';
-import { canEscalate } from '../../projections/on-call/directory.ts';
+import { waitingCounts } from '../../projections/views/sources/registry.ts';
+import { logTimeOf } from '../../projections/state/time/client-time.ts';
+import {
+  silenceStatus,
+  type SilenceStatus,
+} from '../../projections/alerting/suppressors/silences.ts';
+import { canEscalate } from '../../projections/alerting/on-call/directory.ts';
 import type {
   Alert,
   Notification,
   NotificationStatus,
   Silence,
   State,
-} from '../../projections/state.ts';
-import { runToCompletion, type Steps } from '../../projections/store/steps.ts';
-import type { RowPage } from '../../projections/store/row-page.ts';
-import { get, pagesOf, type Table } from '../../projections/store/table.ts';
-import { isFiring } from '../../projections/views.ts';
+} from '../../projections/state/state.ts';
+import { runToCompletion, type Steps } from '../../projections/state/store/steps.ts';
+import type { RowPage } from '../../projections/state/store/row-page.ts';
+import { get, pagesOf, type Table } from '../../projections/state/store/table.ts';
+import { isFiring } from '../../projections/views/views.ts';
 
 export interface StateCounts {
   readonly alerts: Readonly<Record<'pending' | 'deferred' | 'firing' | 'resolved', number>>;

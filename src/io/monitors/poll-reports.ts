@@ -10,9 +10,9 @@ import {
   POLL_RESULTS_MAX,
   type ReportedPoll,
 } from '../../commands/input/polls.ts';
-import { pollChange } from '../../projections/monitors/polls.ts';
-import { hasRule } from '../../projections/rules.ts';
-import { get } from '../../projections/store/table.ts';
+import { pollChange } from '../../projections/sources/monitors/polls.ts';
+import { hasRule } from '../../projections/state/rules.ts';
+import { get } from '../../projections/state/store/table.ts';
 import { printable } from '../lib/text/characters.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Clock } from '../ports/system.ts';

@@ -11,8 +11,8 @@
 
 import type { LogPoint } from '../../log/entry.ts';
 import type { Entry } from '../../raft/types.ts';
-import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import type { Clock, Logger } from '../ports/system.ts';
 import type { Manifest } from '../ports/snapshots.ts';
 import type { CatchUp } from './storage/catch-up.ts';

@@ -2,10 +2,10 @@
 
 import type { ApplyConfig } from '../../commands/config/config.ts';
 import type { Log } from '../../log/log.ts';
-import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
-import type { Build } from '../../projections/reducers.ts';
-import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { LocalTimeIn } from '../../projections/alerting/suppressors/muting.ts';
+import type { Build } from '../../projections/state/reducers.ts';
+import type { State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import type { ServeJournal } from '../ports/journal-copies.ts';
 import type { NodeObserver } from '../ports/node.ts';
 import type { Notifier } from '../ports/notifier.ts';

@@ -1,8 +1,8 @@
 /** Lists the parts of a node, and the context that the create-parts.ts of each folder uses to create them. */
 
 import type { Command } from '../../commands/command.ts';
-import type { Build } from '../../projections/reducers.ts';
-import type { State } from '../../projections/state.ts';
+import type { Build } from '../../projections/state/reducers.ts';
+import type { State } from '../../projections/state/state.ts';
 import type { NodeId, Input } from '../../raft/types.ts';
 import type { Proposed } from '../ports/ingest.ts';
 import type { Admission } from './admission/admission.ts';

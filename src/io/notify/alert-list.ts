@@ -10,8 +10,8 @@
  */
 
 import { labelValue } from '../../commands/labels.ts';
-import type { NotifiedAlert } from '../../projections/state.ts';
-import { labelsObject } from '../../projections/views.ts';
+import type { NotifiedAlert } from '../../projections/state/state.ts';
+import { labelsObject } from '../../projections/views/views.ts';
 import { counted } from '../lib/text/counted.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import type { KeyValues } from '../template/data.ts';

@@ -1,8 +1,8 @@
 /** Decides which alerts of a group a message shows if it cannot show all. */
 
 import { labelValue } from '../../commands/labels.ts';
-import type { NotifiedAlert } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { NotifiedAlert } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 
 /**
  * Orders alerts by priority: first one alert of each alert name, then the rest. In both parts, firing alerts come

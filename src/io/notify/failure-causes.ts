@@ -4,10 +4,13 @@
  */
 
 import { annotationsFrom, labelPairs, labelValue } from '../../commands/labels.ts';
-import { countsAsFailing } from '../../projections/notifications/deliveries.ts';
-import type { NotifiedAlert, State } from '../../projections/state.ts';
-import { get } from '../../projections/store/table.ts';
-import { FAILURES_ALERT_NAME, integrationOfSeries } from '../../projections/tables/failures.ts';
+import { countsAsFailing } from '../../projections/alerting/notifications/deliveries.ts';
+import type { NotifiedAlert, State } from '../../projections/state/state.ts';
+import { get } from '../../projections/state/store/table.ts';
+import {
+  FAILURES_ALERT_NAME,
+  integrationOfSeries,
+} from '../../projections/state/tables/failures.ts';
 import { oneLine } from '../lib/text/message-words.ts';
 import { firstObstacleWords } from '../lib/text/obstacle-text.ts';
 

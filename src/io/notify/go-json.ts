@@ -7,7 +7,7 @@
  */
 
 import { byCodePoint } from '../../commands/labels.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 
 /** Returns the JSON document, including the final line break. */
 export function goJson(value: unknown): string {

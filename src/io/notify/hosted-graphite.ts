@@ -6,9 +6,9 @@
  */
 
 import { annotationsFrom, labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
-import { ID_ANNOTATION, literal } from '../../projections/conditions/composites.ts';
-import type { Notification, NotifiedAlert } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
+import { ID_ANNOTATION, literal } from '../../projections/sources/conditions/composites.ts';
+import type { Notification, NotifiedAlert } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import { MESSAGE_TEXT, RELEASED_MESSAGE_TEXT } from '../lib/channel-texts.ts';
 import { alertTexts } from '../template/alert-texts.ts';
 

@@ -5,14 +5,14 @@
  */
 
 import { integrationKey } from '../../commands/config/config.ts';
-import { notifiedAlert } from '../../projections/notifications/contents.ts';
-import { receiptFor } from '../../projections/notifications/notifications.ts';
+import { notifiedAlert } from '../../projections/alerting/notifications/contents.ts';
+import { receiptFor } from '../../projections/alerting/notifications/notifications.ts';
 import { senderName } from '../../commands/input/senders.ts';
-import { routeLabelsOf } from '../../projections/match/route-labels.ts';
-import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { get } from '../../projections/store/table.ts';
-import { valueOf } from '../../projections/series/values.ts';
+import { routeLabelsOf } from '../../projections/state/match/route-labels.ts';
+import type { Notification, NotifiedAlert, State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { get } from '../../projections/state/store/table.ts';
+import { valueOf } from '../../projections/alerting/alerts/values.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../ports/notifier.ts';
 import { previewAckUrl } from '../lib/ack-links.ts';
 import { runInSlices } from '../lib/long-work.ts';

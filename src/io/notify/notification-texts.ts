@@ -6,10 +6,10 @@
  */
 
 import { isNotice } from '../../commands/notifications/decisions.ts';
-import type { NotifiedAlert } from '../../projections/state.ts';
-import { isSilent } from '../../projections/on-call/urgency.ts';
-import { labelsObject } from '../../projections/views.ts';
-import { runToCompletion } from '../../projections/store/steps.ts';
+import type { NotifiedAlert } from '../../projections/state/state.ts';
+import { isSilent } from '../../projections/alerting/on-call/urgency.ts';
+import { labelsObject } from '../../projections/views/views.ts';
+import { runToCompletion } from '../../projections/state/store/steps.ts';
 import type { Delivery } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Spend } from '../template/alert-texts.ts';

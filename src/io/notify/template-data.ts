@@ -7,12 +7,12 @@
  */
 
 import type { Config } from '../../commands/config/config.ts';
-import { byAlertLabels } from '../../projections/alerts/alert-order.ts';
-import type { Notification, NotifiedAlert } from '../../projections/state.ts';
-import { runToCompletion, sortInSteps, type Steps } from '../../projections/store/steps.ts';
-import { noticeText } from '../../projections/on-call/schedules/notice-text.ts';
-import type { ShiftNotice } from '../../projections/tables/notifications.ts';
-import { labelsObject } from '../../projections/views.ts';
+import { byAlertLabels } from '../../projections/views/alert-order.ts';
+import type { Notification, NotifiedAlert } from '../../projections/state/state.ts';
+import { runToCompletion, sortInSteps, type Steps } from '../../projections/state/store/steps.ts';
+import { noticeText } from '../../projections/views/shift-notice-text.ts';
+import type { ShiftNotice } from '../../projections/state/tables/notifications.ts';
+import { labelsObject } from '../../projections/views/views.ts';
 import { alertLink } from '../lib/alert-link.ts';
 import { isOfIntake } from '../lib/text/alert-places.ts';
 import { describeBreach } from '../lib/text/breach-text.ts';
@@ -33,9 +33,12 @@ import {
 import type { OnCallData } from '../template/on-call-data.ts';
 import { summaryValue, type SummaryTexts } from '../template/summary-data.ts';
 import type { GoStruct, GoValue } from '../template/values.ts';
-import { NoDataFinder } from '../../projections/census/no-data.ts';
-import { silentMembersOf, type SilentMembers } from '../../projections/census/silent-members.ts';
-import { get } from '../../projections/store/table.ts';
+import { NoDataFinder } from '../../projections/views/census/no-data.ts';
+import {
+  silentMembersOf,
+  type SilentMembers,
+} from '../../projections/views/census/silent-members.ts';
+import { get } from '../../projections/state/store/table.ts';
 import { listText, oneLine, timeText } from '../lib/text/message-words.ts';
 import type { Delivery } from '../ports/notifier.ts';
 import { withFailureCause } from './failure-causes.ts';

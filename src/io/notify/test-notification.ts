@@ -10,10 +10,13 @@ import { UNDELIVERED_DETAIL } from '../../commands/notifications/delivery.ts';
 import type { Obstacle } from '../../commands/notifications/obstacles.ts';
 import { fingerprint, labelsFrom, labelsText } from '../../commands/labels.ts';
 import { senderName } from '../../commands/input/senders.ts';
-import { downConnections } from '../../projections/answers/connections.ts';
-import { interactiveIntegrations, isInteractive } from '../../projections/answers/interactive.ts';
-import { routeLabelsOf } from '../../projections/match/route-labels.ts';
-import type { Notification, State } from '../../projections/state.ts';
+import { downConnections } from '../../projections/alerting/answers/connections.ts';
+import {
+  interactiveIntegrations,
+  isInteractive,
+} from '../../projections/alerting/answers/interactive.ts';
+import { routeLabelsOf } from '../../projections/state/match/route-labels.ts';
+import type { Notification, State } from '../../projections/state/state.ts';
 import { HttpClientError } from '../http-client/errors.ts';
 import type { Interactive } from '../ports/answers.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../ports/notifier.ts';

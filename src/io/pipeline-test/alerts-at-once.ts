@@ -3,9 +3,9 @@
 import type { ApplyConfig } from '../../commands/config/config.ts';
 import { INTAKE_LABEL } from '../../commands/input/intakes.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
-import { intakesIn } from '../../projections/intakes/definitions.ts';
-import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
-import { routingOf } from '../../projections/match/routing.ts';
+import { intakesIn } from '../../projections/state/config/intakes.ts';
+import type { LocalTimeIn } from '../../projections/alerting/suppressors/muting.ts';
+import { routingOf } from '../../projections/state/match/routing.ts';
 import { SECOND_MS } from '../lib/time/durations.ts';
 import { requestOfEvent } from './intake-requests.ts';
 import { runTest } from './run-test.ts';

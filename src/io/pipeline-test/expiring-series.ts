@@ -2,8 +2,8 @@
 
 import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { mayForget } from '../../projections/series/series-forgetting.ts';
-import type { StateView } from '../../projections/sources/source.ts';
+import { mayForget } from '../../projections/sources/series/series-forgetting.ts';
+import type { StateView } from '../../projections/views/sources/source.ts';
 
 export class ExpiringSeries {
   readonly #expiryMs: number;

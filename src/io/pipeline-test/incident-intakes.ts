@@ -4,10 +4,10 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
-import { intakesOf, openAlertKey } from '../../projections/intakes/definitions.ts';
-import type { State } from '../../projections/state.ts';
-import { entries, get } from '../../projections/store/table.ts';
-import type { Transition } from '../../projections/transitions.ts';
+import { intakesOf, openAlertKey } from '../../projections/state/config/intakes.ts';
+import type { State } from '../../projections/state/state.ts';
+import { entries, get } from '../../projections/state/store/table.ts';
+import type { Transition } from '../../projections/state/transitions.ts';
 import { SECOND_MS } from '../lib/time/durations.ts';
 
 export interface RecordedIntakeEvent {

@@ -10,11 +10,11 @@ import {
   expressionChecksOf,
   labelsOfLevel,
   requiredSeries,
-} from '../../projections/conditions/compiled-checks.ts';
-import { instancesOf, type InstanceView } from '../../projections/conditions/views.ts';
-import type { State } from '../../projections/state.ts';
-import { traitsOf } from '../../projections/steps/traits.ts';
-import { rowAt } from '../../projections/store/pages.ts';
+} from '../../projections/sources/conditions/compiled-checks.ts';
+import { instancesOf, type InstanceView } from '../../projections/views/conditions/views.ts';
+import type { State } from '../../projections/state/state.ts';
+import { traitsOf } from '../../projections/sources/steps/traits.ts';
+import { rowAt } from '../../projections/state/store/pages.ts';
 
 /**
  * Adds the series of all relevant instances to `names`. `breached` has the labels, as strings, of the alerts that were

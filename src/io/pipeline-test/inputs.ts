@@ -1,7 +1,7 @@
 /** Turns the inputs of a test into the commands that a node would append. */
 
-import { runToCompletion } from '../../projections/store/steps.ts';
-import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import { runToCompletion } from '../../projections/state/store/steps.ts';
+import type { StateAtTime } from '../../projections/decisions/suppressors/suppressor.ts';
 import { commandsFor } from '../actions/action.ts';
 import { commentCommands } from '../actions/note.ts';
 import { reassign } from '../actions/reassign.ts';
@@ -10,8 +10,8 @@ import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { POINT_TIME_MAX, timesField, type Observe } from '../../commands/input/observe.ts';
 import { OVERRIDE_KEEP_MS, overridePeopleFields } from '../../commands/on-call/overrides.ts';
-import { matchesAll } from '../../projections/match/matching.ts';
-import { entries } from '../../projections/store/table.ts';
+import { matchesAll } from '../../projections/state/match/matching.ts';
+import { entries } from '../../projections/state/store/table.ts';
 import { matchersText } from './matchers-text.ts';
 import type {
   UserAction,

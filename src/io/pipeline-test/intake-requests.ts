@@ -11,7 +11,7 @@ import {
   type IntakeRequest,
 } from '../../commands/input/intakes.ts';
 import { labelPairs, labelsFrom, type Labels } from '../../commands/labels.ts';
-import { runToCompletion } from '../../projections/store/steps.ts';
+import { runToCompletion } from '../../projections/state/store/steps.ts';
 import { readBody } from '../intakes/body.ts';
 import { translate, type IntakeRoute, type TranslationRules } from '../intakes/translate.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';

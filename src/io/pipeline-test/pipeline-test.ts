@@ -7,7 +7,7 @@ import type { Ping } from '../../commands/input/heartbeats.ts';
 import type { IntakeRequest } from '../../commands/input/intakes.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { ConfiguredRule } from '../../projections/prometheus/definitions.ts';
+import type { ConfiguredRule } from '../../projections/sources/prometheus/definitions.ts';
 import type { Span } from './test-times.ts';
 import type { Samples } from './series-notation.ts';
 

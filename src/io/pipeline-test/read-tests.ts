@@ -15,8 +15,8 @@ import {
 import { outputsOf } from '../../commands/input/heartbeats.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
-import { intakesIn } from '../../projections/intakes/definitions.ts';
-import { routingOf } from '../../projections/match/routing.ts';
+import { intakesIn } from '../../projections/state/config/intakes.ts';
+import { routingOf } from '../../projections/state/match/routing.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import { readConfigFile, readConfigText } from '../config/files/file.ts';
 import { missingName } from '../config/nearest.ts';

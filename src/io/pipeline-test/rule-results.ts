@@ -8,15 +8,21 @@ import type { Config } from '../../commands/config/config.ts';
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { AlertingRule, RuleGroup } from '../../commands/config/rule-groups.ts';
-import { matchesAll } from '../../projections/match/matching.ts';
-import { indexRules, type ConfiguredRule } from '../../projections/prometheus/definitions.ts';
-import type { State } from '../../projections/state.ts';
-import { runToCompletion } from '../../projections/store/steps.ts';
+import { matchesAll } from '../../projections/state/match/matching.ts';
+import {
+  indexRules,
+  type ConfiguredRule,
+} from '../../projections/sources/prometheus/definitions.ts';
+import type { State } from '../../projections/state/state.ts';
+import { runToCompletion } from '../../projections/state/store/steps.ts';
 import { missingName } from '../config/nearest.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { timeZones } from '../lib/time/template-zones.ts';
 import { RuleAlerts } from '../lib/rule-alerts.ts';
-import { evaluationCommands, type RuleOutcome } from '../../projections/prometheus/changes.ts';
+import {
+  evaluationCommands,
+  type RuleOutcome,
+} from '../../projections/views/prometheus/changes.ts';
 import type { PipelineTest, TestResult } from './pipeline-test.ts';
 import { isIn } from './test-times.ts';
 

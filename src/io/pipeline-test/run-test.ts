@@ -7,14 +7,14 @@
 import type { Command } from '../../commands/command.ts';
 import type { ApplyConfig, Config } from '../../commands/config/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
-import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
-import { INITIAL_STATE } from '../../projections/initial.ts';
-import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
+import { durationReading } from '../../projections/sources/heartbeats/heartbeats.ts';
+import { INITIAL_STATE } from '../../projections/state/initial.ts';
+import type { LocalTimeIn } from '../../projections/alerting/suppressors/muting.ts';
 import { Projection } from '../../projections/projection.ts';
-import { REDUCERS_MAX } from '../../projections/reducers.ts';
-import { get } from '../../projections/store/table.ts';
-import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
-import type { Transition } from '../../projections/transitions.ts';
+import { REDUCERS_MAX } from '../../projections/state/reducers.ts';
+import { get } from '../../projections/state/store/table.ts';
+import type { Notification, NotifiedAlert, State } from '../../projections/state/state.ts';
+import type { Transition } from '../../projections/state/transitions.ts';
 import {
   delivering,
   downDuring,
@@ -25,12 +25,12 @@ import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader
 import { receiverOf } from '../queries/wording/names.ts';
 import { causeText } from '../queries/why-not/blocker.ts';
 import { pendingChangeOf } from '../replay/checks/pending-changes.ts';
-import type { StateView } from '../../projections/sources/source.ts';
+import type { StateView } from '../../projections/views/sources/source.ts';
 import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { RuleEvaluations } from './rule-results.ts';
 import { ExpiringSeries } from './expiring-series.ts';
-import { seriesExpiryMs } from '../../projections/series/series-expiry.ts';
+import { seriesExpiryMs } from '../../projections/decisions/series-expiry.ts';
 
 /** The results of a run. All times are in milliseconds since the start of the test. */
 export interface Run {

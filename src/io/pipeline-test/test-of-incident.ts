@@ -6,8 +6,8 @@
 import { labelPairs, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { ABSENCES, peopleOfOverride } from '../../commands/on-call/overrides.ts';
-import { groupBy } from '../../projections/store/collections.ts';
-import { compareStrings } from '../../projections/store/compare-strings.ts';
+import { groupBy } from '../../projections/state/store/collections.ts';
+import { compareStrings } from '../../projections/state/store/compare-strings.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
 import { requestOfEvent } from './intake-requests.ts';

@@ -2,8 +2,8 @@
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { State } from '../../projections/state.ts';
-import { runToCompletion } from '../../projections/store/steps.ts';
+import type { State } from '../../projections/state/state.ts';
+import { runToCompletion } from '../../projections/state/store/steps.ts';
 import { durationText } from '../lib/time/durations.ts';
 import { explainedChecks } from '../queries/explain/explained-checks.ts';
 import { receiverOf } from '../queries/wording/names.ts';

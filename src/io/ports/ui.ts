@@ -1,6 +1,6 @@
 /** The ports through which the HTTP server gets the web application and the status page. */
 
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 import type { View } from './node.ts';
 import type { MonitorReport, NodeStatus } from './status.ts';
 import type { Trouble } from './troubles.ts';

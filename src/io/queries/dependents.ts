@@ -7,12 +7,12 @@ import {
 } from '../../commands/config/definitions.ts';
 import { labelValue } from '../../commands/labels.ts';
 import { ABSENCES, peopleOfOverride } from '../../commands/on-call/overrides.ts';
-import { fileConfigOf } from '../../projections/definitions/lists.ts';
-import { keysOfUse, titleOf, usesOf } from '../../projections/definitions/references.ts';
+import { fileConfigOf } from '../../projections/state/config/lists.ts';
+import { keysOfUse, titleOf, usesOf } from '../../projections/admin/definitions/references.ts';
 import {
   routingWithDrafts,
   type DraftSubscription,
-} from '../../projections/match/draft-subscriptions.ts';
+} from '../../projections/state/match/draft-subscriptions.ts';
 import {
   allRoutes,
   configOf,
@@ -20,15 +20,15 @@ import {
   routesOfAlert,
   routingOf,
   type RouteNode,
-} from '../../projections/match/routing.ts';
-import { overridesOf } from '../../projections/on-call/schedules/overrides.ts';
-import { absentPerson } from '../../projections/on-call/schedules/stand-ins.ts';
-import type { State } from '../../projections/state.ts';
-import { compareStrings } from '../../projections/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../projections/store/steps.ts';
-import { entries, get } from '../../projections/store/table.ts';
-import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
-import { isFiring } from '../../projections/views.ts';
+} from '../../projections/state/match/routing.ts';
+import { overridesOf } from '../../projections/alerting/on-call/schedules/overrides.ts';
+import { absentPerson } from '../../projections/alerting/on-call/schedules/stand-ins.ts';
+import type { State } from '../../projections/state/state.ts';
+import { compareStrings } from '../../projections/state/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../projections/state/store/steps.ts';
+import { entries, get } from '../../projections/state/store/table.ts';
+import type { StateAtTime } from '../../projections/decisions/suppressors/suppressor.ts';
+import { isFiring } from '../../projections/views/views.ts';
 import type { Dependents } from '../api/definitions.ts';
 import { counted } from '../lib/text/counted.ts';
 import { listText } from '../lib/text/message-words.ts';

@@ -3,7 +3,7 @@
  * the file.
  */
 
-import type { State } from '../../projections/state.ts';
+import type { State } from '../../projections/state/state.ts';
 import type { NodeStatusAnswer } from '../api/status.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 

@@ -3,12 +3,12 @@
 import type { Actor } from '../../commands/actor.ts';
 import { labelsText, labelValue } from '../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../commands/on-call/pages.ts';
-import { matchesAll } from '../../projections/match/matching.ts';
-import { configOf, routingOf } from '../../projections/match/routing.ts';
-import type { State } from '../../projections/state.ts';
-import { rowsOf } from '../../projections/store/pages.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { entries } from '../../projections/store/table.ts';
+import { matchesAll } from '../../projections/state/match/matching.ts';
+import { configOf, routingOf } from '../../projections/state/match/routing.ts';
+import type { State } from '../../projections/state/state.ts';
+import { rowsOf } from '../../projections/state/store/pages.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { entries } from '../../projections/state/store/table.ts';
 import type { SetupSigns } from '../api/forms.ts';
 
 /** The search for a pushed alert ends after this many alerts, because every load of the web interface asks for it. */

@@ -6,12 +6,12 @@
  */
 
 import type { Route } from '../../commands/config/config.ts';
-import { routingOf } from '../../projections/match/routing.ts';
-import { seriesTotal } from '../../projections/series/series-ids.ts';
-import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { entries } from '../../projections/store/table.ts';
-import type { AppliedConfig } from '../../projections/tables/config.ts';
+import { routingOf } from '../../projections/state/match/routing.ts';
+import { seriesTotal } from '../../projections/sources/series/series-ids.ts';
+import type { State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { entries } from '../../projections/state/store/table.ts';
+import type { AppliedConfig } from '../../projections/state/tables/config.ts';
 import type { SetupAnswer } from '../api/forms.ts';
 
 export function* setupOf(state: State, { command }: AppliedConfig): Steps<SetupAnswer> {

@@ -9,13 +9,13 @@
 import { isNotice } from '../../commands/notifications/decisions.ts';
 import type { Route } from '../../commands/config/config.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
-import { routesOfLabels, routingOf } from '../../projections/match/routing.ts';
-import type { AlertingState } from '../../projections/state.ts';
-import { compareStrings } from '../../projections/store/compare-strings.ts';
-import { entries, get } from '../../projections/store/table.ts';
+import { routesOfLabels, routingOf } from '../../projections/state/match/routing.ts';
+import type { AlertingState } from '../../projections/state/state.ts';
+import { compareStrings } from '../../projections/state/store/compare-strings.ts';
+import { entries, get } from '../../projections/state/store/table.ts';
 import { HOUR_MS } from '../lib/time/durations.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
-import { checkOfAlert, isPlain } from '../../projections/conditions/check-of-alert.ts';
+import { checkOfAlert, isPlain } from '../../projections/views/conditions/check-of-alert.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
 import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { SeededRandom } from '../lib/seeded-random.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
 import { READINGS_BETWEEN_MAX } from '../node/storage/thinning.ts';
-import { REDUCERS_MAX } from '../../projections/reducers.ts';
+import { REDUCERS_MAX } from '../../projections/state/reducers.ts';
 import { DataWriter, type Release } from './data-writer.ts';
 import { CONFIG_FILE } from './story/company.ts';
 import type { Ledger } from './story/ledger.ts';

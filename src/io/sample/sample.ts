@@ -8,7 +8,7 @@ import { rename, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { freezeStates } from '../../projections/transaction.ts';
+import { freezeStates } from '../../projections/state/transaction.ts';
 import { HOUR_MS, SECOND_MS } from '../lib/time/durations.ts';
 import { lockDataDirectory } from '../snapshots/leveldb/lock.ts';
 import { AGED_DEFAULTS, filesOf, writeInstallation, type AgedOptions } from './installation.ts';

@@ -7,16 +7,16 @@
  */
 
 import { encodeCanonicalInParts, rowsToEncode } from '../../log/codec.ts';
-import { reducerVersionOf } from '../../projections/reducers.ts';
+import { reducerVersionOf } from '../../projections/state/reducers.ts';
 import {
   pagesOf,
   stateFrom,
   storedPageInSteps,
   type StatePage,
-} from '../../projections/tables/snapshot-pages.ts';
-import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/store/steps.ts';
-import { hasRule } from '../../projections/rules.ts';
+} from '../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../projections/state/state.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
+import { hasRule } from '../../projections/state/rules.ts';
 import type { Manifest } from '../ports/snapshots.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import {

@@ -7,7 +7,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Steps } from '../../projections/store/steps.ts';
+import type { Steps } from '../../projections/state/store/steps.ts';
 
 /** The length of each part but the last. */
 export const PART_BYTES = 1024 * 1024;

@@ -7,8 +7,8 @@
 
 import { MalformedCommand } from '../../commands/schema.ts';
 import { decodeCanonical } from '../../log/codec.ts';
-import { restoredPage } from '../../projections/tables/snapshot-pages.ts';
-import { runToCompletion } from '../../projections/store/steps.ts';
+import { restoredPage } from '../../projections/state/tables/snapshot-pages.ts';
+import { runToCompletion } from '../../projections/state/store/steps.ts';
 import type { Manifest } from '../ports/snapshots.ts';
 import type { ReadableKeyValues } from './key-value.ts';
 import {

@@ -9,10 +9,10 @@
  * - A loaded state is byte for byte a state that was saved. Anything else is refused.
  */
 
-import { INITIAL_STATE } from '../../projections/initial.ts';
-import { REDUCERS_MAX } from '../../projections/reducers.ts';
-import { UnusableSnapshot } from '../../projections/tables/snapshot-pages.ts';
-import type { State } from '../../projections/state.ts';
+import { INITIAL_STATE } from '../../projections/state/initial.ts';
+import { REDUCERS_MAX } from '../../projections/state/reducers.ts';
+import { UnusableSnapshot } from '../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../projections/state/state.ts';
 import {
   headOf,
   type FoldedReadings,

@@ -8,7 +8,7 @@
  */
 
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
-import type { AlertTexts } from '../../projections/views.ts';
+import type { AlertTexts } from '../../projections/views/views.ts';
 import { allowanceOf, Budget } from './budget.ts';
 import { OutputLimitError, TemplateError } from './errors.ts';
 import { programOf, renderProgram } from './executor.ts';

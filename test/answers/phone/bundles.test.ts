@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { labelValue } from '../../../src/commands/labels.ts';
-import { entries, get } from '../../../src/projections/store/table.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { NOON } from '../../http/harness.ts';
 import { ANA, EXTERNAL, PhoneDesk } from './phone-desk.ts';
 

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { StatusPoller } from '../../../src/io/node/delivery/status-poller.ts';
 import { notifiedAndTried } from '../../../src/io/queries/on-call/acks.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { ANA, BEN, EXTERNAL, PhoneDesk, settled } from './phone-desk.ts';
 import type { Call } from './twilio-mock.ts';
 

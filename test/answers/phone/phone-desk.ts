@@ -12,9 +12,9 @@ import { integrationAt } from '../../../src/io/node/delivery/integrations.ts';
 import { createNotifiers } from '../../../src/io/notify/notifiers.ts';
 import type { Interactive } from '../../../src/io/ports/answers.ts';
 import type { DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
-import { messageOfAttempt } from '../../../src/projections/bundles/bundles.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { entries, get } from '../../../src/projections/store/table.ts';
+import { messageOfAttempt } from '../../../src/projections/alerting/bundles/bundles.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { NOON, openDesk, type Desk } from '../../http/harness.ts';
 import { TwilioMock } from './twilio-mock.ts';
 

@@ -7,7 +7,7 @@ import { redactSecrets } from '../../../src/io/config/redact.ts';
 import { otherServerWarningsOfApi } from '../../../src/io/daemon/config/other-servers.ts';
 import { heldBackBy } from '../../../src/io/daemon/config/versioned-settings.ts';
 import type { FormField } from '../../../src/io/ports/forms.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
 import { openDesk } from '../../http/harness.ts';
 import { ANA } from './phone-desk.ts';

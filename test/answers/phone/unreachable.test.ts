@@ -6,7 +6,7 @@ import { runAnswers } from '../../../src/io/answers/run-answers.ts';
 import type { Unreachable } from '../../../src/io/api/unreachable.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { sendTest } from '../../../src/io/notify/test-notification.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { started } from '../chat/adapter.ts';
 import { SlackMock } from '../chat/slack-mock.ts';
 import { TelegramMock } from '../chat/telegram-mock.ts';

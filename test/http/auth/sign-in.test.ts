@@ -6,7 +6,7 @@ import { SESSION_MS } from '../../../src/commands/actor.ts';
 import { OPEN, type WebSettings } from '../../../src/io/http/auth/web-settings.ts';
 import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
 import type { Grant } from '../../../src/io/ports/sign-in.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { EventReader } from '../../support/event-reader.ts';
 import {
   CLIENT_ID,

@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { openDesk, type Answer } from '../harness.ts';
 
 /** No test here sends a notification or polls. */

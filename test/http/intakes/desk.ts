@@ -2,7 +2,7 @@
 
 import type { Intake } from '../../../src/commands/input/intakes.ts';
 import type { HttpOptions } from '../../../src/io/http/modules.ts';
-import { entries, get } from '../../../src/projections/store/table.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { intake, KEY, objectOf } from '../../intakes/fixtures.ts';
 import { heartbeat } from '../../support/scenario-config.ts';
 import { openDesk, type Answer, type Desk } from '../harness.ts';

@@ -6,7 +6,7 @@ import type { OnCallPreview } from '../../../src/io/api/forms.ts';
 import type { PageList } from '../../../src/io/api/pages.ts';
 import type { AwayAnswer, LeaveAnswer } from '../../../src/io/api/people/absences.ts';
 import type { OnCallAnswer } from '../../../src/io/api/schedules.ts';
-import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
+import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { override } from '../../support/schedules.ts';
 import { NOON } from '../harness.ts';
 import { Company, day, shiftsText, weekly } from './company.ts';

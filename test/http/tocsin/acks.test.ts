@@ -6,9 +6,9 @@ import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { ackUrlOf, previewAckUrl, withoutToken } from '../../../src/io/lib/ack-links.ts';
 import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { decide } from '../../../src/projections/decide.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { decide } from '../../../src/projections/decisions/decide.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { check, config, inhibit, receiver, route } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 

@@ -8,7 +8,7 @@ import type { AlertDetails } from '../../../src/io/api/alert-details.ts';
 import { status } from '../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { failureReason } from '../../../src/io/lib/text/failure-text.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { Captured } from '../../cli/recording.ts';
 import { override } from '../../support/schedules.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig, whyUnstorable } from '../../../src/io/config/read.ts';
-import { RULES } from '../../../src/projections/rules.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { RULES } from '../../../src/projections/state/rules.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { config, receiver } from '../../support/scenario-config.ts';
 import { define, put as putModel } from '../../support/scenario-definitions.ts';
 import { openDesk, type Answer, type Desk } from '../harness.ts';

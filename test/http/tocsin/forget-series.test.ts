@@ -9,7 +9,7 @@ import { alertCommand } from '../../../src/io/cli/client/alert.ts';
 import { seriesCommand } from '../../../src/io/cli/client/series.ts';
 import { urgentAlertLines } from '../../../src/io/cli/client/urgent-alerts.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { rowsOf } from '../../../src/projections/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { Captured } from '../../cli/recording.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 

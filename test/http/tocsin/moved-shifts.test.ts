@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { OnCallPreview } from '../../../src/io/api/forms.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { movedShiftWarnings } from '../../../src/io/queries/on-call/moved-shifts.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { NOON, openDesk } from '../harness.ts';
 
 const FILE = {

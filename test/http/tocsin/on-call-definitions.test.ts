@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { faultsOfDefinitions } from '../../invariants/definitions.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 

@@ -15,7 +15,7 @@ import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
 import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
 import { API, OPERATIONS } from '../../../src/io/api/operations.ts';
 import { PREVIEW_PATH } from '../../../src/io/api/preview.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
 import { calendarLink, override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { intake } from '../../intakes/fixtures.ts';

@@ -7,7 +7,7 @@ import {
   definitionsToCarry,
 } from '../../../src/io/daemon/merge/carried-changes.ts';
 import { keyHashOf, storedKeyOf } from '../../../src/io/lib/key-hash.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { NOON, openDesk } from '../harness.ts';
 
 const KEY = 'a-key-that-nobody-can-guess';

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { problemsOf, warningsOf } from '../../config/reading.ts';
 import { openDesk, type Answer } from '../harness.ts';
 

@@ -10,7 +10,7 @@ import {
   type WrittenSchedule,
 } from '../../../src/io/importer/schedules/schedules.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { partsOf } from '../../../src/projections/on-call/schedules/shifts.ts';
+import { partsOf } from '../../../src/projections/alerting/on-call/schedules/shifts.ts';
 
 export const HOUR = 3_600_000;
 export const DAY = 24 * HOUR;

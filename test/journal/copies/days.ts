@@ -10,8 +10,8 @@ import { DAY_MS } from '../../../src/io/lib/time/durations.ts';
 import { FileWriter } from '../../../src/io/replay/journal/file-writer.ts';
 import { JOURNAL_FORMAT, listJournal } from '../../../src/io/replay/journal/files.ts';
 import type { Section } from '../../../src/io/replay/journal/sections.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { scratch } from '../../blackbox/program.ts';
 
 export const CLUSTER = '5b9e3a52-0000-4000-8000-000000000001';

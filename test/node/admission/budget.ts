@@ -5,8 +5,11 @@ import {
   MemoryBudget,
   type MemoryBudgetModules,
 } from '../../../src/io/node/admission/memory-budget.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import { NO_BREACHES, type BreachBytes } from '../../../src/projections/series/breach-bytes.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import {
+  NO_BREACHES,
+  type BreachBytes,
+} from '../../../src/projections/views/memory/breach-bytes.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 
 const ignore = (): void => undefined;

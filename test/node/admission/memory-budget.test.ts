@@ -6,8 +6,8 @@ import { neededBytes } from '../../../src/io/node/admission/memory-budget.ts';
 import { SHORT_PERCENT } from '../../../src/io/node/admission/memory-pressure.ts';
 import { NAMES_PER_ENTRY_MAX } from '../../../src/io/node/proposals/reading-parts.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
-import { breachBytes } from '../../../src/projections/match/checks.ts';
-import { seriesTotal } from '../../../src/projections/series/series-ids.ts';
+import { breachBytes } from '../../../src/projections/state/match/checks.ts';
+import { seriesTotal } from '../../../src/projections/sources/series/series-ids.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { World } from '../world.ts';
 

@@ -16,9 +16,9 @@ import { personDraft, type Draft } from '../../../src/io/sample/story/company.ts
 import { missedIncident } from '../../../src/io/sample/story/incidents.ts';
 import { ping, PushedAlerts } from '../../../src/io/sample/story/senders.ts';
 import type { Script, Stage } from '../../../src/io/sample/story/stage.ts';
-import { wasDefined } from '../../../src/projections/definitions/define.ts';
-import { configOf } from '../../../src/projections/match/routing.ts';
-import { seriesGenerationOf } from '../../../src/projections/series/series-ids.ts';
+import { wasDefined } from '../../../src/projections/admin/definitions/define.ts';
+import { configOf } from '../../../src/projections/state/match/routing.ts';
+import { seriesGenerationOf } from '../../../src/projections/sources/series/series-ids.ts';
 
 /** The value of `before` with which an answer covers every firing so far. */
 const ANY_INDEX = 2 ** 48 - 1;

@@ -3,9 +3,9 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { Announcement } from '../../../src/io/node/cluster/announcement.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import { config } from '../../support/scenario-config.ts';
 

@@ -8,9 +8,9 @@ import { Decider } from '../../../src/io/node/delivery/decider.ts';
 import { Dispatcher } from '../../../src/io/node/delivery/dispatcher.ts';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
-import { sendLimits } from '../../../src/projections/next-commands.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { nextTimer } from '../../../src/projections/store/timers.ts';
+import { sendLimits } from '../../../src/projections/decisions/next-commands.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { nextTimer } from '../../../src/projections/state/store/timers.ts';
 import { config, inhibit, route } from '../../support/scenario-config.ts';
 import { pushed, START, World } from '../world.ts';
 

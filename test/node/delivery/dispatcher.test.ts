@@ -8,11 +8,11 @@ import type { DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts
 import { OWN_FAULT_STATUS, type Outcome } from '../../../src/commands/notifications/delivery.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import type { Group, Notification, State } from '../../../src/projections/state.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import type { Group, Notification, State } from '../../../src/projections/state/state.ts';
 import { config } from '../../support/scenario-config.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { changedTable, emptyTable } from '../../../src/projections/store/table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { changedTable, emptyTable } from '../../../src/projections/state/store/table.ts';
 
 const TRYING: Notification = {
   group: 'g',

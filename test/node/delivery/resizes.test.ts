@@ -1,7 +1,7 @@
 /** A resize of shards resolves nothing at the notifying cluster, however it goes. */
 
 import { expect, test } from 'vitest';
-import { owns } from '../../../src/projections/match/ownership.ts';
+import { owns } from '../../../src/projections/state/match/ownership.ts';
 import { configOf } from '../../config/reading.ts';
 import { thorough } from '../../support/thorough.ts';
 import { configCommand, type World } from '../world.ts';

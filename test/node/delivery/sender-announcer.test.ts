@@ -2,14 +2,14 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { withMark, withSender, withVia } from '../../../src/commands/input/senders.ts';
-import { owns } from '../../../src/projections/match/ownership.ts';
+import { owns } from '../../../src/projections/state/match/ownership.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { announcementText, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import { SenderAnnouncer } from '../../../src/io/node/delivery/sender-announcer.ts';
 import type { Notifier } from '../../../src/io/ports/notifier.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { openDesk } from '../../http/harness.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

@@ -7,7 +7,7 @@ import type { MessageStatus } from '../../../src/io/ports/notifier.ts';
 import { FOLLOWED_TYPE } from '../../simulator/receivers.ts';
 import { notifiedAndTried } from '../../../src/io/queries/on-call/acks.ts';
 import { checkState } from '../../invariants/state.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { config, receiver, route, span } from '../../support/scenario-config.ts';
 import { configCommand, World } from '../world.ts';
 

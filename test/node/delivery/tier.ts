@@ -10,8 +10,8 @@ import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/n
 import { movedSeries, shouldAsk } from '../../../src/io/queries/shards/moved-series.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import type { VirtualTime } from '../../simulator/virtual-time.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { configOf } from '../../config/reading.ts';
 import { threeMembers } from '../../sim/cluster-by-hand.ts';
 import { span } from '../../support/scenario-config.ts';

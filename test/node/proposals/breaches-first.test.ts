@@ -3,8 +3,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Observe } from '../../../src/commands/input/observe.ts';
 import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
-import { namesInBreach } from '../../../src/projections/conditions/first-readings.ts';
-import { freezeStates } from '../../../src/projections/transaction.ts';
+import { namesInBreach } from '../../../src/projections/views/conditions/first-readings.ts';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { alert, threeMembers } from '../../sim/cluster-by-hand.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { observed, World } from '../world.ts';

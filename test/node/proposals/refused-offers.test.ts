@@ -8,9 +8,9 @@ import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
 import { Proposer } from '../../../src/io/node/proposals/proposer.ts';
 import type { Frame } from '../../../src/io/node/consensus/wire.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
-import { THIS_BUILD } from '../../../src/projections/reducers.ts';
+import { THIS_BUILD } from '../../../src/projections/state/reducers.ts';
 import { HandClock } from '../../support/hand-clock.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 
 const READINGS: Observe = {
   kind: 'observe',

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { CatchUp } from '../../../src/io/node/storage/catch-up.ts';
 import type { IncomingSnapshot, SnapshotStore } from '../../../src/io/ports/snapshots.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { KeepingLogger } from '../../monitors/world.ts';
 
 /** A read of the leader's store ends in its next turn, and each of its turns lasts one tick of the other member. */

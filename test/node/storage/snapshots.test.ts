@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { CHUNK_KEYS } from '../../../src/io/snapshots/format.ts';
 import { rootOf } from '../../../src/io/snapshots/root.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { pageBytes } from '../../support/scenario-fold.ts';
 import { check, config, route } from '../../support/scenario-config.ts';

@@ -2,7 +2,7 @@
 
 import { snapshotIndexes } from '../../simulator/stored-snapshots.ts';
 import { describe, expect, test } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { START, World } from '../world.ts';
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { PushAlerts } from '../../../src/commands/input/alerts.ts';
 import { withPassedEnds } from '../../../src/io/http/alertmanager/posted-alerts.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { threeMembers } from '../../sim/cluster-by-hand.ts';

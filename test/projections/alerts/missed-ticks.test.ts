@@ -1,9 +1,9 @@
 /** The pace of version 8 against that of Alertmanager: ticks that fall into a send, and retries. */
 
 import { describe, expect, it } from 'vitest';
-import { entries } from '../../../src/projections/store/table.ts';
-import { openAttempts } from '../../../src/projections/views.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
+import { openAttempts } from '../../../src/projections/views/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
 

@@ -7,12 +7,12 @@ import type { Command } from '../../../src/commands/command.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { COPY_MS, EntryPushes, type EntryInFlight } from '../../../src/io/node/proposals/copies.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { isRefreshOf, refreshEndOf } from '../../../src/projections/alerts/refreshes.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { isRefreshOf, refreshEndOf } from '../../../src/projections/alerting/alerts/refreshes.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { get } from '../../../src/projections/store/table.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { expandRefresh } from './expand-refresh.ts';
 
 const START = 1_700_000_000_000;

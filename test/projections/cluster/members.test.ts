@@ -3,17 +3,21 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import {
   UnsupportedReducerVersion,
   REDUCERS_MAX,
   reducerVersionOf,
-} from '../../../src/projections/reducers.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { compareStrings } from '../../../src/projections/store/compare-strings.ts';
-import { pagesOf, sizesOf, stateFrom } from '../../../src/projections/tables/snapshot-pages.ts';
-import { entries, get } from '../../../src/projections/store/table.ts';
+} from '../../../src/projections/state/reducers.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { compareStrings } from '../../../src/projections/state/store/compare-strings.ts';
+import {
+  pagesOf,
+  sizesOf,
+  stateFrom,
+} from '../../../src/projections/state/tables/snapshot-pages.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
 

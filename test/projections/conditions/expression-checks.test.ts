@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { readingConditionsOf } from '../../../src/projections/conditions/reading-conditions.ts';
-import { valueOf } from '../../../src/projections/series/values.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { readingConditionsOf } from '../../../src/projections/views/conditions/reading-conditions.ts';
+import { valueOf } from '../../../src/projections/alerting/alerts/values.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import {
   check,
   config,
@@ -14,7 +14,7 @@ import {
   type ExpressionSketch,
 } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
-import { seriesExpiryMs } from '../../../src/projections/series/series-expiry.ts';
+import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
 
 const CPU = 'servers.a.cpu';
 const A = `HighCpu(${CPU})`;

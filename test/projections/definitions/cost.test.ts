@@ -14,29 +14,29 @@ import {
   checksWatching,
   seriesCountOf,
   seriesCounts,
-} from '../../../src/projections/census/checks.ts';
-import { growthBy, growthByDefine } from '../../../src/projections/config/reload-growth.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/match/own-routes.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import { checksOf } from '../../../src/projections/match/checks.ts';
-import { GlobIndex } from '../../../src/projections/match/glob-index.ts';
+} from '../../../src/projections/sources/conditions/check-census.ts';
+import { growthBy, growthByDefine } from '../../../src/projections/views/memory/reload-growth.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { checksOf } from '../../../src/projections/state/match/checks.ts';
+import { GlobIndex } from '../../../src/projections/state/match/glob-index.ts';
 import {
   allRoutes,
   configOf,
   routeAt,
   routesOf,
   routingOf,
-} from '../../../src/projections/match/routing.ts';
+} from '../../../src/projections/state/match/routing.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import { BreachCount } from '../../../src/projections/series/breach-bytes.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { listChanges } from '../../../src/projections/store/list-changes.ts';
-import { summarizeFullPages } from '../../../src/projections/series/name-summaries.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { rowsVisited } from '../../../src/projections/store/visited.ts';
-import { inhibitionRulesOf } from '../../../src/projections/suppressors/inhibition-rules.ts';
-import { freezeStates } from '../../../src/projections/transaction.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { BreachCount } from '../../../src/projections/views/memory/breach-bytes.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { listChanges } from '../../../src/projections/state/store/list-changes.ts';
+import { summarizeFullPages } from '../../../src/projections/sources/series/name-summaries.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
+import { inhibitionRulesOf } from '../../../src/projections/decisions/suppressors/inhibition-rules.ts';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { thorough } from '../../support/thorough.ts';

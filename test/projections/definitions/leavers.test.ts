@@ -6,8 +6,8 @@ import type { DefinitionKind } from '../../../src/commands/config/definitions.ts
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { planSuccession } from '../../../src/io/http/tocsin/renaming.ts';
 import type { WantedChange } from '../../../src/io/ports/definitions.ts';
-import { configOf } from '../../../src/projections/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { configOf } from '../../../src/projections/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { keyOf } from '../life-cycle/desk.ts';
 import { critical, hook, Site } from '../reload/site.ts';

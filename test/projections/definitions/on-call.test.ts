@@ -6,10 +6,10 @@ import type { DefinitionKind } from '../../../src/commands/config/definitions.ts
 import { comingOf, readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
 import { planRename } from '../../../src/io/http/tocsin/renaming.ts';
-import { fileConfigOf } from '../../../src/projections/definitions/lists.ts';
-import { configOf } from '../../../src/projections/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { get } from '../../../src/projections/store/table.ts';
+import { fileConfigOf } from '../../../src/projections/state/config/lists.ts';
+import { configOf } from '../../../src/projections/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { edited, FILE, hook, modelOf, PAGING_ROUTE, Site } from '../reload/site.ts';
 

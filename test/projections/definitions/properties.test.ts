@@ -7,19 +7,27 @@ import type { Config, Route } from '../../../src/commands/config/config.ts';
 import type { Define } from '../../../src/commands/config/definitions.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { alertCounts, seriesCounts } from '../../../src/projections/census/checks.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/match/own-routes.ts';
-import { deferredCount } from '../../../src/projections/alerts/deferrals.ts';
-import { firingSuccessors } from '../../../src/projections/life-cycle/successors.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import { configOf, groupOf, routesOf, routingOf } from '../../../src/projections/match/routing.ts';
-import { recipientOf } from '../../../src/projections/on-call/directory.ts';
+import {
+  alertCounts,
+  seriesCounts,
+} from '../../../src/projections/sources/conditions/check-census.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
+import { deferredCount } from '../../../src/projections/alerting/alerts/deferrals.ts';
+import { firingSuccessors } from '../../../src/projections/alerting/life-cycle/successors.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import {
+  configOf,
+  groupOf,
+  routesOf,
+  routingOf,
+} from '../../../src/projections/state/match/routing.ts';
+import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { entries, existing, get } from '../../../src/projections/store/table.ts';
-import { dueTimers } from '../../../src/projections/store/timers.ts';
-import type { DefinedRoute } from '../../../src/projections/tables/config.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { entries, existing, get } from '../../../src/projections/state/store/table.ts';
+import { dueTimers } from '../../../src/projections/state/store/timers.ts';
+import type { DefinedRoute } from '../../../src/projections/state/tables/config.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { heartbeatStatus } from '../../../src/io/queries/sources/heartbeats.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
-import { owesSignOfLife } from '../../../src/projections/next-commands.ts';
+import { owesSignOfLife } from '../../../src/projections/decisions/next-commands.ts';
 import { config, heartbeat, span, type HeartbeatSketch } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 

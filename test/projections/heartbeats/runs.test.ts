@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { outputsOf, type Ping } from '../../../src/commands/input/heartbeats.ts';
 import { heartbeatStatus, recentPingsOf } from '../../../src/io/queries/sources/heartbeats.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
-import { durationReading } from '../../../src/projections/heartbeats/heartbeats.ts';
-import { withRecentPing } from '../../../src/projections/heartbeats/recent-pings.ts';
-import { OPEN_RUNS_MAX } from '../../../src/projections/heartbeats/runs.ts';
-import { readableCommands } from '../../../src/projections/readable-commands.ts';
-import type { RecentPing } from '../../../src/projections/tables/heartbeats.ts';
+import { durationReading } from '../../../src/projections/sources/heartbeats/heartbeats.ts';
+import { withRecentPing } from '../../../src/projections/sources/heartbeats/recent-pings.ts';
+import { OPEN_RUNS_MAX } from '../../../src/projections/sources/heartbeats/runs.ts';
+import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
+import type { RecentPing } from '../../../src/projections/state/tables/heartbeats.ts';
 import { config, heartbeat, type HeartbeatSketch } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 

@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { translate } from '../../../src/io/intakes/translate.ts';
-import { intakesOf, openAlertKey } from '../../../src/projections/intakes/definitions.ts';
-import { readableCommands } from '../../../src/projections/readable-commands.ts';
-import { hasRule } from '../../../src/projections/rules.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { get } from '../../../src/projections/store/table.ts';
+import { intakesOf, openAlertKey } from '../../../src/projections/state/config/intakes.ts';
+import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
+import { hasRule } from '../../../src/projections/state/rules.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { RULES, translated } from '../../intakes/fixtures.ts';
 import * as sent from '../../intakes/kind-bodies.ts';
 import { edited, Site } from '../reload/site.ts';

@@ -1,7 +1,7 @@
 /** A trigger for an open alert pages if its problem is new or worse, and not if it is a mere repeat. */
 
 import { describe, expect, it } from 'vitest';
-import { readableCommands } from '../../../src/projections/readable-commands.ts';
+import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { intakeText } from '../../../src/io/queries/explain/intakes.ts';
 import { intakeStatus } from '../../../src/io/queries/sources/intakes.ts';

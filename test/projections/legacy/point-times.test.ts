@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Evaluator } from '../../../src/io/queries/checks/evaluations.ts';
-import { instancesOf } from '../../../src/projections/conditions/views.ts';
-import { rowsOf } from '../../../src/projections/store/pages.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
+import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import {
   config,
   expressionCheck,

@@ -2,11 +2,11 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Stragglers } from '../../../src/projections/legacy/stragglers.ts';
-import { emptyPoints } from '../../../src/projections/windows/layout.ts';
-import { withPoint } from '../../../src/projections/legacy/points.ts';
-import { pointWithoutTime } from '../../../src/projections/windows/point.ts';
-import type { Samples } from '../../../src/projections/windows/samples.ts';
+import { Stragglers } from '../../../src/projections/sources/legacy/stragglers.ts';
+import { emptyPoints } from '../../../src/projections/sources/windows/layout.ts';
+import { withPoint } from '../../../src/projections/sources/legacy/points.ts';
+import { pointWithoutTime } from '../../../src/projections/sources/windows/point.ts';
+import type { Samples } from '../../../src/projections/sources/windows/samples.ts';
 import { config, expressionCheck, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

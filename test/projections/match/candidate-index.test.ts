@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
-import { branchesOf, toCaseless } from '../../../src/projections/match/branches.ts';
-import { compileRegexp, regexpFault } from '../../../src/projections/match/regexps.ts';
-import { IndexPart, MatcherIndex } from '../../../src/projections/match/matcher-index.ts';
-import { matchesAll } from '../../../src/projections/match/matching.ts';
-import { routesOf, routingOf, type Routing } from '../../../src/projections/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { branchesOf, toCaseless } from '../../../src/projections/state/match/branches.ts';
+import { compileRegexp, regexpFault } from '../../../src/projections/state/match/regexps.ts';
+import { IndexPart, MatcherIndex } from '../../../src/projections/state/match/matcher-index.ts';
+import { matchesAll } from '../../../src/projections/state/match/matching.ts';
+import { routesOf, routingOf, type Routing } from '../../../src/projections/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { config, matchers, route } from '../../support/scenario-config.ts';
 
 const LONG = 'abcdefghijklmnopqrs';

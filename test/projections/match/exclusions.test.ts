@@ -11,9 +11,12 @@ import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { versionRefusal } from '../../../src/io/daemon/config/versioned-settings.ts';
 import { checkStatuses } from '../../../src/io/queries/checks/check-status.ts';
-import { checksNamed, type AnyCheck } from '../../../src/projections/census/checks.ts';
-import { configOf as appliedIn } from '../../../src/projections/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import {
+  checksNamed,
+  type AnyCheck,
+} from '../../../src/projections/sources/conditions/check-census.ts';
+import { configOf as appliedIn } from '../../../src/projections/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { Captured, temporaryFolder } from '../../cli/recording.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
 import { ask, recorded } from '../../replay/incident.ts';

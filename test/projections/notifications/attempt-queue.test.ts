@@ -8,12 +8,12 @@ import { describe, expect, it } from 'vitest';
 import {
   AttemptQueue,
   type DueAttemptsOptions,
-} from '../../../src/projections/notifications/attempt-queue.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import { sendLimits } from '../../../src/projections/next-commands.ts';
-import type { Failure, Notification, State } from '../../../src/projections/state.ts';
-import { changedTable, entries } from '../../../src/projections/store/table.ts';
-import { changedTimers, type TimerChange } from '../../../src/projections/store/timers.ts';
+} from '../../../src/projections/alerting/notifications/attempt-queue.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { sendLimits } from '../../../src/projections/decisions/next-commands.ts';
+import type { Failure, Notification, State } from '../../../src/projections/state/state.ts';
+import { changedTable, entries } from '../../../src/projections/state/store/table.ts';
+import { changedTimers, type TimerChange } from '../../../src/projections/state/store/timers.ts';
 import { notification } from '../../notify/notifications.ts';
 import { thorough } from '../../support/thorough.ts';
 

@@ -8,12 +8,16 @@ import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import {
   AttemptQueue,
   type SendLimits,
-} from '../../../src/projections/notifications/attempt-queue.ts';
-import { firstAttempts, nextCommands, sendLimits } from '../../../src/projections/next-commands.ts';
+} from '../../../src/projections/alerting/notifications/attempt-queue.ts';
+import {
+  firstAttempts,
+  nextCommands,
+  sendLimits,
+} from '../../../src/projections/decisions/next-commands.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { get } from '../../../src/projections/store/table.ts';
-import { nextTimer } from '../../../src/projections/store/timers.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
+import { nextTimer } from '../../../src/projections/state/store/timers.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

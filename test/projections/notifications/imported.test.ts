@@ -3,10 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Imported } from '../../../src/commands/notifications/imported.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { labelHash } from '../../../src/projections/notifications/label-hash.ts';
-import { entries } from '../../../src/projections/store/table.ts';
-import { labelsObject } from '../../../src/projections/views.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { labelHash } from '../../../src/projections/alerting/notifications/label-hash.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
+import { labelsObject } from '../../../src/projections/views/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { configCommand, pushed } from '../../node/world.ts';
 import { Desk } from '../../support/scenario.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';

@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hasRule } from '../../../src/projections/rules.ts';
-import type { NotifiedAlert } from '../../../src/projections/state.ts';
-import { entries, get } from '../../../src/projections/store/table.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { hasRule } from '../../../src/projections/state/rules.ts';
+import type { NotifiedAlert } from '../../../src/projections/state/state.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import {
   calm,
   histories,

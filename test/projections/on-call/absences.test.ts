@@ -5,15 +5,15 @@ import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { ABSENCES, type SetOverride } from '../../../src/commands/on-call/overrides.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { noticeText } from '../../../src/projections/on-call/schedules/notice-text.ts';
-import { storedIn } from '../../../src/projections/on-call/schedules/overrides.ts';
+import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
+import { storedIn } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   peopleAt,
   rosterOf,
-} from '../../../src/projections/on-call/schedules/shifts.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+} from '../../../src/projections/alerting/on-call/schedules/shifts.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { override, rotation } from '../../support/schedules.ts';

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { CALENDAR_LINKS_MAX } from '../../../src/commands/on-call/schedules.ts';
-import { auditEvents } from '../../../src/projections/cluster/audit.ts';
-import { readableCommands } from '../../../src/projections/readable-commands.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { auditEvents } from '../../../src/projections/state/audit.ts';
+import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { calendarLink, PEOPLE } from '../../support/schedules.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nextSteps } from '../../../src/io/queries/on-call/next-steps.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { get } from '../../../src/projections/store/table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import {

@@ -5,8 +5,8 @@ import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { checkState } from '../../invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
-import { waitingSets } from '../../../src/projections/prometheus/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { waitingSets } from '../../../src/projections/views/prometheus/views.ts';
 import {
   evaluationOf,
   ruleMonitors,

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { coverageOf } from '../../../src/io/answers/coverage.ts';
 import { nameHash } from '../../../src/io/lib/ack-links.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { keyOf } from '../life-cycle/desk.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 

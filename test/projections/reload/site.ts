@@ -2,9 +2,9 @@
 
 import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { configOf } from '../../../src/projections/match/routing.ts';
-import { recipientOf } from '../../../src/projections/on-call/directory.ts';
-import { get } from '../../../src/projections/store/table.ts';
+import { configOf } from '../../../src/projections/state/match/routing.ts';
+import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { Desk, type ReceivedNotification } from '../../support/scenario.ts';
 import { keyOf } from '../life-cycle/desk.ts';
 

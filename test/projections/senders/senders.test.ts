@@ -6,8 +6,8 @@ import type { SenderSignal, SenderTerms } from '../../../src/commands/input/send
 import { heldText, senderRows } from '../../../src/io/queries/shards/senders.ts';
 import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
-import { auditEvents } from '../../../src/projections/cluster/audit.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { auditEvents } from '../../../src/projections/state/audit.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 

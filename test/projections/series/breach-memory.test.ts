@@ -1,7 +1,7 @@
 /** What a breach takes of the heap does not depend on the place of its check in the configuration. */
 
 import { expect, it } from 'vitest';
-import { rowsOf } from '../../../src/projections/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { collectGarbage } from '../../support/garbage.ts';
 import { check, config } from '../../support/scenario-config.ts';

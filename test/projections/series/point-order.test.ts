@@ -1,8 +1,8 @@
 /** Plain checks and points that arrive in another order than their times. */
 
 import { describe, expect, it } from 'vitest';
-import { valueOfBreach } from '../../../src/projections/series/values.ts';
-import { rowAt, rowsOf } from '../../../src/projections/store/pages.ts';
+import { valueOfBreach } from '../../../src/projections/alerting/alerts/values.ts';
+import { rowAt, rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Desk, type Point } from '../../support/scenario.ts';
 

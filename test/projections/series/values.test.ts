@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Check } from '../../../src/commands/config/config.ts';
 import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
-import { pendingAlerts } from '../../../src/projections/views.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { pendingAlerts } from '../../../src/projections/views/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { Desk } from '../../support/scenario.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 

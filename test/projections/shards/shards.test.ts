@@ -3,11 +3,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
-import { unmatchedChecks } from '../../../src/projections/census/checks.ts';
-import { owns } from '../../../src/projections/match/ownership.ts';
-import { rowsOf } from '../../../src/projections/store/pages.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { dueTimers } from '../../../src/projections/store/timers.ts';
+import { unmatchedChecks } from '../../../src/projections/sources/conditions/check-census.ts';
+import { owns } from '../../../src/projections/state/match/ownership.ts';
+import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { dueTimers } from '../../../src/projections/state/store/timers.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { rowsOf } from '../../../src/projections/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { BASE, configOf } from '../../config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

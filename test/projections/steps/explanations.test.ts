@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { explain } from '../../../src/io/queries/explain/explain.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { Watch } from './watch.ts';
 
 const PLAIN_AND_EXPRESSION = ['series: a', 'series: a, value: series', 'series: {x: a}, value: x'];

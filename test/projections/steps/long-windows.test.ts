@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
-import { expressionChecksOf } from '../../../src/projections/conditions/compiled-checks.ts';
-import { worstTrackBytes } from '../../../src/projections/conditions/track-bytes.ts';
-import { rowsOf } from '../../../src/projections/store/pages.ts';
+import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
+import { worstTrackBytes } from '../../../src/projections/views/memory/track-bytes.ts';
+import { rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { SEED } from '../../support/seed.ts';
 import { pagesOf } from './run.ts';
 import { Watch } from './watch.ts';

@@ -4,8 +4,11 @@ import type { CheckStatus } from '../../../src/io/api/definitions.ts';
 import type { EvaluationAnswer } from '../../../src/io/api/evaluations.ts';
 import { checkStatuses } from '../../../src/io/queries/checks/check-status.ts';
 import { instancesOfCheck } from '../../../src/io/queries/checks/instances.ts';
-import { checksNamed, type AnyCheck } from '../../../src/projections/census/checks.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import {
+  checksNamed,
+  type AnyCheck,
+} from '../../../src/projections/sources/conditions/check-census.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { BASE, configOf } from '../../config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
 

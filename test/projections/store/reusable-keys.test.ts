@@ -1,8 +1,11 @@
 /** Which notification may be sent under the key of one that may have arrived. */
 
 import { describe, expect, it } from 'vitest';
-import { keyOf, reusableKey } from '../../../src/projections/notifications/uncertain-deliveries.ts';
-import type { Notification, NotifiedAlert } from '../../../src/projections/state.ts';
+import {
+  keyOf,
+  reusableKey,
+} from '../../../src/projections/alerting/notifications/uncertain-deliveries.ts';
+import type { Notification, NotifiedAlert } from '../../../src/projections/state/state.ts';
 
 const MINUTE_MS = 60_000;
 

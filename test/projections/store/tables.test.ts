@@ -6,14 +6,19 @@ import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { changedPages, rowAt, rowsOf, type Pages } from '../../../src/projections/store/pages.ts';
+import {
+  changedPages,
+  rowAt,
+  rowsOf,
+  type Pages,
+} from '../../../src/projections/state/store/pages.ts';
 import {
   changedTable,
   emptyTable,
   entries,
   get,
   type Table,
-} from '../../../src/projections/store/table.ts';
+} from '../../../src/projections/state/store/table.ts';
 
 /** `null` removes. */
 const change = fc.option(fc.nat(9));

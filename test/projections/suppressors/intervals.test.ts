@@ -1,7 +1,7 @@
 /** Time intervals: routes that are muted, or only active, at times of a time zone. */
 
 import { describe, expect, it } from 'vitest';
-import { intervalHolds } from '../../../src/projections/suppressors/muting.ts';
+import { intervalHolds } from '../../../src/projections/alerting/suppressors/muting.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { config, interval, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

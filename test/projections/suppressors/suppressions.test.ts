@@ -9,10 +9,10 @@ import {
 } from '../../../src/commands/notifications/causes.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { decideGroups } from '../../../src/projections/decide.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { matchingSilences } from '../../../src/projections/suppressors/silence.ts';
-import { entries, get } from '../../../src/projections/store/table.ts';
+import { decideGroups } from '../../../src/projections/decisions/decide.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { matchingSilences } from '../../../src/projections/decisions/suppressors/silence.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { config, inhibit, interval, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 

@@ -10,7 +10,7 @@ import { searchIncidents } from '../../../src/io/replay/incidents/search.ts';
 import { closedCopy, decodeHead, listJournal } from '../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../src/io/replay/recording/recording.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { fingerprintOf, MINUTE, onCall } from '../../projections/on-call/desk.ts';
 import { ask } from '../incident.ts';

@@ -8,7 +8,7 @@ import type { SentPage } from '../../../src/io/replay/incidents/sent-pages.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../src/io/replay/recording/recording.ts';
-import { entries } from '../../../src/projections/store/table.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { end, fingerprintOf, START, take } from '../../projections/on-call/desk.ts';
 import type { Desk } from '../../support/scenario.ts';

@@ -22,7 +22,7 @@ import type { AlertQuery } from '../../../src/io/replay/timeline/alert-filter.ts
 import { eventJson } from '../../../src/io/replay/timeline/event-json.ts';
 import { EVENT_KINDS } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 
 export const ALL: Range = { from: null, to: null };
 export const EVERY_ALERT: AlertQuery = { kind: 'matchers', matchers: [] };

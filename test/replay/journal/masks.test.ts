@@ -6,10 +6,10 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import { redactedConfig } from '../../../src/io/cli/snapshot/snapshot-redact.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
 import { Masks } from '../../../src/io/replay/journal/masks.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import { obstacleKeysOf } from '../../../src/projections/notifications/obstacles.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { changedTable, emptyTable } from '../../../src/projections/store/table.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { obstacleKeysOf } from '../../../src/projections/alerting/notifications/obstacles.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { changedTable, emptyTable } from '../../../src/projections/state/store/table.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { configOf } from '../incident.ts';
 

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { labelHash } from '../../../src/projections/notifications/label-hash.ts';
+import { labelHash } from '../../../src/projections/alerting/notifications/label-hash.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
-import { configOf as appliedConfigOf } from '../../../src/projections/match/routing.ts';
-import { openAttempts } from '../../../src/projections/views.ts';
+import { configOf as appliedConfigOf } from '../../../src/projections/state/match/routing.ts';
+import { openAttempts } from '../../../src/projections/views/views.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { Desk } from '../../support/scenario.ts';
 import { configOf } from '../incident.ts';

@@ -6,13 +6,13 @@ import { isLeftOut } from '../../../src/io/replay/export/redact/commands.ts';
 import { Fold, type Folded } from '../../../src/io/replay/recording/fold.ts';
 import { openRecording, recordedState } from '../../../src/io/replay/recording/recording.ts';
 import { PageHashes } from '../../../src/io/snapshots/root.ts';
-import { decide } from '../../../src/projections/decide.ts';
-import { configOf } from '../../../src/projections/match/routing.ts';
-import { recipientOf } from '../../../src/projections/on-call/directory.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { addToList } from '../../../src/projections/store/collections.ts';
-import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import type { Transition } from '../../../src/projections/transitions.ts';
+import { decide } from '../../../src/projections/decisions/decide.ts';
+import { configOf } from '../../../src/projections/state/match/routing.ts';
+import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { addToList } from '../../../src/projections/state/store/collections.ts';
+import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import type { Transition } from '../../../src/projections/state/transitions.ts';
 import { CHANNEL_TYPES } from '../../../src/commands/config/channel-traits.ts';
 
 interface Replayed {

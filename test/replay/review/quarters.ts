@@ -5,7 +5,7 @@
 
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { fingerprintOf } from '../../projections/on-call/desk.ts';
 import { Desk } from '../../support/scenario.ts';
 import { override } from '../../support/schedules.ts';

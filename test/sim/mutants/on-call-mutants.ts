@@ -3,7 +3,7 @@
 import type { Mutant } from './mutants.ts';
 
 function mutant(name: string, file: string, was: string, becomes: string): Mutant {
-  const edit = { file: `src/projections/on-call/${file}.ts`, was, becomes };
+  const edit = { file: `src/projections/alerting/on-call/${file}.ts`, was, becomes };
   return { name, attack: 'on-call', edits: [edit] };
 }
 

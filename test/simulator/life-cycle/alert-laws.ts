@@ -11,9 +11,9 @@
 import { labelsText } from '../../../src/commands/labels.ts';
 import { isNotice } from '../../../src/commands/notifications/decisions.ts';
 import { checkSources } from '../../invariants/state.ts';
-import { hasRule } from '../../../src/projections/rules.ts';
-import type { State } from '../../../src/projections/state.ts';
-import type { Transition } from '../../../src/projections/transitions.ts';
+import { hasRule } from '../../../src/projections/state/rules.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import type { Transition } from '../../../src/projections/state/transitions.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
 import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';

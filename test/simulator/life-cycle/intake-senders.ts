@@ -22,12 +22,12 @@ import {
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
-import { intakeWithKey, openAlertKey } from '../../../src/projections/intakes/definitions.ts';
-import { hasRule } from '../../../src/projections/rules.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state-limits.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { entries, get } from '../../../src/projections/store/table.ts';
-import type { OpenAlert } from '../../../src/projections/tables/intakes.ts';
+import { intakeWithKey, openAlertKey } from '../../../src/projections/state/config/intakes.ts';
+import { hasRule } from '../../../src/projections/state/rules.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
+import type { OpenAlert } from '../../../src/projections/state/tables/intakes.ts';
 import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { change } from '../editors.ts';

@@ -7,9 +7,9 @@
  */
 
 import type { Flush } from '../../../src/commands/notifications/decisions.ts';
-import { hasRule } from '../../../src/projections/rules.ts';
-import type { State } from '../../../src/projections/state.ts';
-import { get } from '../../../src/projections/store/table.ts';
+import { hasRule } from '../../../src/projections/state/rules.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
 import { LawBroken } from '../checker.ts';
 

@@ -10,9 +10,9 @@ import {
   OVERRIDE_KEEP_MS,
   overridePeopleFields,
 } from '../../../src/commands/on-call/overrides.ts';
-import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../src/projections/rules.ts';
-import type { State } from '../../../src/projections/state.ts';
+import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
+import { hasRule } from '../../../src/projections/state/rules.ts';
+import type { State } from '../../../src/projections/state/state.ts';
 import { RECURRING_LABEL } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';

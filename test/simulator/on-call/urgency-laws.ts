@@ -7,9 +7,9 @@ import { integrationKey, type Config } from '../../../src/commands/config/config
 import { COVERED } from '../../../src/commands/notifications/decisions.ts';
 import { isUrgent } from '../../../src/io/notify/urgency.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
-import { obstacleKeysOf } from '../../../src/projections/notifications/obstacles.ts';
-import { recipientOf } from '../../../src/projections/on-call/directory.ts';
-import type { Notification } from '../../../src/projections/state.ts';
+import { obstacleKeysOf } from '../../../src/projections/alerting/notifications/obstacles.ts';
+import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
+import type { Notification } from '../../../src/projections/state/state.ts';
 import { LawBroken } from '../checker.ts';
 
 const LOW_IS_QUIET = 'a policy of low urgency sends only quiet messages';

@@ -9,7 +9,7 @@
 
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
 import type { Digest } from '../../../src/log/disk.ts';
-import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
 import { FRAMES_LEVEL } from '../../../src/io/node/consensus/wire.ts';
 import type { Node } from '../../../src/io/node/node.ts';
 import type { PeerListFacts } from '../../../src/io/node/peer-list/options.ts';

@@ -12,7 +12,7 @@
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { get } from '../../../src/projections/store/table.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { members } from '../../../src/raft/confchange.ts';
 import { LawBroken } from '../checker.ts';
 import { EPOCH_MS } from '../cluster.ts';

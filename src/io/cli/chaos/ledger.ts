@@ -7,7 +7,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import type { Member } from './member.ts';
 import { PROBE_ALERT, PROBE_SERIES } from './probes.ts';
 import { replayTo, type ReplayResult } from './replays.ts';

@@ -4,7 +4,7 @@
  * This file is pure: it uses no process, clock or stream.
  */
 
-import { groupBy } from '../../../projections/store/collections.ts';
+import { groupBy } from '../../../projections/state/store/collections.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';

@@ -2,8 +2,8 @@
 
 import { Command } from 'commander';
 import { normalizeDots } from '../../../commands/input/series-path.ts';
-import { intakesIn } from '../../../projections/intakes/definitions.ts';
-import { ownerOf } from '../../../projections/match/ownership.ts';
+import { intakesIn } from '../../../projections/state/config/intakes.ts';
+import { ownerOf } from '../../../projections/state/match/ownership.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import { KEEP_CHECKS } from '../../config/sharding/own-part.ts';

@@ -15,7 +15,7 @@ import {
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../projections/match/routing.ts';
+} from '../../../projections/state/match/routing.ts';
 import { curlLine } from '../../lib/text/curl-line.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { readConfigFile } from '../../config/files/file.ts';

@@ -1,7 +1,7 @@
 /** `tocsin oncall who --at TIME` shows who was on call at a past time, also in schedules that were deleted since. */
 
 import { z } from 'zod';
-import { isSameList } from '../../../projections/store/collections.ts';
+import { isSameList } from '../../../projections/state/store/collections.ts';
 import { HISTORY_PATHS } from '../../api/history.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { servedShiftsSchema, type OnCallNow } from '../../api/schedules.ts';

@@ -5,8 +5,8 @@
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
+import type { Roster } from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
 import {
   addedOverrideSchema,
   onCallNowSchema,

@@ -18,7 +18,7 @@ import {
   type BackupHead,
   type BackupPart,
 } from '../../disk/backup-format.ts';
-import type { StatePage } from '../../../projections/tables/snapshot-pages.ts';
+import type { StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';

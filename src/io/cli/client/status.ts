@@ -8,10 +8,10 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
-import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
-import { shardText } from '../../../projections/match/ownership.ts';
+import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
+import { shardText } from '../../../projections/state/match/ownership.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { unreachedText } from '../../lib/text/failure-text.ts';
 import { counted } from '../../lib/text/counted.ts';

@@ -10,7 +10,7 @@ import {
   type WithDefinitions,
 } from '../../replay/recording/definitions.ts';
 import { definitionChanges } from '../../replay/timeline/configuration-changes.ts';
-import { isSameData } from '../../../projections/store/collections.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export const DEFINITIONS_UNKNOWN = 'the definitions of the API are not known: entries are missing';
 

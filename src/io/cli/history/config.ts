@@ -9,10 +9,10 @@
 import { Command } from 'commander';
 import { createTwoFilesPatch } from 'diff';
 import { integrationKey, type Config } from '../../../commands/config/config.ts';
-import { routesOf, routingOf } from '../../../projections/match/routing.ts';
-import type { Alert } from '../../../projections/state.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { isFiring } from '../../../projections/views.ts';
+import { routesOf, routingOf } from '../../../projections/state/match/routing.ts';
+import type { Alert } from '../../../projections/state/state.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { isFiring } from '../../../projections/views/views.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { shownDefinition } from '../../config/definitions/written.ts';
 import { redactSecrets } from '../../config/redact.ts';
@@ -37,7 +37,7 @@ import {
 import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
-import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
+import { namesakesOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

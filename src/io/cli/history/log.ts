@@ -4,7 +4,7 @@
  */
 
 import { Command } from 'commander';
-import { globMatches, parseGlob } from '../../../projections/match/glob.ts';
+import { globMatches, parseGlob } from '../../../projections/state/match/glob.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';

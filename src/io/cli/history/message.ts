@@ -7,9 +7,9 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { isWaitingForBundle } from '../../../projections/bundles/bundles.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import type { Notification, State } from '../../../projections/state.ts';
+import { isWaitingForBundle } from '../../../projections/alerting/bundles/bundles.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import type { Notification, State } from '../../../projections/state/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { recordedMessage } from '../../daemon/history/recorded-message.ts';
 import type { RenderedMessage } from '../../ports/notifier.ts';

@@ -10,7 +10,7 @@ import type { Muted } from '../../../commands/notifications/decisions.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { epochOf } from '../../../log/epoch.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Terminals } from '../shared/command-io.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Command, Option } from 'commander';
-import { SENDS_PER_INTEGRATION } from '../../../projections/next-commands.ts';
+import { SENDS_PER_INTEGRATION } from '../../../projections/decisions/next-commands.ts';
 import {
   DEFAULT_RETENTION,
   type DaemonOptions,

@@ -3,7 +3,7 @@
 import { isIPv6 } from 'node:net';
 import { posix } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { regexpFault } from '../../../projections/match/regexps.ts';
+import { regexpFault } from '../../../projections/state/match/regexps.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { parseNetwork } from '../../config/networks.ts';
 import type { Parsed } from '../../lib/parsed.ts';

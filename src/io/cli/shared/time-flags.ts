@@ -4,7 +4,7 @@
  */
 
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '../../../projections/alerting/on-call/schedules/schedules.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { assumptionAbout, isWeekday, localTimeOf, parseTime } from '../../lib/time/written-time.ts';

@@ -6,7 +6,7 @@
 import { labelsText } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { isSameData } from '../../../log/codec.ts';
-import type { Instance, Track } from '../../../projections/tables/conditions.ts';
+import type { Instance, Track } from '../../../projections/state/tables/conditions.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { Column } from '../shared/render-table.ts';
 import { counted } from '../../lib/text/counted.ts';

@@ -4,10 +4,14 @@
  */
 
 import { createReadStream } from 'node:fs';
-import { pagesOf, stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
+import {
+  pagesOf,
+  stateFrom,
+  type StatePage,
+} from '../../../projections/state/tables/snapshot-pages.ts';
 import { isSameData } from '../../../log/codec.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { AppliedConfig, State } from '../../../projections/state.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { AppliedConfig, State } from '../../../projections/state/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { isBackup, readBackup } from '../../disk/backup-format.ts';
 import { counted } from '../../lib/text/counted.ts';
@@ -23,7 +27,7 @@ import { csvColumns } from './snapshot-diff-csv.ts';
 import { diffLines } from './snapshot-diff-text.ts';
 import { describeChanges } from './snapshot-sentences.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import {
   HIDDEN_SECRET,
   redactedConfig,
@@ -31,7 +35,7 @@ import {
   redactedState,
   type Redact,
 } from './snapshot-redact.ts';
-import { rowsOfPage, type StateRow } from '../../../projections/store/page-rows.ts';
+import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 
 export interface DiffArgs {

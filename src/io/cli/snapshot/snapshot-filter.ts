@@ -9,26 +9,26 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { labelsOfLevel } from '../../../projections/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../projections/conditions/instance-rows.ts';
-import { instancesOf } from '../../../projections/conditions/views.ts';
-import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { IndexPart, MatcherIndex } from '../../../projections/match/matcher-index.ts';
-import { rowsOfPage, type StateRow } from '../../../projections/store/page-rows.ts';
-import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
-import type { KeysAndRows } from '../../../projections/store/row-page.ts';
+import { labelsOfLevel } from '../../../projections/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '../../../projections/sources/conditions/instance-rows.ts';
+import { instancesOf } from '../../../projections/views/conditions/views.ts';
+import { alertLabels, checksOf } from '../../../projections/state/match/checks.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { IndexPart, MatcherIndex } from '../../../projections/state/match/matcher-index.ts';
+import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
+import { rowAt, rowsOf } from '../../../projections/state/store/pages.ts';
+import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
 import { shellQuoted } from '../../lib/text/text.ts';
 import {
   pagesOf,
   stateFrom,
   tableOf,
   type StatePage,
-} from '../../../projections/tables/snapshot-pages.ts';
-import type { Notification, State } from '../../../projections/state.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import type { TableName } from '../../../projections/tables.ts';
+} from '../../../projections/state/tables/snapshot-pages.ts';
+import type { Notification, State } from '../../../projections/state/state.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import type { TableName } from '../../../projections/state/tables.ts';
 import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { TABLE_NAMES, tableListLines, tablesAbout } from './snapshot-table-list.ts';

@@ -2,15 +2,15 @@
 
 import { labelPairs, labelsText, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { expressionChecksOf } from '../../../projections/conditions/compiled-checks.ts';
-import { checksOf } from '../../../projections/match/checks.ts';
-import { integrationOfTimer } from '../../../projections/on-call/digest-windows.ts';
-import { groupOfTimer } from '../../../projections/on-call/off-ticks.ts';
-import { indexRules } from '../../../projections/prometheus/definitions.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import type { State, TableName } from '../../../projections/tables.ts';
-import type { Names, TimeText } from '../../../projections/tables/layout.ts';
+import { expressionChecksOf } from '../../../projections/sources/conditions/compiled-checks.ts';
+import { checksOf } from '../../../projections/state/match/checks.ts';
+import { integrationOfTimer } from '../../../projections/alerting/on-call/digest-windows.ts';
+import { groupOfTimer } from '../../../projections/state/off-ticks.ts';
+import { indexRules } from '../../../projections/sources/prometheus/definitions.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import type { State, TableName } from '../../../projections/state/tables.ts';
+import type { Names, TimeText } from '../../../projections/state/tables/layout.ts';
 import { headlineOf } from '../../lib/text/alert-title.ts';
 import { listText, oneLine } from '../../lib/text/message-words.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';

@@ -4,15 +4,19 @@ import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import {
   expressionChecksOf,
   labelsOfLevel,
-} from '../../../projections/conditions/compiled-checks.ts';
-import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { State } from '../../../projections/tables.ts';
-import type { Alert } from '../../../projections/tables/alerts.ts';
-import type { Instance, NamedInstance, Track } from '../../../projections/tables/conditions.ts';
-import type { OpenAlert } from '../../../projections/tables/intakes.ts';
-import type { LabelSet } from '../../../projections/tables/prometheus.ts';
-import { isDeferred, type Breach } from '../../../projections/tables/series.ts';
+} from '../../../projections/sources/conditions/compiled-checks.ts';
+import { alertLabels, checksOf } from '../../../projections/state/match/checks.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { State } from '../../../projections/state/tables.ts';
+import type { Alert } from '../../../projections/state/tables/alerts.ts';
+import type {
+  Instance,
+  NamedInstance,
+  Track,
+} from '../../../projections/state/tables/conditions.ts';
+import type { OpenAlert } from '../../../projections/state/tables/intakes.ts';
+import type { LabelSet } from '../../../projections/state/tables/prometheus.ts';
+import { isDeferred, type Breach } from '../../../projections/state/tables/series.ts';
 import type { Change } from './snapshot-change.ts';
 
 type Phase = readonly [labels: Labels, phase: string];

@@ -4,7 +4,7 @@
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
-import { GAP_MS, leaderBegan } from '../../../projections/time/gaps.ts';
+import { GAP_MS, leaderBegan } from '../../../projections/state/time/gaps.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { isBackup } from '../../disk/backup-format.ts';
 import { timeText, timeTextIn } from '../../lib/time/time-text.ts';

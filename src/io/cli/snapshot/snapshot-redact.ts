@@ -3,12 +3,12 @@
  * integrations and monitors.
  */
 
-import type { AppliedConfig, State } from '../../../projections/state.ts';
-import type { KeysAndRows } from '../../../projections/store/row-page.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
-import { changedTable, entries, get } from '../../../projections/store/table.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
-import { LINK_KEY, type Secret } from '../../../projections/tables/secrets.ts';
+import type { AppliedConfig, State } from '../../../projections/state/state.ts';
+import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { changedTable, entries, get } from '../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
+import { LINK_KEY, type Secret } from '../../../projections/state/tables/secrets.ts';
 import { maskedConfig } from '../../replay/masked-config.ts';
 
 export const HIDDEN_SECRET: Secret = { value: '<secret>' };

@@ -3,8 +3,8 @@
  * found, and derives the exit code from it.
  */
 
-import type { State } from '../../../projections/state.ts';
-import { stateFrom, tableOf } from '../../../projections/tables/snapshot-pages.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { stateFrom, tableOf } from '../../../projections/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { snapshotsWithCheckpoints, type Checkpoint } from '../../replay/recording/checkpoints.ts';
 import { directoriesIn } from '../../replay/recording/directories.ts';

@@ -5,8 +5,8 @@ import {
   stateFrom,
   storedPage,
   type StatePage,
-} from '../../../projections/tables/snapshot-pages.ts';
-import type { State } from '../../../projections/state.ts';
+} from '../../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf } from '../history/replay-summary.ts';
@@ -19,7 +19,7 @@ import { StateNames } from './snapshot-names.ts';
 import { overviewLines } from './snapshot-overview.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
 import { redactedPage, redactedState, type Redact } from './snapshot-redact.ts';
-import { rowsOfPage } from '../../../projections/store/page-rows.ts';
+import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { pointLines, stateLines, summaryLines, type Summary } from './snapshot-tables.ts';
 

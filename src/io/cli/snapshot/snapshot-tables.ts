@@ -1,9 +1,9 @@
 /** Prints a state as text tables, such as its series, firing alerts, notifications and timers. */
 
-import { rowsOfPage } from '../../../projections/store/page-rows.ts';
-import { pagesOf, sizesOf, tableOf } from '../../../projections/tables/snapshot-pages.ts';
-import { TABLES, type State, type TableName } from '../../../projections/tables.ts';
-import type { SectionRows } from '../../../projections/tables/layout.ts';
+import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
+import { pagesOf, sizesOf, tableOf } from '../../../projections/state/tables/snapshot-pages.ts';
+import { TABLES, type State, type TableName } from '../../../projections/state/tables.ts';
+import type { SectionRows } from '../../../projections/state/tables/layout.ts';
 import type { ConfState } from '../../../raft/types.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
 import type { Damage } from './snapshot-damage.ts';

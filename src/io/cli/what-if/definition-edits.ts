@@ -6,8 +6,8 @@ import {
   type DefinitionKind,
   type WrittenRoute,
 } from '../../../commands/config/definitions.ts';
-import { targetsOf, usesOf } from '../../../projections/definitions/references.ts';
-import type { AppliedConfig } from '../../../projections/state.ts';
+import { targetsOf, usesOf } from '../../../projections/admin/definitions/references.ts';
+import type { AppliedConfig } from '../../../projections/state/state.ts';
 import { comingOf, readDefinition } from '../../config/definitions/read.ts';
 import { withEdit, type Edit } from '../../config/edits.ts';
 import { parseYaml } from '../../config/files/yaml.ts';
@@ -16,7 +16,7 @@ import { isFields, Scalar, type Value } from '../../schema/tree.ts';
 import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
-import { isSameData } from '../../../projections/store/collections.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 
 /**
  * Returns the definition with those `edits` applied whose paths name it, and adds them to `used`. A path with a numeric

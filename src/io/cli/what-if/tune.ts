@@ -16,7 +16,7 @@ import {
   isPlain,
   levelsOf,
   type AnyCheck,
-} from '../../../projections/conditions/check-of-alert.ts';
+} from '../../../projections/views/conditions/check-of-alert.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { ChangeRefused } from '../../replay/what-if/changes.ts';

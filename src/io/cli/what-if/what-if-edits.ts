@@ -1,13 +1,13 @@
 /** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
-import { withLists } from '../../../projections/definitions/lists.ts';
+import { withLists } from '../../../projections/state/config/lists.ts';
 import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
 import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
-import { allChecks } from '../../../projections/conditions/check-of-alert.ts';
+import { allChecks } from '../../../projections/views/conditions/check-of-alert.ts';
 import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
 import {

@@ -14,8 +14,8 @@ import { parsePoint, type Clock, type Point } from '../../replay/recording/point
 import { entryUpTo } from '../../replay/recording/range.ts';
 import { recordedState, type Recording } from '../../replay/recording/recording.ts';
 import { PageHashes } from '../../snapshots/root.ts';
-import { fileCommandOf } from '../../../projections/definitions/lists.ts';
-import { entries } from '../../../projections/store/table.ts';
+import { fileCommandOf } from '../../../projections/state/config/lists.ts';
+import { entries } from '../../../projections/state/store/table.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
 import type { RequestedChange } from '../../replay/what-if/changes.ts';
 import type { OutcomeModel } from '../../replay/what-if/receivers.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../commands/config/expression-checks.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { compileFormula, type Formula } from '../../../projections/conditions/formula.ts';
+import { compileFormula, type Formula } from '../../../projections/sources/conditions/formula.ts';
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';

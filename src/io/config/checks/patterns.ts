@@ -7,7 +7,7 @@ import {
   expansionFault,
   parseGlob,
   type Glob,
-} from '../../../projections/match/glob.ts';
+} from '../../../projections/state/match/glob.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';

@@ -10,7 +10,11 @@ import {
   type DefinitionChange,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
-import { keysOfUse, referenceTestOf, usesOf } from '../../../projections/definitions/references.ts';
+import {
+  keysOfUse,
+  referenceTestOf,
+  usesOf,
+} from '../../../projections/admin/definitions/references.ts';
 import type { ReadPreviewed, WrittenPreview } from '../../ports/preview.ts';
 import { pathText } from '../problems.ts';
 import {

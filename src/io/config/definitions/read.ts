@@ -5,7 +5,7 @@
  * This code reads no file and no environment variable, and does not parse the applied file again.
  */
 
-import { isOfKind, itemsIn } from '../../../projections/definitions/lists.ts';
+import { isOfKind, itemsIn } from '../../../projections/state/config/lists.ts';
 import type { ApplyConfig, Config, Receiver } from '../../../commands/config/config.ts';
 import {
   defineSchema,
@@ -25,9 +25,9 @@ import { MalformedCommand } from '../../../commands/schema.ts';
 import {
   kindOfNamesake,
   type DefinitionName,
-} from '../../../projections/definitions/references.ts';
-import { instructionCountOf, writtenOutSize } from '../../../projections/match/regexps.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
+} from '../../../projections/admin/definitions/references.ts';
+import { instructionCountOf, writtenOutSize } from '../../../projections/state/match/regexps.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import { isObject, jsonObject } from '../../lib/text/json-values.ts';
 import { storedNumber } from '../../lib/text/pasted-number.ts';

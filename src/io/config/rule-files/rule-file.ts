@@ -13,7 +13,7 @@ import {
   type AlertingRule,
   type RuleGroup,
 } from '../../../commands/config/rule-groups.ts';
-import { alertsSeriesIn } from '../../../projections/prometheus/alerts-series.ts';
+import { alertsSeriesIn } from '../../../projections/views/prometheus/alerts-series.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { duration, fields, integer, maybe, name, text, textTree } from '../../schema/fields.ts';
 import { isFields, type Path, type Value } from '../../schema/tree.ts';

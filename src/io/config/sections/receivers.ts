@@ -11,7 +11,7 @@ import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config/config.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import type { IntegrationSchema } from '../../notify/integration.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import { asObject, fields, flag, list, maybe, name } from '../../schema/fields.ts';
@@ -38,8 +38,8 @@ import {
   quietIntegrations,
   sendsMessages,
   takesNotices,
-} from '../../../projections/notifications/notices.ts';
-import { serves } from '../../../projections/on-call/urgency.ts';
+} from '../../../projections/alerting/notifications/notices.ts';
+import { serves } from '../../../projections/alerting/on-call/urgency.ts';
 import type { Names } from './names.ts';
 import { period, deliveryFields, shiftNoticeField, urgencyField } from './on-call-fields.ts';
 import {

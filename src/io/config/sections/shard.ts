@@ -6,8 +6,8 @@
  */
 
 import { SHARDS_MAX, type Config } from '../../../commands/config/config.ts';
-import { ownerOf } from '../../../projections/match/ownership.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { ownerOf } from '../../../projections/state/match/ownership.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { fields, flag, leaf, list, maybe } from '../../schema/fields.ts';
 import type { Reader } from '../reader.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import type { Operator } from '../../../projections/conditions/expression.ts';
-import type { Formula, Term } from '../../../projections/conditions/formula.ts';
+import type { Operator } from '../../../projections/sources/conditions/expression.ts';
+import type { Formula, Term } from '../../../projections/sources/conditions/formula.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';

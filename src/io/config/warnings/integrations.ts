@@ -3,7 +3,7 @@
  * setting, because it may be a secret.
  */
 
-import { phoneNumber } from '../../../projections/reload/phone-number.ts';
+import { phoneNumber } from '../../../projections/alerting/reload/phone-number.ts';
 import { lengthProblem } from '../../lib/text/pasted-number.ts';
 import { NUMBER_KEYS } from '../../schema/providers.ts';
 import { scalarText, isFields, type Path, type Value } from '../../schema/tree.ts';

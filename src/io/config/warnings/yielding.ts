@@ -6,12 +6,15 @@
 
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
-import { teamOf } from '../../../projections/definitions/teams.ts';
-import { draftsIn, routingWithDrafts } from '../../../projections/match/draft-subscriptions.ts';
-import { exampleAlert } from '../../../projections/match/example-alerts.ts';
-import { configOf, routingOf, type RouteNode } from '../../../projections/match/routing.ts';
-import { FINALIZE_COMMAND, hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+import { teamOf } from '../../../projections/admin/definitions/teams.ts';
+import {
+  draftsIn,
+  routingWithDrafts,
+} from '../../../projections/state/match/draft-subscriptions.ts';
+import { exampleAlert } from '../../../projections/state/match/example-alerts.ts';
+import { configOf, routingOf, type RouteNode } from '../../../projections/state/match/routing.ts';
+import { FINALIZE_COMMAND, hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { listText } from '../../lib/text/message-words.ts';
 
 /** The most subscriptions that are compared with the saved subscription. */

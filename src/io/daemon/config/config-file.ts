@@ -9,12 +9,12 @@
 import type { Actor } from '../../../commands/actor.ts';
 import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
-import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
-import { REPLACED_NAMED_MAX } from '../../../projections/definitions/claims.ts';
-import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
+import { REPLACED_NAMED_MAX } from '../../../projections/admin/definitions/claims.ts';
+import { storedIn } from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { jsonOf } from '../../config/files/json.ts';
 import { missingRuleWarnings, ruleFilePaths } from '../../config/rule-files/rule-files.ts';
 import { isOtherServerWarning } from '../../config/warnings/other-servers.ts';

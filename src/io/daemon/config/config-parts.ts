@@ -9,7 +9,7 @@
 import { deserialize, serialize } from 'node:v8';
 import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
 import { encodeConfig, keepEncoded, type EncodedConfig } from '../../../log/codec.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 
 /** Deserializing this many items takes about two milliseconds. */
 const ITEMS_PER_PART = 256;

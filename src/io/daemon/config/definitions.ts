@@ -16,20 +16,20 @@ import {
   type Define,
   type DefinitionChange,
 } from '../../../commands/config/definitions.ts';
-import { wasDefined } from '../../../projections/definitions/define.ts';
+import { wasDefined } from '../../../projections/admin/definitions/define.ts';
 import {
   changedLists,
   fileConfigOf,
   isInFile,
   withLists,
-} from '../../../projections/definitions/lists.ts';
-import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import { linkKeyOf } from '../../../projections/on-call/acks.ts';
-import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+} from '../../../projections/state/config/lists.ts';
+import { definitionsIn, refusalOfDefine } from '../../../projections/admin/definitions/refusals.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
+import { hasRule, ruleRefusal } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { mayAct } from '../../actions/may-act.ts';
 import { jsonOf } from '../../config/files/json.ts';
 import {
@@ -51,7 +51,7 @@ import { isPrivateUrl } from '../../lib/net/private-hosts.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Principal } from '../../ports/principal.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
-import { draftsIn } from '../../../projections/match/draft-subscriptions.ts';
+import { draftsIn } from '../../../projections/state/match/draft-subscriptions.ts';
 import { countTakenOverAlerts } from '../../queries/notifications/taken-over-alerts.ts';
 import { yieldWarnings } from '../../config/warnings/yielding.ts';
 import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';

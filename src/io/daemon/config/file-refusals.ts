@@ -5,11 +5,11 @@
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { definitionKey, singular } from '../../../commands/config/definitions.ts';
-import { definedRecipients, isInFile } from '../../../projections/definitions/lists.ts';
-import { withRemaining } from '../../../projections/definitions/refusals.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { definedRecipients, isInFile } from '../../../projections/state/config/lists.ts';
+import { withRemaining } from '../../../projections/admin/definitions/refusals.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { readDefinition } from '../../config/definitions/read.ts';
 import { problemText } from '../../config/problems.ts';
 import type { ReadDetails } from './configuration.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
-import type { Rule } from '../../../projections/rules.ts';
-import { FAILURES_ALERT_NAME } from '../../../projections/tables/failures.ts';
+import type { Rule } from '../../../projections/state/rules.ts';
+import { FAILURES_ALERT_NAME } from '../../../projections/state/tables/failures.ts';
 import { Reader } from '../../config/reader.ts';
 import { PROVIDER_FIELDS } from '../../schema/providers.ts';
 import { isFields, type Fields } from '../../schema/tree.ts';

@@ -7,10 +7,10 @@
 
 import { actorOf } from '../../../commands/actor.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { definedRecipients } from '../../../projections/definitions/lists.ts';
-import type { DefinitionName } from '../../../projections/definitions/references.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { definedRecipients } from '../../../projections/state/config/lists.ts';
+import type { DefinitionName } from '../../../projections/admin/definitions/references.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { OPEN } from '../../http/auth/web-settings.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Definitions, WantedChange } from '../../ports/definitions.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { isInteractive } from '../../../projections/answers/interactive.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
+import { isInteractive } from '../../../projections/alerting/answers/interactive.ts';
+import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
 import type { Reach } from '../../api/forms.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';

@@ -2,11 +2,11 @@
 
 import type { Integration, Receiver } from '../../../commands/config/config.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { settingsOf } from '../../../projections/config/settings.ts';
-import type { State } from '../../../projections/state.ts';
-import { addToList } from '../../../projections/store/collections.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { settingsOf } from '../../../projections/state/config/settings.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { addToList } from '../../../projections/state/store/collections.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { treeOf } from '../../config/definitions/tree.ts';
 import { linkOf } from '../../lib/replica-urls.ts';
 import { listText } from '../../lib/text/message-words.ts';

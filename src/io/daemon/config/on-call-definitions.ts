@@ -5,13 +5,16 @@
 
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
 import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import { changedLists, withLists } from '../../../projections/definitions/lists.ts';
-import { titleOf } from '../../../projections/definitions/references.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import { overridesOf, storedIn } from '../../../projections/on-call/schedules/overrides.ts';
-import { newName, pairingOf } from '../../../projections/reload/pairing.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { changedLists, withLists } from '../../../projections/state/config/lists.ts';
+import { titleOf } from '../../../projections/admin/definitions/references.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import {
+  overridesOf,
+  storedIn,
+} from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { newName, pairingOf } from '../../../projections/alerting/reload/pairing.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { warningSentenceOf } from '../../config/definitions/read.ts';
 import { warnOfGaps } from '../../config/schedule-gaps.ts';
 import { warnOfRotations } from '../../config/warnings/rotations.ts';

@@ -1,10 +1,10 @@
 /** Finds the channels of the API that send to a public service, although a configuration file names another server. */
 
 import { definitionKey, singular } from '../../../commands/config/definitions.ts';
-import { definedRecipients } from '../../../projections/definitions/lists.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { definedRecipients } from '../../../projections/state/config/lists.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { treeOf } from '../../config/definitions/tree.ts';
 import { otherServerWarning } from '../../config/warnings/other-servers.ts';
 import { PUBLIC_URLS, type ProviderSettings } from '../../schema/providers.ts';

@@ -8,18 +8,18 @@
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
-import { changedLists, withLists } from '../../../projections/definitions/lists.ts';
-import { withoutRule } from '../../../projections/readable-commands.ts';
-import { REDUCERS_MAX } from '../../../projections/reducers.ts';
-import type { RuleDefinition } from '../../../projections/rule-definition.ts';
+import { changedLists, withLists } from '../../../projections/state/config/lists.ts';
+import { withoutRule } from '../../../projections/decisions/readable-commands.ts';
+import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
+import type { RuleDefinition } from '../../../projections/state/rule-definition.ts';
 import {
   FINALIZE_COMMAND,
   hasRule,
   ruleRefusal,
   RULES,
   type Rule,
-} from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+} from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { hasFileSetting } from './file-settings.ts';
 
 interface Setting extends RuleDefinition {

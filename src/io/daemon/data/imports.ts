@@ -7,8 +7,8 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasRule } from '../../../projections/rules.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
 import { clientTime } from '../../http/modules.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';
 import { importCommands } from '../../http/tocsin/import.ts';

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { nextEpoch } from '../../../log/epoch.ts';
 import { openLog } from '../../../log/open-log.ts';
 import { createSegment } from '../../../log/segment-file.ts';
-import { stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
+import { stateFrom, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
 import { EMPTY_CONFIG, encodeConfState } from '../../../raft/confchange.ts';
 import { BackupDamaged, type BackupHead } from '../../disk/backup-format.ts';
 import { brotliCompressor } from '../../disk/compressor.ts';

@@ -1,7 +1,7 @@
 /** Answers the queries that read the journal: the timeline, and the history of an alert. */
 
-import { countsAsFailing } from '../../../projections/notifications/deliveries.ts';
-import { get } from '../../../projections/store/table.ts';
+import { countsAsFailing } from '../../../projections/alerting/notifications/deliveries.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { AlertFilter, parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { parseEventKinds } from '../../replay/timeline/event-filter.ts';

@@ -5,7 +5,7 @@ import type { MembershipAnswer } from '../../ports/membership.ts';
 import type { NodeHandle, View } from '../../ports/node.ts';
 import type { NodeStatus } from '../../ports/status.ts';
 import type { Observe } from '../../../commands/input/observe.ts';
-import { INITIAL_STATE } from '../../../projections/initial.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { Present } from './protocol.ts';
 
 const REFUSED = 'past state is read-only';

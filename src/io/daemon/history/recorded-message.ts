@@ -1,6 +1,6 @@
 /** Renders the message of a notification from an earlier state. */
 
-import type { State } from '../../../projections/state.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { MessageAnswer } from '../../api/notifications.ts';
 import { previewMessage, type PreviewOptions } from '../../notify/message-preview.ts';
 import { realClock } from '../process/system-ports.ts';

@@ -2,7 +2,7 @@
 
 import type { LogItem } from '../../../log/read-log.ts';
 import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { EntryPosition } from '../../replay/journal/chunks.ts';
 import { pendingEntryOf } from '../../replay/journal/recorder.ts';
 import { JournalWriter, type WriterStart } from '../../replay/journal/writer.ts';

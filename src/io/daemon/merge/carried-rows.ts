@@ -12,17 +12,17 @@ import type { Command } from '../../../commands/command.ts';
 import type { Imported } from '../../../commands/notifications/imported.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import type { OpenPage } from '../../../commands/on-call/pages.ts';
-import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
-import { logTimeOf } from '../../../projections/time/client-time.ts';
-import { auditEvents } from '../../../projections/cluster/audit.ts';
-import { IMPORTED_NOTIFICATION_ID } from '../../../projections/notifications/imported.ts';
-import { labelHash } from '../../../projections/notifications/label-hash.ts';
-import { certainlyNotified } from '../../../projections/notifications/uncertain-deliveries.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { Alert, Group, Silence, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
-import { EXPIRED_KEEP_MS } from '../../../projections/suppressors/silences.ts';
+import { RESOLVED_KEEP_MS } from '../../../projections/alerting/alerts/alerts.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import { auditEvents } from '../../../projections/state/audit.ts';
+import { IMPORTED_NOTIFICATION_ID } from '../../../projections/alerting/notifications/imported.ts';
+import { labelHash } from '../../../projections/alerting/notifications/label-hash.ts';
+import { certainlyNotified } from '../../../projections/alerting/notifications/uncertain-deliveries.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { Alert, Group, Silence, State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { EXPIRED_KEEP_MS } from '../../../projections/alerting/suppressors/silences.ts';
 
 /** The two states of a merge: the node's old state, and the state of the present cluster that it has joined. */
 export interface MergeStates {

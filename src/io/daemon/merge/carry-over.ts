@@ -17,16 +17,19 @@ import { LIMITS } from '../../../commands/limits.ts';
 import { CALENDAR_LINKS_MAX } from '../../../commands/on-call/schedules.ts';
 import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/on-call/overrides.ts';
 import { epochOf } from '../../../log/epoch.ts';
-import { auditEvents } from '../../../projections/cluster/audit.ts';
-import { wasDefined } from '../../../projections/definitions/define.ts';
-import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
-import { intakesOf } from '../../../projections/intakes/definitions.ts';
-import { hasRoomFor, overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { readableCommands } from '../../../projections/readable-commands.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { auditEvents } from '../../../projections/state/audit.ts';
+import { wasDefined } from '../../../projections/admin/definitions/define.ts';
+import { definitionsIn, refusalOfDefine } from '../../../projections/admin/definitions/refusals.ts';
+import { intakesOf } from '../../../projections/state/config/intakes.ts';
+import {
+  hasRoomFor,
+  overridesOf,
+} from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import { clientTime } from '../../http/modules.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Proposed } from '../../ports/ingest.ts';

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { LogFailed } from '../../../log/damage.ts';
-import { UnsupportedReducerVersion } from '../../../projections/reducers.ts';
+import { UnsupportedReducerVersion } from '../../../projections/state/reducers.ts';
 import { CommittedConflict } from '../../../raft/follower.ts';
 import { SnapshotWriteFailed } from '../../snapshots/store.ts';
 import { StateDiffers } from '../../node/storage/roots.ts';

@@ -5,8 +5,8 @@
 
 import { posix } from 'node:path';
 import { integrationKey, type Config } from '../../../commands/config/config.ts';
-import type { AppliedConfig } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { AppliedConfig } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { flawOfFile, namesFiles } from '../../config/files/named-files.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { NodeHandle } from '../../ports/node.ts';

@@ -7,12 +7,12 @@
  */
 
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import { ackTimeoutMsOf } from '../../../projections/on-call/acks.ts';
-import { keepsReturning } from '../../../projections/on-call/dips.ts';
-import type { State } from '../../../projections/state.ts';
-import { existing, get } from '../../../projections/store/table.ts';
-import type { Ack } from '../../../projections/tables/on-call/acks.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import { ackTimeoutMsOf } from '../../../projections/alerting/on-call/acks.ts';
+import { keepsReturning } from '../../../projections/alerting/on-call/dips.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { existing, get } from '../../../projections/state/store/table.ts';
+import type { Ack } from '../../../projections/state/tables/on-call/acks.ts';
 import type { AckTerms } from '../../actions/acknowledge.ts';
 import { notificationOf } from '../../answers/addressee.ts';
 import type { AckLink } from '../../lib/ack-links.ts';

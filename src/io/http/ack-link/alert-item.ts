@@ -1,13 +1,13 @@
 /** Renders what the page of a link says about its alerts: their texts, links, notes and acknowledgements. */
 
 import { labelValue } from '../../../commands/labels.ts';
-import { NOTES_PER_ALERT, notesOf } from '../../../projections/on-call/work/notes.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { existing, get } from '../../../projections/store/table.ts';
-import type { Ack } from '../../../projections/tables/on-call/acks.ts';
-import type { Note } from '../../../projections/tables/on-call/notes.ts';
-import { logTimeOf } from '../../../projections/time/client-time.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { NOTES_PER_ALERT, notesOf } from '../../../projections/alerting/on-call/work/notes.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { existing, get } from '../../../projections/state/store/table.ts';
+import type { Ack } from '../../../projections/state/tables/on-call/acks.ts';
+import type { Note } from '../../../projections/state/tables/on-call/notes.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { isOfIntake, placeLabels } from '../../lib/text/alert-places.ts';
 import { titleAmong } from '../../lib/text/alert-title.ts';
 import { counted } from '../../lib/text/counted.ts';

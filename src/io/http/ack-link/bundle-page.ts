@@ -5,8 +5,8 @@
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { existing } from '../../../projections/store/table.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { existing } from '../../../projections/state/store/table.ts';
 import { ALL_ALERTS, setsAmong } from '../../answers/bundle-parts.ts';
 import { CONTEXT_LABELS } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';

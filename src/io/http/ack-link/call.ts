@@ -7,8 +7,8 @@
  */
 
 import type { Context } from 'hono';
-import { integrationOfMessage } from '../../../projections/answers/interactive.ts';
-import { get } from '../../../projections/store/table.ts';
+import { integrationOfMessage } from '../../../projections/alerting/answers/interactive.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { addresseeOf, HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { answerKey, recordAnswer, takeAnswer, TOKEN_REPLIES } from '../../answers/answer.ts';
 import { verifyToken } from '../../answers/verify.ts';

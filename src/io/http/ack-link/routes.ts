@@ -8,11 +8,11 @@
 import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
-import { notesOf } from '../../../projections/on-call/work/notes.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { notesOf } from '../../../projections/alerting/on-call/work/notes.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { takeAnswer, type Answer } from '../../answers/answer.ts';
 import { ALL_ALERTS, isBundleLink } from '../../answers/bundle-parts.ts';

@@ -7,14 +7,14 @@
 
 import { causesByField } from '../../../commands/notifications/causes.ts';
 import { labelValue } from '../../../commands/labels.ts';
-import { byAlertLabels, byLabelSet } from '../../../projections/alerts/alert-order.ts';
-import type { Alert, Group, State } from '../../../projections/state.ts';
-import { firstOf, sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries, existing, get, pagesOf } from '../../../projections/store/table.ts';
-import { hasTemplates } from '../../../projections/tables/alerts.ts';
-import { isFiring, textsOf } from '../../../projections/views.ts';
+import { byAlertLabels, byLabelSet } from '../../../projections/views/alert-order.ts';
+import type { Alert, Group, State } from '../../../projections/state/state.ts';
+import { firstOf, sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { entries, existing, get, pagesOf } from '../../../projections/state/store/table.ts';
+import { hasTemplates } from '../../../projections/state/tables/alerts.ts';
+import { isFiring, textsOf } from '../../../projections/views/views.ts';
 import { SEVERITY_RANKS, severityOf } from '../../api/severity.ts';
 import { alertLink } from '../../lib/alert-link.ts';
 import { policiesOf, teamsOfAlert } from '../../queries/alerts/alert-teams.ts';

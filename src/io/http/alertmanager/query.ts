@@ -16,9 +16,9 @@ import {
   regexpFault,
   isOverLimit,
   listFault,
-} from '../../../projections/match/regexps.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { routingOf } from '../../../projections/match/routing.ts';
+} from '../../../projections/state/match/regexps.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { routingOf } from '../../../projections/state/match/routing.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { cutMatcher } from '../../lib/text/cut-labels.ts';
 import type { HttpEnv } from '../env.ts';

@@ -11,11 +11,14 @@ import { withoutPeople, type Receiver } from '../../../commands/config/config.ts
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Command } from '../../../commands/command.ts';
 import { withoutReturned } from '../../../commands/input/senders.ts';
-import { isPushedEnd } from '../../../projections/alerts/pushed-ends.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';
-import { get } from '../../../projections/store/table.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { isPushedEnd } from '../../../projections/alerting/alerts/pushed-ends.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import {
+  EXPIRED_KEEP_MS,
+  silenceStatus,
+} from '../../../projections/alerting/suppressors/silences.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
 import { refusedInput } from '../catch-up.ts';

@@ -1,11 +1,14 @@
 /** Lists silences in the format of API v2, in the same order as Alertmanager. */
 
 import type { Matcher } from '../../../commands/matchers.ts';
-import { silenceStatus, type SilenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { Silence, State } from '../../../projections/state.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import {
+  silenceStatus,
+  type SilenceStatus,
+} from '../../../projections/alerting/suppressors/silences.ts';
+import type { Silence, State } from '../../../projections/state/state.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import type { SilenceAnswer } from '../../api/alertmanager.ts';
 import { alertmanagerTime } from './times.ts';
 

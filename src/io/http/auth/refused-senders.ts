@@ -6,7 +6,7 @@
  * but its IP address.
  */
 
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Trouble } from '../../ports/troubles.ts';

@@ -2,8 +2,8 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
-import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import type { State } from '../../../projections/state.ts';
+import { heartbeatsOf } from '../../../projections/sources/heartbeats/definitions.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { API } from '../../api/operations.ts';
 import type { NodeHandle } from '../../ports/node.ts';

@@ -4,8 +4,12 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import { Mistake, parseExpression } from '../../../projections/conditions/expression.ts';
-import { EXPANSION_HINT, expansionFault, parseGlob } from '../../../projections/match/glob.ts';
+import { Mistake, parseExpression } from '../../../projections/sources/conditions/expression.ts';
+import {
+  EXPANSION_HINT,
+  expansionFault,
+  parseGlob,
+} from '../../../projections/state/match/glob.ts';
 import {
   choiceOf,
   formOf,

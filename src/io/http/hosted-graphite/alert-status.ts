@@ -1,13 +1,22 @@
 /** Computes the status of alerts for the Hosted Graphite API: which are triggered, and by which metrics. */
 
-import { alertCounts, checksByName, seriesCounts } from '../../../projections/census/checks.ts';
-import { unknownChecks } from '../../../projections/census/unknown.ts';
-import { instancesOf, type InstanceView } from '../../../projections/conditions/views.ts';
-import { NEVER, READ_AT, READING, type Samples } from '../../../projections/windows/samples.ts';
-import { listeningTime } from '../../../projections/time/gaps.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import {
+  alertCounts,
+  checksByName,
+  seriesCounts,
+} from '../../../projections/sources/conditions/check-census.ts';
+import { unknownChecks } from '../../../projections/views/census/unknown.ts';
+import { instancesOf, type InstanceView } from '../../../projections/views/conditions/views.ts';
+import {
+  NEVER,
+  READ_AT,
+  READING,
+  type Samples,
+} from '../../../projections/sources/windows/samples.ts';
+import { listeningTime } from '../../../projections/state/time/gaps.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { inputsOf, metricName, spanMs, type Input } from './alert-definitions.ts';
 import type { Alert } from './alert-request.ts';
 

@@ -2,11 +2,11 @@
 
 import type { Context, Hono } from 'hono';
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { checksByName } from '../../../projections/census/checks.ts';
-import { teamOf } from '../../../projections/definitions/teams.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { checksByName } from '../../../projections/sources/conditions/check-census.ts';
+import { teamOf } from '../../../projections/admin/definitions/teams.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';

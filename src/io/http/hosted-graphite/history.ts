@@ -5,7 +5,7 @@
  */
 
 import type { Context } from 'hono';
-import { ID_ANNOTATION } from '../../../projections/conditions/composites.ts';
+import { ID_ANNOTATION } from '../../../projections/sources/conditions/composites.ts';
 import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { jsonText, problem } from '../body/answers.ts';

@@ -7,10 +7,10 @@
  */
 
 import { definitionKey, type DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { State } from '../../../projections/state.ts';
-import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
 import { Refusal } from './form.ts';

@@ -1,8 +1,8 @@
 /** Finds the alert that an action of Opsgenie's API means, if a proxy has merged the slashes of the alias in the path. */
 
-import { openAlertKey } from '../../../projections/intakes/definitions.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get, pagesOf } from '../../../projections/store/table.ts';
+import { openAlertKey } from '../../../projections/state/config/intakes.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get, pagesOf } from '../../../projections/state/store/table.ts';
 import type { OpsgenieAction } from '../../intakes/opsgenie.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { RequestWork } from '../server/request-work.ts';

@@ -1,7 +1,7 @@
 /** Receives and parses the body of a request to an intake, within the memory that the server has for bodies. */
 
 import type { Context } from 'hono';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { readBody } from '../../intakes/body.ts';
 import { jsonProblem } from '../../lib/text/json-syntax.ts';
 import type { NodeHandle } from '../../ports/node.ts';

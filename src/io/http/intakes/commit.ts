@@ -1,7 +1,7 @@
 /** Commits the events of one request, in as many commands as their size needs. */
 
 import type { Intake, IntakeEvent, IntakeRequest } from '../../../commands/input/intakes.ts';
-import { intakesOf, intakeWithKey } from '../../../projections/intakes/definitions.ts';
+import { intakesOf, intakeWithKey } from '../../../projections/state/config/intakes.ts';
 import { lengthOfEvent } from '../../intakes/event.ts';
 import type { Translation } from '../../intakes/translate.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';

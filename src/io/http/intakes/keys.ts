@@ -2,7 +2,7 @@
 
 import type { Context } from 'hono';
 import type { Intake } from '../../../commands/input/intakes.ts';
-import { intakeWithKey } from '../../../projections/intakes/definitions.ts';
+import { intakeWithKey } from '../../../projections/state/config/intakes.ts';
 import { fieldsOf, firstText } from '../../intakes/draft.ts';
 import type { IntakeRoute } from '../../intakes/translate.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';

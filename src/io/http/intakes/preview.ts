@@ -3,8 +3,8 @@
 import type { Context } from 'hono';
 import type { Intake } from '../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../commands/labels.ts';
-import { intakesOf } from '../../../projections/intakes/definitions.ts';
-import { hasRule } from '../../../projections/rules.ts';
+import { intakesOf } from '../../../projections/state/config/intakes.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
 import {
   intakePreviewRequestSchema,
   type IntakePreview,

@@ -7,10 +7,10 @@
 import type { Context } from 'hono';
 import type { Intake, IntakeFormat } from '../../../commands/input/intakes.ts';
 import { outputsOf } from '../../../commands/input/heartbeats.ts';
-import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import { intakesOf, openAlertKey } from '../../../projections/intakes/definitions.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { get } from '../../../projections/store/table.ts';
+import { heartbeatsOf } from '../../../projections/sources/heartbeats/definitions.ts';
+import { intakesOf, openAlertKey } from '../../../projections/state/config/intakes.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { fieldsOf, wordOf, type Fields } from '../../intakes/draft.ts';
 import { heartbeatNameOf } from '../../intakes/opsgenie.ts';
 import { formatOf, translate, type IntakeRoute, type Received } from '../../intakes/translate.ts';

@@ -1,7 +1,7 @@
 /** Mounts the routes of intakes, and tells a sender with a wrong path or method which URL it needs. */
 
 import type { Context, Hono } from 'hono';
-import { intakeWithKey } from '../../../projections/intakes/definitions.ts';
+import { intakeWithKey } from '../../../projections/state/config/intakes.ts';
 import { HIDDEN_KEY } from '../../intakes/hidden-key.ts';
 import type { IntakeRoute } from '../../intakes/translate.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';

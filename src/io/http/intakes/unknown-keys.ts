@@ -4,7 +4,7 @@
  */
 
 import { KEY_LENGTH_MIN } from '../../../commands/input/heartbeats.ts';
-import { intakesOf } from '../../../projections/intakes/definitions.ts';
+import { intakesOf } from '../../../projections/state/config/intakes.ts';
 import type { UnknownIntakeKeys } from '../../api/status.ts';
 import type { IntakeRoute } from '../../intakes/translate.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';

@@ -11,9 +11,9 @@ import {
   CODES_MAX,
   type IssueCode,
 } from '../../../commands/on-call/channel-codes.ts';
-import { recentCodes } from '../../../projections/definitions/channel-codes.ts';
-import { ruleRefusal } from '../../../projections/rules.ts';
-import { get } from '../../../projections/store/table.ts';
+import { recentCodes } from '../../../projections/admin/definitions/channel-codes.ts';
+import { ruleRefusal } from '../../../projections/state/rules.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { codeSchema, type ChangedChannels, type OwnChannel } from '../../api/people/me.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';

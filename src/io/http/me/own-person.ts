@@ -9,12 +9,12 @@ import {
 } from '../../../commands/config/config.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
 import { CODE_TRIES_MAX } from '../../../commands/on-call/channel-codes.ts';
-import { settingsOf } from '../../../projections/config/settings.ts';
-import { linkKeyOf } from '../../../projections/on-call/acks.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { ChannelCode } from '../../../projections/tables/on-call/channel-codes.ts';
+import { settingsOf } from '../../../projections/state/config/settings.ts';
+import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { ChannelCode } from '../../../projections/state/tables/on-call/channel-codes.ts';
 import { noPersonText } from '../../actions/may-act.ts';
 import type { OwnChannel, OwnChannels, OwnOverview, PendingCode } from '../../api/people/me.ts';
 import { durationText } from '../../lib/time/durations.ts';

@@ -1,7 +1,7 @@
 /** Works out the definition that a person has after they have changed their own channels. It commits nothing. */
 
 import type { Receiver } from '../../../commands/config/config.ts';
-import { settingsOf } from '../../../projections/config/settings.ts';
+import { settingsOf } from '../../../projections/state/config/settings.ts';
 import { ownChannelsSchema, type OwnChannel } from '../../api/people/me.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';

@@ -10,7 +10,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers';
 import { setImmediate } from 'node:timers/promises';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { HttpCounters } from '../counters.ts';
 import type { Exchange } from './exchange.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';

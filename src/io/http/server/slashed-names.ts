@@ -5,7 +5,7 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import { DEFINITION_KINDS, KINDS } from '../../../commands/config/definitions.ts';
-import { itemsIn } from '../../../projections/definitions/lists.ts';
+import { itemsIn } from '../../../projections/state/config/lists.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { OPERATIONS } from '../../api/operations.ts';
 import type { NodeHandle } from '../../ports/node.ts';

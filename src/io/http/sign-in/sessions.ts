@@ -8,8 +8,8 @@
 import { createHash } from 'node:crypto';
 import type { Context } from 'hono';
 import { getCookie } from 'hono/cookie';
-import { get } from '../../../projections/store/table.ts';
-import type { Session } from '../../../projections/tables/sessions.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { Session } from '../../../projections/state/tables/sessions.ts';
 import { within } from '../../lib/time/within.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { RefusedProposal } from '../body/answers.ts';

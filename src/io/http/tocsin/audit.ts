@@ -1,9 +1,9 @@
 /** Serves `GET /audit`, which lists the recorded actions and their actors, newest first. */
 
 import type { Context } from 'hono';
-import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { AuditEvent } from '../../../projections/state.ts';
+import { auditEvents, oldestAudited } from '../../../projections/state/audit.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { AuditEvent } from '../../../projections/state/state.ts';
 import type { AuditAnswer } from '../../api/administration.ts';
 import { problem } from '../body/answers.ts';
 import { HTTP_LIMITS } from '../limits.ts';

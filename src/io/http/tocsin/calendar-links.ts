@@ -10,11 +10,11 @@ import {
   CALENDAR_LINKS_MAX,
   type CreateCalendarLink,
 } from '../../../commands/on-call/schedules.ts';
-import { ruleRefusal } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { ruleRefusal } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import {
   CALENDAR_PATH,
   postedCalendarLinkSchema,

@@ -6,11 +6,11 @@
  */
 
 import type { LocalInstant } from '../../../commands/on-call/schedules.ts';
-import { periodText } from '../../../projections/on-call/schedules/period-text.ts';
-import { coveredOverridesOf } from '../../../projections/on-call/schedules/overrides.ts';
-import { offsetAt } from '../../../projections/on-call/schedules/schedules.ts';
-import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
-import type { Override } from '../../../projections/tables/on-call/overrides.ts';
+import { periodText } from '../../../projections/alerting/on-call/schedules/period-text.ts';
+import { coveredOverridesOf } from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { offsetAt } from '../../../projections/alerting/on-call/schedules/schedules.ts';
+import type { Roster } from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import type { Override } from '../../../projections/state/tables/on-call/overrides.ts';
 import type { CalendarShift, CalendarShifts } from '../../queries/on-call/calendar-shifts.ts';
 
 const LINE_BYTES_MAX = 75;

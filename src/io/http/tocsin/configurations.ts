@@ -3,9 +3,9 @@
  * goes back as far as the audit log in the state does.
  */
 
-import { auditEvents } from '../../../projections/cluster/audit.ts';
-import type { State } from '../../../projections/state.ts';
-import type { AuditAction, AuditEvent } from '../../../projections/tables/audit.ts';
+import { auditEvents } from '../../../projections/state/audit.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { AuditAction, AuditEvent } from '../../../projections/state/tables/audit.ts';
 import type { ConfigurationsAnswer } from '../../api/administration.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 

@@ -11,12 +11,12 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
-import { fileConfigOf, hasItem, isInFile } from '../../../projections/definitions/lists.ts';
-import { titleOf } from '../../../projections/definitions/references.ts';
-import { linkKeyOf } from '../../../projections/on-call/acks.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import { fileConfigOf, hasItem, isInFile } from '../../../projections/state/config/lists.ts';
+import { titleOf } from '../../../projections/admin/definitions/references.ts';
+import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import {
   KIND_OPERATIONS,
   REFERENCE_OPERATIONS,

@@ -12,16 +12,20 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
-import { checksByName, checksNamed, type AnyCheck } from '../../../projections/census/checks.ts';
-import { definedOfKind } from '../../../projections/definitions/lists.ts';
-import { checkKey } from '../../../projections/match/checks.ts';
-import { linkKeyOf } from '../../../projections/on-call/acks.ts';
-import { isCall } from '../../../projections/on-call/urgency.ts';
-import type { State } from '../../../projections/state.ts';
-import { groupBy } from '../../../projections/store/collections.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import {
+  checksByName,
+  checksNamed,
+  type AnyCheck,
+} from '../../../projections/sources/conditions/check-census.ts';
+import { definedOfKind } from '../../../projections/state/config/lists.ts';
+import { checkKey } from '../../../projections/state/match/checks.ts';
+import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
+import { isCall } from '../../../projections/alerting/on-call/urgency.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { groupBy } from '../../../projections/state/store/collections.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import { KIND_OPERATIONS, type DirectoryAnswer } from '../../api/definitions.ts';
 import { API } from '../../api/operations.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
@@ -33,7 +37,7 @@ import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { monitorStatuses } from './monitor-status.ts';
 import { peopleOf, unreachableOf } from './schedules.ts';
-import { teamInFile } from '../../../projections/definitions/teams.ts';
+import { teamInFile } from '../../../projections/admin/definitions/teams.ts';
 
 export type DefinitionsOf = (state: State) => Promise<WrittenDefinitions>;
 

@@ -1,7 +1,7 @@
 /** Serves `POST /escalations/next`, by which a person asks for the next escalation step of some alerts. */
 
 import type { Context } from 'hono';
-import { get } from '../../../projections/store/table.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { escalate } from '../../actions/escalate.ts';
 import { escalateRequestSchema } from '../../api/acks.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';

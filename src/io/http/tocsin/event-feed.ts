@@ -9,8 +9,8 @@
 import type { AppliedTransition, AppliedTransitions, NodeHandle, View } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
-import { deferredAlerts } from '../../../projections/sources/registry.ts';
-import { failingCount } from '../../../projections/notifications/deliveries.ts';
+import { deferredAlerts } from '../../../projections/views/sources/registry.ts';
+import { failingCount } from '../../../projections/alerting/notifications/deliveries.ts';
 import { detailText, eventsOf, whoText } from '../../replay/timeline/timeline-event.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';

@@ -4,11 +4,11 @@ import type { Context } from 'hono';
 import { auditText } from '../../../commands/cluster/admin.ts';
 import type { ByHand } from '../../../commands/input/series.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { NoDataFinder } from '../../../projections/census/no-data.ts';
-import { ruleRefusal } from '../../../projections/rules.ts';
-import { seriesGenerationOf, seriesTotal } from '../../../projections/series/series-ids.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
+import { ruleRefusal } from '../../../projections/state/rules.ts';
+import { seriesGenerationOf, seriesTotal } from '../../../projections/sources/series/series-ids.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import {
   forgetRequestSchema,
   NEEDS_CONFIRMATION,

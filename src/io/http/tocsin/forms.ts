@@ -2,11 +2,11 @@
 
 import type { Context } from 'hono';
 import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
-import { rosterOf } from '../../../projections/on-call/schedules/shifts.ts';
-import { hasRule, type Rule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import { storedIn } from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { rosterOf } from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import { hasRule, type Rule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { FORM_KINDS, schedulePreviewSchema } from '../../api/forms.ts';
 import { API } from '../../api/operations.ts';
 import { timeText } from '../../lib/time/time-text.ts';

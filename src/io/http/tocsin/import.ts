@@ -8,10 +8,10 @@
 import type { Context } from 'hono';
 import type { Command } from '../../../commands/command.ts';
 import type { Imported } from '../../../commands/notifications/imported.ts';
-import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { hasRule, ruleRefusal } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { importSchema, type ImportAnswer, type ImportRequest } from '../../api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
 import { readTime, storedTime } from '../alertmanager/times.ts';

@@ -1,13 +1,13 @@
 /** Reports the status of each monitor, and which alerts, integrations, policies, checks, intakes, monitors and rules need attention. */
 
-import { unmatchedChecks } from '../../../projections/census/checks.ts';
-import { failingRuleNames } from '../../../projections/census/rules.ts';
-import { unknownChecks } from '../../../projections/census/unknown.ts';
-import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
-import type { State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { unmatchedChecks } from '../../../projections/sources/conditions/check-census.ts';
+import { failingRuleNames } from '../../../projections/views/census/rules.ts';
+import { unknownChecks } from '../../../projections/views/census/unknown.ts';
+import { deliveriesInSteps } from '../../../projections/alerting/notifications/deliveries.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { DefinitionItem } from '../../api/definitions.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
@@ -21,8 +21,8 @@ import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
 import { troublesJson } from '../status-json.ts';
 import { unreachableOf } from './schedules.ts';
-import { downConnections } from '../../../projections/answers/connections.ts';
-import { hasObstacle } from '../../../projections/notifications/obstacles.ts';
+import { downConnections } from '../../../projections/alerting/answers/connections.ts';
+import { hasObstacle } from '../../../projections/alerting/notifications/obstacles.ts';
 
 /**
  * Returns a function that gives the status of a monitor by name, or null if the applied configuration has no such

@@ -8,12 +8,12 @@
 
 import { hash } from 'node:crypto';
 import { causeText } from '../../../commands/notifications/causes.ts';
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { causesOf } from '../../../projections/views.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { causesOf } from '../../../projections/views/views.ts';
 import type { Changed } from '../../api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { localTimeOf, logTimeNow, type HttpModules } from '../modules.ts';

@@ -6,12 +6,12 @@
 import type { Context } from 'hono';
 import type { Config } from '../../../commands/config/config.ts';
 import type { Model } from '../../../commands/config/definitions.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import { storedIn } from '../../../projections/alerting/on-call/schedules/overrides.ts';
 import {
   firstInstantAtLocalTime,
   latestLocalTime,
-} from '../../../projections/on-call/schedules/schedules.ts';
+} from '../../../projections/alerting/on-call/schedules/schedules.ts';
 import { onCallDraftSchema, type OnCallPreview } from '../../api/forms.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { shiftWhileAwayWarnings } from '../../queries/on-call/absences.ts';

@@ -6,9 +6,9 @@
 import type { Context } from 'hono';
 import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../commands/on-call/pages.ts';
-import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { ruleRefusal } from '../../../projections/rules.ts';
-import { isFiring } from '../../../projections/views.ts';
+import { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { ruleRefusal } from '../../../projections/state/rules.ts';
+import { isFiring } from '../../../projections/views/views.ts';
 import { close } from '../../actions/close.ts';
 import { API } from '../../api/operations.ts';
 import {

@@ -11,12 +11,12 @@ import {
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
 import { writtenMatcher } from '../../../commands/matchers.ts';
-import { hasItem } from '../../../projections/definitions/lists.ts';
-import { keysOfUse, titleOf } from '../../../projections/definitions/references.ts';
-import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { hasItem } from '../../../projections/state/config/lists.ts';
+import { keysOfUse, titleOf } from '../../../projections/admin/definitions/references.ts';
+import { heartbeatsOf } from '../../../projections/sources/heartbeats/definitions.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import type { Declined, WantedChange } from '../../ports/definitions.ts';
 import { Findings } from '../../queries/renames/findings.ts';
 import {

@@ -14,8 +14,8 @@ import {
   problem,
   type RefusedProposal,
 } from '../body/answers.ts';
-import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
-import type { State } from '../../../projections/state.ts';
+import { deliveriesInSteps } from '../../../projections/alerting/notifications/deliveries.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { refusedInput } from '../catch-up.ts';
 import type { LastBodies } from '../intakes/last-bodies.ts';
 import { intakePreviewRoutes } from '../intakes/preview.ts';

@@ -7,13 +7,16 @@
 
 import type { Context } from 'hono';
 import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import { teamOf } from '../../../projections/definitions/teams.ts';
-import { hasPerson } from '../../../projections/on-call/directory.ts';
-import { coveredOverridesOf, storedIn } from '../../../projections/on-call/schedules/overrides.ts';
-import { rosterOf, type Roster } from '../../../projections/on-call/schedules/shifts.ts';
-import { ruleRefusal } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { teamOf } from '../../../projections/admin/definitions/teams.ts';
+import { hasPerson } from '../../../projections/alerting/on-call/directory.ts';
+import {
+  coveredOverridesOf,
+  storedIn,
+} from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { rosterOf, type Roster } from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import { ruleRefusal } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { API } from '../../api/operations.ts';
 import { good } from '../../lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';

@@ -4,8 +4,8 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../commands/input/senders.ts';
-import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
-import { get } from '../../../projections/store/table.ts';
+import { hasRule, ruleRefusal } from '../../../projections/state/rules.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { API } from '../../api/operations.ts';
 import { announcementSchema, SENDER_HEADER, type MovedAnswer } from '../../ports/announcement.ts';
 import { runInSlices } from '../../lib/long-work.ts';

@@ -6,17 +6,17 @@
 
 import type { Context } from 'hono';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { matchesOfSilences } from '../../../projections/suppressors/silence-matches.ts';
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { Alert, Silence, State } from '../../../projections/state.ts';
-import { firstOf, type Steps } from '../../../projections/store/steps.ts';
-import { matchingSilences } from '../../../projections/suppressors/silence.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { isFiring, labelsObject } from '../../../projections/views.ts';
-import { NOTHING_WITHHELD } from '../../../projections/suppressors/withheld.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { matchesOfSilences } from '../../../projections/views/silence-matches.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import type { Alert, Silence, State } from '../../../projections/state/state.ts';
+import { firstOf, type Steps } from '../../../projections/state/store/steps.ts';
+import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import { isFiring, labelsObject } from '../../../projections/views/views.ts';
+import { NOTHING_WITHHELD } from '../../../projections/alerting/suppressors/withheld.ts';
 import { API } from '../../api/operations.ts';
 import type {
   ListedSilence,

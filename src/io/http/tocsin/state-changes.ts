@@ -6,18 +6,18 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { hasWaitingChanged } from '../../../projections/sources/registry.ts';
-import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
-import { isSameList } from '../../../projections/store/collections.ts';
-import { comparedRows, rowAt } from '../../../projections/store/pages.ts';
+import { hasWaitingChanged } from '../../../projections/views/sources/registry.ts';
+import { alertLabels, checksOf } from '../../../projections/state/match/checks.ts';
+import { isSameList } from '../../../projections/state/store/collections.ts';
+import { comparedRows, rowAt } from '../../../projections/state/store/pages.ts';
 import {
   changedDirectories,
   changesIn,
   type RowChange,
-} from '../../../projections/store/table-changes.ts';
-import { canEscalate } from '../../../projections/on-call/directory.ts';
-import type { Table } from '../../../projections/store/table.ts';
-import type { Alert, State, Withheld } from '../../../projections/state.ts';
+} from '../../../projections/state/store/table-changes.ts';
+import { canEscalate } from '../../../projections/alerting/on-call/directory.ts';
+import type { Table } from '../../../projections/state/store/table.ts';
+import type { Alert, State, Withheld } from '../../../projections/state/state.ts';
 import type { Changed } from '../../api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 

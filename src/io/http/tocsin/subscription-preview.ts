@@ -4,9 +4,9 @@ import type { Context } from 'hono';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
-import { routingWithDrafts } from '../../../projections/match/draft-subscriptions.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { fileConfigOf, isInFile } from '../../../projections/state/config/lists.ts';
+import { routingWithDrafts } from '../../../projections/state/match/draft-subscriptions.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { subscriptionDraftSchema, type SubscriptionPreview } from '../../api/routing.ts';
 import {
   firstOfferedLabels,

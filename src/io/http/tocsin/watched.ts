@@ -4,17 +4,20 @@
  */
 
 import type { Context } from 'hono';
-import { checksWatching, type AnyCheck } from '../../../projections/census/checks.ts';
+import {
+  checksWatching,
+  type AnyCheck,
+} from '../../../projections/sources/conditions/check-census.ts';
 import {
   EXPANSION_HINT,
   expansionFault,
   parseGlob,
   type Glob,
-} from '../../../projections/match/glob.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { First, Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/state/match/glob.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { First, Steps } from '../../../projections/state/store/steps.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { ALERTS_ASKED_MAX } from '../../api/alertmanager.ts';

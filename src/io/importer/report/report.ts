@@ -1,6 +1,6 @@
 /** Writes the report of an import for a person: what is proved, what differs, and what is left to do. */
 
-import { groupBy, uniqueBy } from '../../../projections/store/collections.ts';
+import { groupBy, uniqueBy } from '../../../projections/state/store/collections.ts';
 import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { shellQuoted } from '../../lib/text/text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';

@@ -5,7 +5,7 @@
 
 import { OWN_ROUTES_MAX } from '../../../commands/config/definitions.ts';
 import { writtenMatcher } from '../../../commands/matchers.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import type { JsonObject } from '../../lib/text/json-values.ts';
 import { inUnits, fits, truncate } from '../../lib/text/truncate.ts';
 import { durationText } from '../../lib/time/durations.ts';

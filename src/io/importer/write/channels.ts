@@ -6,7 +6,7 @@
  * quote, backslash or space.
  */
 
-import { phoneNumber } from '../../../projections/reload/phone-number.ts';
+import { phoneNumber } from '../../../projections/alerting/reload/phone-number.ts';
 import type { DefinitionProblem } from '../../config/definitions/read.ts';
 import { IDENTITY_FIELDS } from '../../config/sections/identities.ts';
 import { isObject, type JsonObject } from '../../lib/text/json-values.ts';

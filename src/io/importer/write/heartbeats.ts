@@ -5,7 +5,7 @@
  */
 
 import { HEARTBEAT_NAME_MAX } from '../../../commands/input/heartbeats.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { heartbeatNameOf } from '../../intakes/opsgenie.ts';
 import { fits, inUnits, truncate } from '../../lib/text/truncate.ts';
 import { durationText, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';

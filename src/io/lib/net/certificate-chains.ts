@@ -6,7 +6,7 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 
 /** The trusted certificates by their subject. */
 export type Authorities = ReadonlyMap<string, readonly X509Certificate[]>;

@@ -2,8 +2,8 @@
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelsFromList, labelValue, type Labels } from '../../../commands/labels.ts';
-import { isOfIntake } from '../../../projections/alerts/machines.ts';
-import { integrationOfSeries } from '../../../projections/tables/failures.ts';
+import { isOfIntake } from '../../../projections/alerting/alerts/machines.ts';
+import { integrationOfSeries } from '../../../projections/state/tables/failures.ts';
 import { oneLine } from './message-words.ts';
 
 export { isOfIntake };

@@ -2,10 +2,10 @@
 
 import { labelValue, sameLabels } from '../../../commands/labels.ts';
 import type { Heartbeat } from '../../../commands/input/heartbeats.ts';
-import { dueAtOf } from '../../../projections/heartbeats/deadlines.ts';
-import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import type { NotifiedAlert, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { dueAtOf } from '../../../projections/sources/heartbeats/deadlines.ts';
+import { heartbeatsOf } from '../../../projections/sources/heartbeats/definitions.ts';
+import type { NotifiedAlert, State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake } from './alert-places.ts';

@@ -9,7 +9,7 @@
  * makes a decision.
  */
 
-import type { LocalTime, LocalTimeIn } from '../../../projections/suppressors/muting.ts';
+import type { LocalTime, LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import { DAY_MS } from './durations.ts';
 import { findZone, isZoneName, nodeZoneName, type Zone } from './zone-database.ts';
 

@@ -8,7 +8,7 @@
 
 import { CARBON } from '../../../commands/input/observe.ts';
 import type { Shard } from '../../../commands/config/config.ts';
-import { foreignText, owns } from '../../../projections/match/ownership.ts';
+import { foreignText, owns } from '../../../projections/state/match/ownership.ts';
 import { hasMarkAt } from '../../lib/text/text.ts';
 import type { Clock } from '../../ports/system.ts';
 import { readDecimal, type Cursor } from './decimal.ts';

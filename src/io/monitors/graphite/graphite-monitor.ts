@@ -15,10 +15,13 @@
 import { map, type Observable } from 'rxjs';
 import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config/config.ts';
-import { expressionChecksOf, type Feed } from '../../../projections/conditions/compiled-checks.ts';
-import { asOnePart } from '../../../projections/match/one-part.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+import {
+  expressionChecksOf,
+  type Feed,
+} from '../../../projections/sources/conditions/compiled-checks.ts';
+import { asOnePart } from '../../../projections/state/match/one-part.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { secretsOfUrl } from '../../http-client/url-secrets.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';

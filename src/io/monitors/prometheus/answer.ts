@@ -7,7 +7,7 @@
 
 import { RULE_ALERTS_MAX } from '../../../commands/input/evaluation.ts';
 import { labelsFromList } from '../../../commands/labels.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { jsonObject } from '../../lib/text/json-values.ts';
 import { floatText } from '../../template/floats.ts';
 import type { Histogram, Sample } from '../../template/prometheus/functions.ts';

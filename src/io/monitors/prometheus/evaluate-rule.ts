@@ -6,7 +6,7 @@
 import type { Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { AlertingRule, RuleGroup } from '../../../commands/config/rule-groups.ts';
-import type { RuleOutcome } from '../../../projections/prometheus/changes.ts';
+import type { RuleOutcome } from '../../../projections/views/prometheus/changes.ts';
 import { RuleAlerts } from '../../lib/rule-alerts.ts';
 import { timeZones } from '../../lib/time/template-zones.ts';
 import { runInTurns } from '../../lib/turns.ts';

@@ -8,7 +8,7 @@
 
 import type { ReplicaStatus } from '../../../commands/input/evaluation.ts';
 import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
-import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
+import type { GroupOutcome, RuleOutcome } from '../../../projections/views/prometheus/changes.ts';
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';

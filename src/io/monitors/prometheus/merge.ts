@@ -4,9 +4,9 @@
 
 import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../commands/input/evaluation.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import type { RuleAlert, RuleOutcome } from '../../../projections/prometheus/changes.ts';
-import { withLacking } from '../../../projections/prometheus/replicas.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { RuleAlert, RuleOutcome } from '../../../projections/views/prometheus/changes.ts';
+import { withLacking } from '../../../projections/sources/prometheus/replicas.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { cutText } from '../../lib/text/cut-labels.ts';
 import type { RuleResult, ReplicaResult } from './evaluate-rule.ts';
 

@@ -17,16 +17,16 @@ import {
   alertOfRule,
   groupStatus,
   ruleStatus,
-} from '../../../projections/prometheus/views.ts';
-import { isFailing } from '../../../projections/prometheus/replicas.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/views/prometheus/views.ts';
+import { isFailing } from '../../../projections/sources/prometheus/replicas.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { pause } from '../../lib/time/within.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
-import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
+import type { GroupOutcome, RuleOutcome } from '../../../projections/views/prometheus/changes.ts';
 import { GroupEvaluator } from './evaluate.ts';
 import { record } from './record.ts';
 import { replicasOf, type Replica } from './replica.ts';

@@ -5,9 +5,9 @@
  * capacity.
  */
 
-import { activeSets, groupStatus } from '../../../projections/prometheus/views.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { activeSets, groupStatus } from '../../../projections/views/prometheus/views.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { MonitorContext } from '../monitor-type.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type GroupOutcome,
   type RuleAlert,
   type RuleOutcome,
-} from '../../../projections/prometheus/changes.ts';
+} from '../../../projections/views/prometheus/changes.ts';
 
 /** How often to try to record one evaluation. If all attempts fail, the next evaluation makes up for it. */
 const TRIES = 3;

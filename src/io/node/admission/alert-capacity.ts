@@ -12,10 +12,10 @@ import {
   extraRowsOf,
   limitReached,
   rowsTaken,
-} from '../../../projections/alerts/deferrals.ts';
-import { ROW_BYTES } from '../../../projections/row-bytes.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+} from '../../../projections/alerting/alerts/deferrals.ts';
+import { ROW_BYTES } from '../../../projections/state/row-bytes.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock, Logger } from '../../ports/system.ts';

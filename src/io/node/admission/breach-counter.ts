@@ -3,16 +3,16 @@
  * turns of the event loop, and reads only the pages that have changed.
  */
 
-import { checksOf, type Checks, type Watchers } from '../../../projections/match/checks.ts';
+import { checksOf, type Checks, type Watchers } from '../../../projections/state/match/checks.ts';
 import {
   BreachCount,
   NO_BREACHES,
   type BreachBytes,
   type Counted,
-} from '../../../projections/series/breach-bytes.ts';
-import { summarizeFullPages } from '../../../projections/series/name-summaries.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/views/memory/breach-bytes.ts';
+import { summarizeFullPages } from '../../../projections/sources/series/name-summaries.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { runInTurns, Turns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 

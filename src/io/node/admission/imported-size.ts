@@ -4,11 +4,14 @@
  */
 
 import type { Imported } from '../../../commands/notifications/imported.ts';
-import { importedKey } from '../../../projections/notifications/imported.ts';
-import type { RowPage } from '../../../projections/store/row-page.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { ImportedGroup, ImportedNotification } from '../../../projections/tables/imported.ts';
+import { importedKey } from '../../../projections/alerting/notifications/imported.ts';
+import type { RowPage } from '../../../projections/state/store/row-page.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type {
+  ImportedGroup,
+  ImportedNotification,
+} from '../../../projections/state/tables/imported.ts';
 
 const ofPages = new WeakMap<object, number>();
 

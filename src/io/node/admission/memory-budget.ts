@@ -10,15 +10,15 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import type { Growth } from '../../../projections/config/reload-growth.ts';
-import { ROW_BYTES } from '../../../projections/row-bytes.ts';
+import type { Growth } from '../../../projections/views/memory/reload-growth.ts';
+import { ROW_BYTES } from '../../../projections/state/row-bytes.ts';
 import {
   largestBytesOf,
   worstBytesOf,
   type WorstBytes,
-} from '../../../projections/series/breach-bytes.ts';
-import { seriesTotal } from '../../../projections/series/series-ids.ts';
-import type { State } from '../../../projections/state.ts';
+} from '../../../projections/views/memory/breach-bytes.ts';
+import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { HeapMoment, Vitals } from '../../ports/status.ts';
 import type { Logger } from '../../ports/system.ts';
 import type { BreachCounter } from './breach-counter.ts';

@@ -8,11 +8,16 @@
 import type { PushedAlert } from '../../../commands/input/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { groupOf, routesOf, routingOf, type Routing } from '../../../projections/match/routing.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { stateLimitsOf } from '../../../projections/state-limits.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import {
+  groupOf,
+  routesOf,
+  routingOf,
+  type Routing,
+} from '../../../projections/state/match/routing.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { stateLimitsOf } from '../../../projections/state/state-limits.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 
 type Push = Extract<Command, { kind: 'alerts' }>;

@@ -6,8 +6,8 @@
  */
 
 import type { IntakeEvent, IntakeRequest } from '../../../commands/input/intakes.ts';
-import { intakesOf, openAlertKey } from '../../../projections/intakes/definitions.ts';
-import { get } from '../../../projections/store/table.ts';
+import { intakesOf, openAlertKey } from '../../../projections/state/config/intakes.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 

@@ -7,10 +7,10 @@
  */
 
 import type { Observe } from '../../../commands/input/observe.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { seriesTotal } from '../../../projections/series/series-ids.ts';
-import { stateLimitsOf } from '../../../projections/state-limits.ts';
-import type { State } from '../../../projections/state.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
+import { stateLimitsOf } from '../../../projections/state/state-limits.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { OnReadingsLost } from '../../ports/ingest.ts';
 import { settleProposal, type ProposalQueue } from '../proposals/proposals.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';

@@ -8,16 +8,16 @@
  */
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { growthBy, type Growth } from '../../../projections/config/reload-growth.ts';
+import { growthBy, type Growth } from '../../../projections/views/memory/reload-growth.ts';
 import {
   definitionsIn,
   refusalOfFile,
   withRemaining,
-} from '../../../projections/definitions/refusals.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/admin/definitions/refusals.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { AdmissionContext } from './context.ts';

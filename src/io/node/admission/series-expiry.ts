@@ -11,14 +11,14 @@
 
 import type { Batch, Command } from '../../../commands/command.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { listenedSince, RETURN_MS } from '../../../projections/time/gaps.ts';
-import { mayForget } from '../../../projections/series/series-forgetting.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowsVisited } from '../../../projections/store/visited.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { listenedSince, RETURN_MS } from '../../../projections/state/time/gaps.ts';
+import { mayForget } from '../../../projections/sources/series/series-forgetting.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowsVisited } from '../../../projections/state/store/visited.ts';
 import type { Proposed } from '../../ports/ingest.ts';
-import { seriesExpiryMs } from '../../../projections/series/series-expiry.ts';
+import { seriesExpiryMs } from '../../../projections/decisions/series-expiry.ts';
 
 /** The most series that one tick checks. That takes well under a millisecond. */
 const IDS_PER_TICK = 65_536;

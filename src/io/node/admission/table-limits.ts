@@ -7,12 +7,12 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import { IMPORTED_KEEP_MS } from '../../../projections/notifications/imported.ts';
-import { newSetCount } from '../../../projections/prometheus/views.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { stateLimitsOf } from '../../../projections/state-limits.ts';
-import type { State } from '../../../projections/state.ts';
-import { addsSilence } from '../../../projections/suppressors/silences.ts';
+import { IMPORTED_KEEP_MS } from '../../../projections/alerting/notifications/imported.ts';
+import { newSetCount } from '../../../projections/views/prometheus/views.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { stateLimitsOf } from '../../../projections/state/state-limits.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { addsSilence } from '../../../projections/alerting/suppressors/silences.ts';
 import type { StateLimitName } from '../../ports/node.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 import { importedGrowth, importedSize } from './imported-size.ts';

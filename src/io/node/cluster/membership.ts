@@ -11,9 +11,9 @@
 
 import { actorOf, type Actor } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
-import type { State } from '../../../projections/state.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import { isJoint, members } from '../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../raft/types.ts';
 import type { Proposed } from '../../ports/ingest.ts';

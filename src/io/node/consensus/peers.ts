@@ -7,7 +7,7 @@
  */
 
 import { MalformedCommand } from '../../../commands/schema.ts';
-import { addToList } from '../../../projections/store/collections.ts';
+import { addToList } from '../../../projections/state/store/collections.ts';
 import type { Message } from '../../../raft/types.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Channel, FrameProblem, Transport } from '../../ports/transport.ts';

@@ -1,8 +1,8 @@
 /** Creates the parts that decide on notifications and send them. */
 
 import type { Command } from '../../../commands/command.ts';
-import { sendLimits } from '../../../projections/next-commands.ts';
-import { readableCommands } from '../../../projections/readable-commands.ts';
+import { sendLimits } from '../../../projections/decisions/next-commands.ts';
+import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
 import { nextCronTime } from '../../lib/time/cron.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Decider } from './decider.ts';

@@ -12,9 +12,12 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { Attempt } from '../../../commands/notifications/delivery.ts';
-import { AttemptQueue, type SendLimits } from '../../../projections/notifications/attempt-queue.ts';
-import type { NextCronTime } from '../../../projections/heartbeats/schedules.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
+import {
+  AttemptQueue,
+  type SendLimits,
+} from '../../../projections/alerting/notifications/attempt-queue.ts';
+import type { NextCronTime } from '../../../projections/decisions/heartbeat-schedules.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import {
   firstAttempts,
   nextCommandsInSteps,
@@ -22,10 +25,10 @@ import {
   owesSignOfLife,
   type FirstAttempts,
   type NextOptions,
-} from '../../../projections/next-commands.ts';
-import { lacksLinkKey } from '../../../projections/on-call/acks.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/decisions/next-commands.ts';
+import { lacksLinkKey } from '../../../projections/alerting/on-call/acks.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { Dispatcher } from './dispatcher.ts';

@@ -17,16 +17,16 @@ import {
   type Outcome,
 } from '../../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { messageOfAttempt } from '../../../projections/bundles/bundles.ts';
-import { receiptFor } from '../../../projections/notifications/notifications.ts';
-import { isDetached } from '../../../projections/notifications/superseded.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { keyOf } from '../../../projections/notifications/uncertain-deliveries.ts';
-import { routeLabelsOf } from '../../../projections/match/route-labels.ts';
-import type { Notification, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { openAttemptsInSteps } from '../../../projections/views.ts';
+import { messageOfAttempt } from '../../../projections/alerting/bundles/bundles.ts';
+import { receiptFor } from '../../../projections/alerting/notifications/notifications.ts';
+import { isDetached } from '../../../projections/alerting/notifications/superseded.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { keyOf } from '../../../projections/alerting/notifications/uncertain-deliveries.ts';
+import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
+import type { Notification, State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { openAttemptsInSteps } from '../../../projections/views/views.ts';
 import { ackUrlOf, withoutToken } from '../../lib/ack-links.ts';
 import { interactionOf } from '../../lib/buttons.ts';
 import { Canceller } from '../../lib/cancellation.ts';

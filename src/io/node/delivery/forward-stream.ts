@@ -11,15 +11,15 @@
  * - The queues hold each alert's fingerprint at most once.
  */
 
-import { isOver } from '../../../projections/life-cycle/successors.ts';
-import { notifiedAlert } from '../../../projections/notifications/contents.ts';
-import type { Forward } from '../../../projections/notifications/forwards.ts';
-import { handOverMs, handOverOf } from '../../../projections/shards/hand-over.ts';
-import { valueOf } from '../../../projections/series/values.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { changedDirectories, changesIn } from '../../../projections/store/table-changes.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { isOver } from '../../../projections/alerting/life-cycle/successors.ts';
+import { notifiedAlert } from '../../../projections/alerting/notifications/contents.ts';
+import type { Forward } from '../../../projections/alerting/notifications/forwards.ts';
+import { handOverMs, handOverOf } from '../../../projections/views/shard-hand-over.ts';
+import { valueOf } from '../../../projections/alerting/alerts/values.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { changedDirectories, changesIn } from '../../../projections/state/store/table-changes.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { DeliveryResult, ForwardedAlert } from '../../ports/notifier.ts';
 import type { Clock, Logger } from '../../ports/system.ts';

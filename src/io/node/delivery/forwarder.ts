@@ -9,8 +9,12 @@
 
 import { OWN_FAULT_STATUS } from '../../../commands/notifications/delivery.ts';
 import { senderName } from '../../../commands/input/senders.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import { FORWARD, forwardsOf, type Forward } from '../../../projections/notifications/forwards.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import {
+  FORWARD,
+  forwardsOf,
+  type Forward,
+} from '../../../projections/alerting/notifications/forwards.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import type {
   Confirmation,

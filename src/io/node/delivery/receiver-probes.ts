@@ -8,7 +8,7 @@
  * expire.
  */
 
-import type { State } from '../../../projections/state.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { Notifier } from '../../ports/notifier.ts';
 import type { Clock } from '../../ports/system.ts';
 import { integrationAt } from './integrations.ts';

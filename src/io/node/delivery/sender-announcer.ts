@@ -17,10 +17,10 @@ import {
   SENDER_KEEP_MS,
   senderName,
 } from '../../../commands/input/senders.ts';
-import { expressionChecksOf } from '../../../projections/conditions/compiled-checks.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import type { State } from '../../../projections/state.ts';
-import { FORWARD, forwardsOf } from '../../../projections/notifications/forwards.ts';
+import { expressionChecksOf } from '../../../projections/sources/conditions/compiled-checks.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { FORWARD, forwardsOf } from '../../../projections/alerting/notifications/forwards.ts';
 import { announcementText, movedAnswerSchema, SENDER_HEADER } from '../../ports/announcement.ts';
 import type { Announcement, MovedAnswer } from '../../ports/announcement.ts';
 import type { Proposed } from '../../ports/ingest.ts';

@@ -7,11 +7,11 @@
 
 import { UNDELIVERED_DETAIL, type FinalOutcome } from '../../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { awaitingGroups, type Rows } from '../../../projections/notifications/followed.ts';
-import type { Notification, State } from '../../../projections/state.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import type { Followed } from '../../../projections/tables/followed.ts';
+import { awaitingGroups, type Rows } from '../../../projections/alerting/notifications/followed.ts';
+import type { Notification, State } from '../../../projections/state/state.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import type { Followed } from '../../../projections/state/tables/followed.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import type { MessageStatus } from '../../ports/notifier.ts';
 import { integrationAt } from './integrations.ts';

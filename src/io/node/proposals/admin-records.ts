@@ -6,9 +6,9 @@
 import { actorText } from '../../../commands/actor.ts';
 import { auditText, type Admin } from '../../../commands/cluster/admin.ts';
 import type { Command } from '../../../commands/command.ts';
-import { auditEvents } from '../../../projections/cluster/audit.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+import { auditEvents } from '../../../projections/state/audit.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Logger } from '../../ports/system.ts';
 

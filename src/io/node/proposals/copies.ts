@@ -16,12 +16,12 @@ import {
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint, sameLabels } from '../../../commands/labels.ts';
 import type { BeginRequest } from '../../../commands/cluster/membership.ts';
-import { isNearEnd } from '../../../projections/alerts/pushed-ends.ts';
-import { isRefreshOf } from '../../../projections/alerts/refreshes.ts';
-import { isDone } from '../../../projections/cluster/requests.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { isSameList } from '../../../projections/store/collections.ts';
-import { get } from '../../../projections/store/table.ts';
+import { isNearEnd } from '../../../projections/alerting/alerts/pushed-ends.ts';
+import { isRefreshOf } from '../../../projections/alerting/alerts/refreshes.ts';
+import { isDone } from '../../../projections/admin/cluster/requests.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { isSameList } from '../../../projections/state/store/collections.ts';
+import { get } from '../../../projections/state/store/table.ts';
 
 /** An identical push within this time is a copy. A later push is a repetition, and renews `updatedAt`. */
 export const COPY_MS = 2_000;

@@ -1,8 +1,8 @@
 /** Declares what the proposer needs from the other parts of a node. */
 
 import type { Batch } from '../../../commands/command.ts';
-import type { Build } from '../../../projections/reducers.ts';
-import type { State } from '../../../projections/state.ts';
+import type { Build } from '../../../projections/state/reducers.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { Input, NodeId } from '../../../raft/types.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock } from '../../ports/system.ts';

@@ -13,7 +13,7 @@ import { ENTRY_BYTES } from '../../../commands/entry-size.ts';
 import type { Observe } from '../../../commands/input/observe.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { decodeCommands, encodeBatch, encodeCommands, joinBatch } from '../../../log/codec.ts';
-import type { FirstAttempts } from '../../../projections/next-commands.ts';
+import type { FirstAttempts } from '../../../projections/decisions/next-commands.ts';
 import type { ConfChange, Effect, Input, NodeId } from '../../../raft/types.ts';
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import { EntryPushes } from './copies.ts';

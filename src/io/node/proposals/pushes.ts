@@ -13,11 +13,11 @@
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/input/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
-import { isNearEnd } from '../../../projections/alerts/pushed-ends.ts';
-import { isRefreshOf, refreshEndOf } from '../../../projections/alerts/refreshes.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { Alert } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { isNearEnd } from '../../../projections/alerting/alerts/pushed-ends.ts';
+import { isRefreshOf, refreshEndOf } from '../../../projections/alerting/alerts/refreshes.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { Alert } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { View } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';

@@ -8,8 +8,8 @@
 
 import { ENTRY_BYTES_MAX } from '../../../log/entry.ts';
 import { isLaterEpoch } from '../../../log/epoch.ts';
-import { UnusableSnapshot } from '../../../projections/tables/snapshot-pages.ts';
-import type { State } from '../../../projections/state.ts';
+import { UnusableSnapshot } from '../../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { Input } from '../../../raft/types.ts';
 import type { Logger } from '../../ports/system.ts';
 import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../ports/snapshots.ts';

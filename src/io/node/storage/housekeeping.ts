@@ -9,9 +9,9 @@
 import { readingsIn, type Batch } from '../../../commands/command.ts';
 import { LogDamaged } from '../../../log/damage.ts';
 import type { Log } from '../../../log/log.ts';
-import { reducerVersionOf } from '../../../projections/reducers.ts';
-import type { State } from '../../../projections/state.ts';
-import { pagesIn } from '../../../projections/store/pages.ts';
+import { reducerVersionOf } from '../../../projections/state/reducers.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { pagesIn } from '../../../projections/state/store/pages.ts';
 import type { ConfigAt } from '../../../raft/types.ts';
 import type { NodeObserver, View } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';

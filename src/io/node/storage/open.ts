@@ -14,7 +14,7 @@ import { readLogIdentity } from '../../../log/recovery.ts';
 import { salvage } from '../../../log/salvage.ts';
 import type { Logger } from '../../ports/system.ts';
 import type { LoadedSnapshot, Manifest, SnapshotStore } from '../../ports/snapshots.ts';
-import type { Build } from '../../../projections/reducers.ts';
+import type { Build } from '../../../projections/state/reducers.ts';
 import { beginCluster, bytesOfHex, restore, START_ANEW, type StartPoint } from './restore.ts';
 
 export interface OpenOptions {

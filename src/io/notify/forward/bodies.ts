@@ -6,8 +6,8 @@
  */
 
 import { withMark, withSender, withVia } from '../../../commands/input/senders.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { alertLink } from '../../lib/alert-link.ts';
 import type { ForwardedAlert, Forwarding } from '../../ports/notifier.ts';
 import { alertTexts } from '../../template/alert-texts.ts';

@@ -6,7 +6,7 @@
  */
 
 import { senderName } from '../../../commands/input/senders.ts';
-import { LEASE_MS_MAX } from '../../../projections/notifications/forwards.ts';
+import { LEASE_MS_MAX } from '../../../projections/alerting/notifications/forwards.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import { runInSlices } from '../../lib/long-work.ts';
 import type { Delivery, DeliveryResult, Forwarding } from '../../ports/notifier.ts';

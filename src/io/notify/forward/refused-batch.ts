@@ -6,7 +6,7 @@
  * number of alerts.
  */
 
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { cutText } from '../../lib/text/cut-labels.ts';
 import type { DeliveryResult } from '../../ports/notifier.ts';
 import {

@@ -1,6 +1,6 @@
 /** The settings of `forward_configs`, which Alertmanager does not have. */
 
-import { FORWARD } from '../../../projections/notifications/forwards.ts';
+import { FORWARD } from '../../../projections/alerting/notifications/forwards.ts';
 import { list, maybe, refuse, url } from '../../schema/fields.ts';
 import { integrationSchema } from '../integration-schema.ts';
 

@@ -3,7 +3,7 @@
  * marked.
  */
 
-import type { Notification } from '../../../projections/state.ts';
+import type { Notification } from '../../../projections/state/state.ts';
 import { unlessEmpty } from '../go-json.ts';
 import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';

@@ -3,22 +3,22 @@
  * channel wants its texts. The other alerts are only counted.
  */
 
-import { senderSummaryOf } from '../../../projections/alerts/machines.ts';
+import { senderSummaryOf } from '../../../projections/alerting/alerts/machines.ts';
 import {
   environmentText,
   hasSpaceFor,
   shortestLineOf,
   statePrefixOf,
   type Medium,
-} from '../../../projections/bundles/problems.ts';
-import { isSilent } from '../../../projections/on-call/urgency.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/alerting/bundles/problems.ts';
+import { isSilent } from '../../../projections/alerting/on-call/urgency.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import {
   BUNDLED_STATES,
   type BundledSet,
   type BundledState,
   type OnCallContext,
-} from '../../../projections/tables/notifications.ts';
+} from '../../../projections/state/tables/notifications.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import { oneLine, sentence } from '../../lib/text/message-words.ts';

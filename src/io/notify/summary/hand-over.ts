@@ -1,10 +1,10 @@
 /** Words the sentence of a shift notice that tells the incoming person which alerts somebody has acknowledged. */
 
-import { escalatesTo } from '../../../projections/on-call/directory.ts';
-import type { NotifiedAlert } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import type { ShiftNotice } from '../../../projections/tables/notifications.ts';
+import { escalatesTo } from '../../../projections/alerting/on-call/directory.ts';
+import type { NotifiedAlert } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import type { ShiftNotice } from '../../../projections/state/tables/notifications.ts';
 import { listingOf, Phrases } from './phrases.ts';
 import { inReadingOrder, type Summarized } from './sections.ts';
 

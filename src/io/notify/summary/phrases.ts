@@ -3,8 +3,8 @@
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
-import type { NotifiedAlert } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { NotifiedAlert } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import {
   CONTEXT_LABELS,
   isOfIntake,

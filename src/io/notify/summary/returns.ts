@@ -1,9 +1,9 @@
 /** Finds the alerts of which a message says that they have returned. */
 
-import type { Notification, NotifiedAlert, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get, pagesOf } from '../../../projections/store/table.ts';
-import { logTimeOf } from '../../../projections/time/client-time.ts';
+import type { Notification, NotifiedAlert, State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get, pagesOf } from '../../../projections/state/store/table.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
 
 /**
  * The search for a reader's earlier messages visits every stored notification. If the state has more notifications than

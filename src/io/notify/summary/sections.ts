@@ -9,13 +9,13 @@ import {
   routeOfGroup,
   routesOfAlert,
   routingOf,
-} from '../../../projections/match/routing.ts';
-import type { NotifiedAlert } from '../../../projections/state.ts';
-import { addToList } from '../../../projections/store/collections.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
-import { logTimeOf } from '../../../projections/time/client-time.ts';
+} from '../../../projections/state/match/routing.ts';
+import type { NotifiedAlert } from '../../../projections/state/state.ts';
+import { addToList } from '../../../projections/state/store/collections.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
 import { endingOf, type Ending } from '../../lib/text/endings.ts';
 import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import type { Delivery } from '../../ports/notifier.ts';

@@ -8,7 +8,7 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import type { Config } from '../../../commands/config/config.ts';
-import { checkOfAlert, levelsOf } from '../../../projections/conditions/check-of-alert.ts';
+import { checkOfAlert, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
 
 /** The usual values of the label `severity`, from the lowest to the highest. */
 const SEVERITIES = (

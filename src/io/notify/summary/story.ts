@@ -4,11 +4,11 @@
  */
 
 import { ACK_ENDED, isAckNotice, isNotice } from '../../../commands/notifications/decisions.ts';
-import { configOf, routeOfGroup, routingOf } from '../../../projections/match/routing.ts';
-import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
-import { groupByInSteps } from '../../../projections/store/collections.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { configOf, routeOfGroup, routingOf } from '../../../projections/state/match/routing.ts';
+import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
+import { groupByInSteps } from '../../../projections/state/store/collections.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { noteLinesOf, type NoteLines } from './notes.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';

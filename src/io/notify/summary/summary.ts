@@ -3,10 +3,10 @@
 import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { sendsMessages } from '../../../projections/notifications/notices.ts';
-import type { Notification, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { FAILURES_ALERT_NAME } from '../../../projections/tables/failures.ts';
+import { sendsMessages } from '../../../projections/alerting/notifications/notices.ts';
+import type { Notification, State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { FAILURES_ALERT_NAME } from '../../../projections/state/tables/failures.ts';
 import { bundleSummaryOf } from './bundle.ts';
 import { NOTE_MIN, withLongestNote } from './notes.ts';
 import { hasAlertWithPolicy } from './paged-alerts.ts';

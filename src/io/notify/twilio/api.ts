@@ -1,6 +1,6 @@
 /** What all requests to Twilio's API share: the URL, the credentials, and the handling of the response. */
 
-import { phoneNumber } from '../../../projections/reload/phone-number.ts';
+import { phoneNumber } from '../../../projections/alerting/reload/phone-number.ts';
 import { basicAuthorization } from '../../http-client/connection.ts';
 import { jsonObject } from '../../lib/text/json-values.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';

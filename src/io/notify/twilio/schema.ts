@@ -11,7 +11,7 @@ import {
   plainText,
   template,
 } from '../integration-schema.ts';
-import { phoneNumber } from '../../../projections/reload/phone-number.ts';
+import { phoneNumber } from '../../../projections/alerting/reload/phone-number.ts';
 
 function phoneNumberHint(text: string): string {
   if (/\d.*[,;+].*\d{6}/.test(text.replace(/[ ().-]/g, ''))) {

@@ -4,7 +4,7 @@
  */
 
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
-import { isGsm, plainSms } from '../../../projections/bundles/sms-alphabet.ts';
+import { isGsm, plainSms } from '../../../projections/alerting/bundles/sms-alphabet.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { fits, withDots, type TextLimit } from '../../lib/text/truncate.ts';

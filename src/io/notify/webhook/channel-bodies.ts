@@ -6,8 +6,8 @@
  */
 
 import { labelPairs, labelValue } from '../../../commands/labels.ts';
-import type { NotifiedAlert } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { NotifiedAlert } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { byPriority } from '../alert-priority.ts';

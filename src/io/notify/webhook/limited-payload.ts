@@ -6,8 +6,8 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
-import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { cutText, valueLengthFor } from '../../lib/text/cut-labels.ts';
 import { byPriority } from '../alert-priority.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

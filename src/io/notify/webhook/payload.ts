@@ -5,8 +5,8 @@
  * an unknown `endsAt`.
  */
 
-import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { BodyReservation } from '../body-memory.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert } from '../../template/data.ts';

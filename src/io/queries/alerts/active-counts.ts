@@ -3,11 +3,11 @@
  * alerts and expired silences for a while.
  */
 
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { isFiring } from '../../../projections/views.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { isFiring } from '../../../projections/views/views.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 
 export function* activeCounts({ now, state }: StateAtTime): Steps<NodeStatusAnswer['active']> {

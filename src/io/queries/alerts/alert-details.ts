@@ -2,53 +2,57 @@
 
 import { labelValue } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { notifiedAlert } from '../../../projections/notifications/contents.ts';
+import { notifiedAlert } from '../../../projections/alerting/notifications/contents.ts';
 import {
   isUnansweredCall,
   type DeliveryView,
-} from '../../../projections/notifications/deliveries.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
+} from '../../../projections/alerting/notifications/deliveries.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
 import {
   configOf,
   integrationsOf,
   ownRoutesOf,
   routeOfGroup,
   routingOf,
-} from '../../../projections/match/routing.ts';
-import { keepsReturning } from '../../../projections/on-call/dips.ts';
-import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
+} from '../../../projections/state/match/routing.ts';
+import { keepsReturning } from '../../../projections/alerting/on-call/dips.ts';
+import { isOccurrenceBefore } from '../../../projections/alerting/on-call/acks.ts';
 import {
   escalatesIn,
   policyOf,
   receiverOfKey,
   recipientOf,
-} from '../../../projections/on-call/directory.ts';
-import { unstaffedPolicyOf } from '../../../projections/on-call/pauses.ts';
-import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { hasAnybody, notifiedBy, stepAfter } from '../../../projections/on-call/step-targets.ts';
-import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
-import { notesOf } from '../../../projections/on-call/work/notes.ts';
-import { isAlertStale } from '../../../projections/prometheus/stale.ts';
-import { valueOf } from '../../../projections/series/values.ts';
-import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import type { Escalation } from '../../../projections/tables/groups.ts';
-import { isFiring, textsOf } from '../../../projections/views.ts';
+} from '../../../projections/alerting/on-call/directory.ts';
+import { unstaffedPolicyOf } from '../../../projections/alerting/on-call/pauses.ts';
+import { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import {
+  hasAnybody,
+  notifiedBy,
+  stepAfter,
+} from '../../../projections/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '../../../projections/alerting/on-call/work/catch-alls.ts';
+import { notesOf } from '../../../projections/alerting/on-call/work/notes.ts';
+import { isAlertStale } from '../../../projections/decisions/stale-rule-alerts.ts';
+import { valueOf } from '../../../projections/alerting/alerts/values.ts';
+import type { Alert, Group, Notification, State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import type { Escalation } from '../../../projections/state/tables/groups.ts';
+import { isFiring, textsOf } from '../../../projections/views/views.ts';
 import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
 import { describeBreach } from '../../lib/text/breach-text.ts';
 import { failureReason } from '../../lib/text/failure-text.ts';
 import { problemOf, type Problem } from '../../lib/text/problem-text.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { ackInForce } from '../on-call/acks.ts';
-import { NoDataFinder } from '../../../projections/census/no-data.ts';
+import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
 import { policiesOf, teamsOfAlert } from './alert-teams.ts';
 import { canClose } from './closing.ts';
 import { findingJson, ReachFinder } from './reach.ts';
-import { intakeOriginOf } from '../../../projections/life-cycle/shared-alerts.ts';
+import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
 
 type EscalationDetails = NonNullable<AlertDetails['escalation']>;
 

@@ -4,10 +4,10 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { TopN } from '../top-n.ts';
 

@@ -1,9 +1,9 @@
 /** Pending and deferred alerts of every kind, as the API shows them. */
 
 import { fingerprint, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/state.ts';
-import type { First, Steps } from '../../../projections/store/steps.ts';
-import { pendingAlerts, type PendingView } from '../../../projections/views.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { First, Steps } from '../../../projections/state/store/steps.ts';
+import { pendingAlerts, type PendingView } from '../../../projections/views/views.ts';
 import type { PendingAlert } from '../../api/notifications.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { waitingText } from '../wording/waiting.ts';

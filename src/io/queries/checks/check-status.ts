@@ -12,22 +12,22 @@ import {
   type AlertTally,
   type AnyCheck,
   type SeriesCounts,
-} from '../../../projections/census/checks.ts';
-import type { Note } from '../../../projections/census/notes.ts';
+} from '../../../projections/sources/conditions/check-census.ts';
+import type { Note } from '../../../projections/views/census/notes.ts';
 import {
   instanceCountOf,
   unknownCountOf,
   unknownCounts,
   type UnknownInstances,
   type UnknownTally,
-} from '../../../projections/census/unknown.ts';
-import type { CompiledExpressionCheck } from '../../../projections/conditions/compiled-checks.ts';
-import { withoutExclusions } from '../../../projections/match/exclusions.ts';
-import type { Glob } from '../../../projections/match/glob.ts';
-import { seriesTotal } from '../../../projections/series/series-ids.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/views/census/unknown.ts';
+import type { CompiledExpressionCheck } from '../../../projections/sources/conditions/compiled-checks.ts';
+import { withoutExclusions } from '../../../projections/state/match/exclusions.ts';
+import type { Glob } from '../../../projections/state/match/glob.ts';
+import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { CheckStatus, UnmatchedInput } from '../../api/definitions.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { Evaluator, instanceName } from './evaluations.ts';

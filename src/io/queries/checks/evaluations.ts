@@ -6,8 +6,8 @@
  */
 
 import { fingerprint, labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
-import { checksByName } from '../../../projections/census/checks.ts';
-import { waitsForPoint } from '../../../projections/census/notes.ts';
+import { checksByName } from '../../../projections/sources/conditions/check-census.ts';
+import { waitsForPoint } from '../../../projections/views/census/notes.ts';
 import {
   isNamedEvaluated,
   isSeriesEvaluated,
@@ -15,35 +15,35 @@ import {
   levelStatuses,
   mostUrgent,
   type InstanceStatus,
-} from '../../../projections/census/statuses.ts';
+} from '../../../projections/views/census/statuses.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
-} from '../../../projections/conditions/compiled-checks.ts';
-import { firesAtOf } from '../../../projections/conditions/levels.ts';
-import { engineOf } from '../../../projections/conditions/engines.ts';
-import { instanceKey } from '../../../projections/conditions/instance-rows.ts';
+} from '../../../projections/sources/conditions/compiled-checks.ts';
+import { firesAtOf } from '../../../projections/sources/conditions/levels.ts';
+import { engineOf } from '../../../projections/sources/conditions/engines.ts';
+import { instanceKey } from '../../../projections/sources/conditions/instance-rows.ts';
 import {
   rowsOfState,
   seriesOfInputs,
   type ConditionRows,
   type SharedResults,
-} from '../../../projections/conditions/instance-series.ts';
-import { evaluationAt, type InstanceView } from '../../../projections/conditions/views.ts';
-import type { Evaluation } from '../../../projections/conditions/evaluation.ts';
+} from '../../../projections/sources/conditions/instance-series.ts';
+import { evaluationAt, type InstanceView } from '../../../projections/views/conditions/views.ts';
+import type { Evaluation } from '../../../projections/sources/conditions/evaluation.ts';
 import {
   NEVER,
   READ_AT,
   READ_AT_LOG_TIME,
   READING,
   type Samples,
-} from '../../../projections/windows/samples.ts';
-import { limitReached } from '../../../projections/alerts/deferrals.ts';
-import { endOfWait, listeningTime } from '../../../projections/time/gaps.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import { firstOf, type Steps } from '../../../projections/store/steps.ts';
-import { labelsObject } from '../../../projections/views.ts';
+} from '../../../projections/sources/windows/samples.ts';
+import { limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
+import { endOfWait, listeningTime } from '../../../projections/state/time/gaps.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import { firstOf, type Steps } from '../../../projections/state/store/steps.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import type { EvaluationAnswer, InstanceState } from '../../api/evaluations.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';

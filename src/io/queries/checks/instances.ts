@@ -1,29 +1,33 @@
 /** Lists the series or instances of a check, most urgent first, with an offset and a limit. */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import type { AnyCheck } from '../../../projections/census/checks.ts';
-import { namedInstancesOf, InstanceStatuses } from '../../../projections/census/unknown.ts';
+import type { AnyCheck } from '../../../projections/sources/conditions/check-census.ts';
+import { namedInstancesOf, InstanceStatuses } from '../../../projections/views/census/unknown.ts';
 import {
   isUnknown,
   INSTANCE_STATUSES,
   type InstanceStatus,
-} from '../../../projections/census/statuses.ts';
+} from '../../../projections/views/census/statuses.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
-} from '../../../projections/conditions/compiled-checks.ts';
-import type { InstanceView } from '../../../projections/conditions/views.ts';
-import { alertLabels, inBreach, type CompiledCheck } from '../../../projections/match/checks.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { limitReached } from '../../../projections/alerts/deferrals.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { firesAt } from '../../../projections/time/gaps.ts';
-import { valueOfBreach } from '../../../projections/series/values.ts';
-import type { State } from '../../../projections/state.ts';
-import { idAt, pagesIn, rowAt } from '../../../projections/store/pages.ts';
-import type { First, Steps } from '../../../projections/store/steps.ts';
-import { breachOf } from '../../../projections/tables/series.ts';
-import { labelsObject } from '../../../projections/views.ts';
+} from '../../../projections/sources/conditions/compiled-checks.ts';
+import type { InstanceView } from '../../../projections/views/conditions/views.ts';
+import {
+  alertLabels,
+  inBreach,
+  type CompiledCheck,
+} from '../../../projections/state/match/checks.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import { limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { firesAt } from '../../../projections/state/time/gaps.ts';
+import { valueOfBreach } from '../../../projections/alerting/alerts/values.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { idAt, pagesIn, rowAt } from '../../../projections/state/store/pages.ts';
+import type { First, Steps } from '../../../projections/state/store/steps.ts';
+import { breachOf } from '../../../projections/state/tables/series.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { waitingText } from '../wording/waiting.ts';

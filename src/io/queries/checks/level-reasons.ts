@@ -1,11 +1,11 @@
 /** Explains in words why the alert of one level of an expression check fires, waits, or does not fire. */
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import type { OpenCause } from '../../../projections/conditions/evaluation.ts';
-import { resultOfLevel } from '../../../projections/conditions/levels.ts';
-import { inBreach } from '../../../projections/match/checks.ts';
-import type { LevelAlert } from '../../../projections/tables/conditions.ts';
-import type { AlertLimit } from '../../../projections/transitions.ts';
+import type { OpenCause } from '../../../projections/sources/conditions/evaluation.ts';
+import { resultOfLevel } from '../../../projections/sources/conditions/levels.ts';
+import { inBreach } from '../../../projections/state/match/checks.ts';
+import type { LevelAlert } from '../../../projections/state/tables/conditions.ts';
+import type { AlertLimit } from '../../../projections/state/transitions.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { waitingText } from '../wording/waiting.ts';

@@ -3,12 +3,12 @@
  * no access to that state.
  */
 
-import { changedLists, fileConfigOf, withLists } from '../../../projections/definitions/lists.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { changedLists, fileConfigOf, withLists } from '../../../projections/state/config/lists.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import {
   patternsOf,
   PREVIEW_LIMITS,

@@ -5,11 +5,11 @@
  * changed.
  */
 
-import { globMatches, type Glob } from '../../../projections/match/glob.ts';
-import type { State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { idAt, pagesIn, type Page } from '../../../projections/store/pages.ts';
-import type { First, Steps } from '../../../projections/store/steps.ts';
+import { globMatches, type Glob } from '../../../projections/state/match/glob.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { idAt, pagesIn, type Page } from '../../../projections/state/store/pages.ts';
+import type { First, Steps } from '../../../projections/state/store/steps.ts';
 import { TopN } from '../top-n.ts';
 import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 

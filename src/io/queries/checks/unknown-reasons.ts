@@ -1,10 +1,14 @@
 /** Explains in words why the state of an instance of a check is unknown. */
 
-import { editOf, type UnknownCause } from '../../../projections/census/statuses.ts';
-import type { CompiledCheck } from '../../../projections/match/checks.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import { NOT_READ, readTimeOf, staleAfterOf } from '../../../projections/series/read-times.ts';
-import type { State } from '../../../projections/state.ts';
+import { editOf, type UnknownCause } from '../../../projections/views/census/statuses.ts';
+import type { CompiledCheck } from '../../../projections/state/match/checks.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import {
+  NOT_READ,
+  readTimeOf,
+  staleAfterOf,
+} from '../../../projections/sources/series/read-times.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 

@@ -8,32 +8,35 @@
 
 import { integrationKey } from '../../../commands/config/config.ts';
 import { causesByField, causeText } from '../../../commands/notifications/causes.ts';
-import { isShortOfRecover } from '../../../projections/match/checks.ts';
-import { addToList } from '../../../projections/store/collections.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { logTimeOf } from '../../../projections/time/client-time.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { repeatsAt } from '../../../projections/decide.ts';
+import { isShortOfRecover } from '../../../projections/state/match/checks.ts';
+import { addToList } from '../../../projections/state/store/collections.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { repeatsAt } from '../../../projections/decisions/decide.ts';
 import {
   configOf,
   integrationsOf,
   routeOfGroup,
   routingOf,
-} from '../../../projections/match/routing.ts';
+} from '../../../projections/state/match/routing.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../commands/labels.ts';
-import { recordedKeys } from '../../../projections/on-call/announced.ts';
-import { receiverOfKey } from '../../../projections/on-call/directory.ts';
-import { isAlertStale } from '../../../projections/prometheus/stale.ts';
-import { hasReached, isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
+import { recordedKeys } from '../../../projections/alerting/on-call/announced.ts';
+import { receiverOfKey } from '../../../projections/alerting/on-call/directory.ts';
+import { isAlertStale } from '../../../projections/decisions/stale-rule-alerts.ts';
+import {
+  hasReached,
+  isUnconfirmedAlert,
+} from '../../../projections/alerting/notifications/followed.ts';
 import { limitsOf } from '../checks/formula-text.ts';
 import { notifiedAndTried } from '../on-call/acks.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
-import { firstOf, type First, type Steps } from '../../../projections/store/steps.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { alertView, isFiring, labelsObject } from '../../../projections/views.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { Alert, Group, Notification, State } from '../../../projections/state/state.ts';
+import { firstOf, type First, type Steps } from '../../../projections/state/store/steps.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import { alertView, isFiring, labelsObject } from '../../../projections/views/views.ts';
 import {
   blockerText,
   shortBlockerText,
@@ -61,7 +64,7 @@ import { retainedHistory } from './retained-history.ts';
 import { byDecision, notificationJson } from '../notifications/notification-rows.ts';
 import { numberText } from '../../lib/text/evaluation-text.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
-import { NoDataFinder } from '../../../projections/census/no-data.ts';
+import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
 
 /** The most alerts in one explanation. If more are selected, the answer has `truncated: true`. */
 const EXPLAINED_ALERTS_MAX = 100;

@@ -4,14 +4,18 @@
  */
 
 import type { Matcher } from '../../../commands/matchers.ts';
-import { checksByName, inputsOf, type AnyCheck } from '../../../projections/census/checks.ts';
-import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import { intakesOf } from '../../../projections/intakes/definitions.ts';
-import { exclusionOf } from '../../../projections/match/exclusions.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { ruleIndexOf } from '../../../projections/prometheus/definitions.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import {
+  checksByName,
+  inputsOf,
+  type AnyCheck,
+} from '../../../projections/sources/conditions/check-census.ts';
+import { heartbeatsOf } from '../../../projections/sources/heartbeats/definitions.ts';
+import { intakesOf } from '../../../projections/state/config/intakes.ts';
+import { exclusionOf } from '../../../projections/state/match/exclusions.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { ruleIndexOf } from '../../../projections/sources/prometheus/definitions.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { nearestName } from '../../lib/text/edit-distance.ts';

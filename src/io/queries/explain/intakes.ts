@@ -2,13 +2,13 @@
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { intakesOf, openAlertKey } from '../../../projections/intakes/definitions.ts';
-import { expiryOf } from '../../../projections/intakes/open-alerts.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { Origin } from '../../../projections/tables/alerts.ts';
-import type { LastEvent } from '../../../projections/tables/intakes.ts';
+import { intakesOf, openAlertKey } from '../../../projections/state/config/intakes.ts';
+import { expiryOf } from '../../../projections/sources/intakes/open-alerts.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { Origin } from '../../../projections/state/tables/alerts.ts';
+import type { LastEvent } from '../../../projections/state/tables/intakes.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { nearestName } from '../../lib/text/edit-distance.ts';
 import { durationText } from '../../lib/time/durations.ts';

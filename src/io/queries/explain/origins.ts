@@ -2,20 +2,23 @@
 
 import type { Condition } from '../../../commands/config/config.ts';
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
-import { checksByName } from '../../../projections/census/checks.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
-import { ruleIndexOf, type ConfiguredRule } from '../../../projections/prometheus/definitions.ts';
-import { awaitsEvaluation, ruleStatus } from '../../../projections/prometheus/views.ts';
-import { valueOf } from '../../../projections/series/values.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { checksByName } from '../../../projections/sources/conditions/check-census.ts';
+import { alertLabels } from '../../../projections/state/match/checks.ts';
+import {
+  ruleIndexOf,
+  type ConfiguredRule,
+} from '../../../projections/sources/prometheus/definitions.ts';
+import { awaitsEvaluation, ruleStatus } from '../../../projections/views/prometheus/views.ts';
+import { valueOf } from '../../../projections/alerting/alerts/values.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import type { ExplainedAlert } from '../../api/notifications.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { limitsOf } from '../checks/formula-text.ts';
 import { heartbeatStatus } from '../sources/heartbeats.ts';
-import { gapSummary } from '../../../projections/on-call/schedules/gap-alert.ts';
+import { gapSummary } from '../../../projections/alerting/on-call/schedules/gap-alert.ts';
 import { intakeAlertText } from './intakes.ts';
 import { senderText } from '../shards/senders.ts';
 

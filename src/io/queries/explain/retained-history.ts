@@ -3,12 +3,12 @@
  * stay in the log. An answer must say so, because an empty list would otherwise suggest that nothing fired.
  */
 
-import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
+import { RESOLVED_KEEP_MS } from '../../../projections/alerting/alerts/alerts.ts';
 import {
   FINAL_KEEP_MS,
   notificationsKnownSince,
-} from '../../../projections/notifications/notifications.ts';
-import type { State } from '../../../projections/state.ts';
+} from '../../../projections/alerting/notifications/notifications.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { selectorText, type AlertSelector } from './alert-selector.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { shellQuoted } from '../../lib/text/text.ts';

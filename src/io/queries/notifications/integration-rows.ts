@@ -1,9 +1,9 @@
 /** Summarizes the deliveries of each integration, from the notifications that are still in the state. */
 
-import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
-import type { Notification, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
+import { deliveriesInSteps } from '../../../projections/alerting/notifications/deliveries.ts';
+import type { Notification, State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
 import type { IntegrationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 

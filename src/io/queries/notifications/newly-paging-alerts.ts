@@ -1,23 +1,23 @@
 /** Finds the firing alerts for which saving a subscription would begin an escalation. */
 
 import { labelValue } from '../../../commands/labels.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
 import {
   configOf,
   routesOfAlert,
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../projections/match/routing.ts';
-import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
-import type { Alert } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { isFiring } from '../../../projections/views.ts';
+} from '../../../projections/state/match/routing.ts';
+import { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { CatchAlls } from '../../../projections/alerting/on-call/work/catch-alls.ts';
+import type { Alert } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { isFiring } from '../../../projections/views/views.ts';
 
 /** The search ends when it has found this many names. */
 const NAMES_MAX = 20;

@@ -2,10 +2,10 @@
  * Notifications as Tocsin's own API shows them: receiver, reason and result.
  */
 
-import type { Notification, NotificationStatus, State } from '../../../projections/state.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import type { Notification, NotificationStatus, State } from '../../../projections/state/state.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { endingsOf } from '../wording/endings.ts';

@@ -3,10 +3,10 @@
 import type { Config } from '../../../commands/config/config.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { fileConfigOf } from '../../../projections/definitions/lists.ts';
-import { teamOf } from '../../../projections/definitions/teams.ts';
-import { nodesOfOwner } from '../../../projections/match/defined-nodes.ts';
-import { sourceOfRoute } from '../../../projections/match/own-routes.ts';
+import { fileConfigOf } from '../../../projections/state/config/lists.ts';
+import { teamOf } from '../../../projections/admin/definitions/teams.ts';
+import { nodesOfOwner } from '../../../projections/state/match/defined-nodes.ts';
+import { sourceOfRoute } from '../../../projections/state/match/own-routes.ts';
 import {
   configOf,
   groupOf,
@@ -14,17 +14,17 @@ import {
   routingInSteps,
   type RouteNode,
   type Routing,
-} from '../../../projections/match/routing.ts';
-import { yieldsOf } from '../../../projections/match/subscriptions.ts';
-import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
-import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { targetsOf } from '../../../projections/on-call/step-targets.ts';
-import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { labelsObject } from '../../../projections/views.ts';
+} from '../../../projections/state/match/routing.ts';
+import { yieldsOf } from '../../../projections/state/match/subscriptions.ts';
+import { deliveriesInSteps } from '../../../projections/alerting/notifications/deliveries.ts';
+import { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { targetsOf } from '../../../projections/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '../../../projections/alerting/on-call/work/catch-alls.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import type { FailingIntegration } from '../../api/alert-details.ts';
 import {
   ROUTES_LISTED_MAX,

@@ -6,12 +6,16 @@
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import type { DraftRouting } from '../../../projections/match/draft-subscriptions.ts';
-import { exampleAlert, matchersTo } from '../../../projections/match/example-alerts.ts';
-import { sourceOfRoute } from '../../../projections/match/own-routes.ts';
-import { integrationsOf, routesOf, type RouteNode } from '../../../projections/match/routing.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import type { DraftRouting } from '../../../projections/state/match/draft-subscriptions.ts';
+import { exampleAlert, matchersTo } from '../../../projections/state/match/example-alerts.ts';
+import { sourceOfRoute } from '../../../projections/state/match/own-routes.ts';
+import {
+  integrationsOf,
+  routesOf,
+  type RouteNode,
+} from '../../../projections/state/match/routing.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import type { SubscriptionPreview } from '../../api/routing.ts';
 import { droppedSeverities, isMereSignal, severityOfLabels } from '../alerts/intended-drops.ts';
 

@@ -8,24 +8,24 @@
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
 import {
   routingWithDrafts,
   type DraftSubscription,
-} from '../../../projections/match/draft-subscriptions.ts';
-import { hasSubscription, yieldsOf } from '../../../projections/match/subscriptions.ts';
-import { configOf, routesOf, type RouteNode } from '../../../projections/match/routing.ts';
-import { policyOf } from '../../../projections/on-call/directory.ts';
-import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { notifiedBy, stepAfter } from '../../../projections/on-call/step-targets.ts';
-import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { mutingIntervalsOf } from '../../../projections/suppressors/muting.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { isFiring, labelsObject } from '../../../projections/views.ts';
+} from '../../../projections/state/match/draft-subscriptions.ts';
+import { hasSubscription, yieldsOf } from '../../../projections/state/match/subscriptions.ts';
+import { configOf, routesOf, type RouteNode } from '../../../projections/state/match/routing.ts';
+import { policyOf } from '../../../projections/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { notifiedBy, stepAfter } from '../../../projections/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '../../../projections/alerting/on-call/work/catch-alls.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { mutingIntervalsOf } from '../../../projections/alerting/suppressors/muting.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { isFiring, labelsObject } from '../../../projections/views/views.ts';
 import type { OfferedLabel, SubscriptionPreview } from '../../api/routing.ts';
 import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { timeText } from '../../lib/time/time-text.ts';

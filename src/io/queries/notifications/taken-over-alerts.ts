@@ -3,13 +3,13 @@
 import {
   routingWithDrafts,
   type DraftSubscription,
-} from '../../../projections/match/draft-subscriptions.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { configOf, ownRoutesOf, routingOf } from '../../../projections/match/routing.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { isFiring } from '../../../projections/views.ts';
+} from '../../../projections/state/match/draft-subscriptions.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { configOf, ownRoutesOf, routingOf } from '../../../projections/state/match/routing.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { isFiring } from '../../../projections/views/views.ts';
 
 /** `now` is a log time. An alert that a catch-all yields already does not count. */
 export function* countTakenOverAlerts(

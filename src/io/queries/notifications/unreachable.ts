@@ -1,12 +1,12 @@
 /** Lists the people and receivers that have a channel with an obstacle, and says what is wrong and what to do. */
 
 import { integrationKey } from '../../../commands/config/config.ts';
-import { countsAsFailing } from '../../../projections/notifications/deliveries.ts';
-import { obstaclesOf } from '../../../projections/notifications/obstacles.ts';
-import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { countsAsFailing } from '../../../projections/alerting/notifications/deliveries.ts';
+import { obstaclesOf } from '../../../projections/alerting/notifications/obstacles.ts';
+import type { Roster } from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { Unreachable } from '../../api/unreachable.ts';
 import { obstacleWords } from '../../lib/text/obstacle-text.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';

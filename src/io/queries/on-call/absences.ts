@@ -3,15 +3,23 @@
 import type { Config } from '../../../commands/config/config.ts';
 import { ABSENCES, type Absence } from '../../../commands/on-call/overrides.ts';
 import { peopleInRotations, type OnCallSchedule } from '../../../commands/on-call/schedules.ts';
-import { directoryOf, isPersonIn } from '../../../projections/on-call/directory.ts';
+import { directoryOf, isPersonIn } from '../../../projections/alerting/on-call/directory.ts';
 import {
   overlaps,
   type StoredOverrides,
-} from '../../../projections/on-call/schedules/overrides.ts';
-import { listShifts, rosterOf, type Shift } from '../../../projections/on-call/schedules/shifts.ts';
-import { Covers, Moment, type Span } from '../../../projections/on-call/schedules/stand-ins.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import type { Override } from '../../../projections/tables/on-call/overrides.ts';
+} from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import {
+  listShifts,
+  rosterOf,
+  type Shift,
+} from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import {
+  Covers,
+  Moment,
+  type Span,
+} from '../../../projections/alerting/on-call/schedules/stand-ins.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Override } from '../../../projections/state/tables/on-call/overrides.ts';
 import type { ListedAbsence } from '../../api/schedules.ts';
 import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';

@@ -2,20 +2,20 @@
 
 import type { Reach } from '../../../commands/notifications/decisions.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { hasReached } from '../../../projections/notifications/followed.ts';
-import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
-import { isInDip, suspendedAck } from '../../../projections/on-call/dips.ts';
-import { policyOfGroup, receiverOfKey } from '../../../projections/on-call/directory.ts';
-import type { Alert, AlertingState, Group, State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import type { Ack } from '../../../projections/tables/on-call/acks.ts';
-import type { Escalation } from '../../../projections/tables/groups.ts';
-import { isFiring, labelsObject } from '../../../projections/views.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { hasReached } from '../../../projections/alerting/notifications/followed.ts';
+import { isOccurrenceBefore } from '../../../projections/alerting/on-call/acks.ts';
+import { isInDip, suspendedAck } from '../../../projections/alerting/on-call/dips.ts';
+import { policyOfGroup, receiverOfKey } from '../../../projections/alerting/on-call/directory.ts';
+import type { Alert, AlertingState, Group, State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import type { Ack } from '../../../projections/state/tables/on-call/acks.ts';
+import type { Escalation } from '../../../projections/state/tables/groups.ts';
+import { isFiring, labelsObject } from '../../../projections/views/views.ts';
 import type { AckAnswer, EscalationAnswer } from '../../api/acks.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 

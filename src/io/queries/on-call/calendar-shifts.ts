@@ -6,7 +6,7 @@
  * whoever else comes or goes.
  */
 
-import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '../../../projections/alerting/on-call/schedules/schedules.ts';
 import {
   isSameShift,
   partsOf,
@@ -14,8 +14,8 @@ import {
   uncutStart,
   type Roster,
   type Shift,
-} from '../../../projections/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 
 /** How far a feed reaches into the past. */

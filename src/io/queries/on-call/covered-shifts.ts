@@ -9,10 +9,10 @@ import {
   uncutStart,
   type Roster,
   type Shift,
-} from '../../../projections/on-call/schedules/shifts.ts';
-import type { Span } from '../../../projections/on-call/schedules/stand-ins.ts';
-import { isSameList } from '../../../projections/store/collections.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import type { Span } from '../../../projections/alerting/on-call/schedules/stand-ins.ts';
+import { isSameList } from '../../../projections/state/store/collections.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import type { Period } from './replacement.ts';

@@ -11,8 +11,11 @@ import {
   type Rotation,
   type Turn,
 } from '../../../commands/on-call/schedules.ts';
-import { peopleOfShift, shiftNumber } from '../../../projections/on-call/schedules/schedules.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import {
+  peopleOfShift,
+  shiftNumber,
+} from '../../../projections/alerting/on-call/schedules/schedules.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { endOfShift, isInChain, localTimeText } from './moved-shifts.ts';
 
 export interface Deferral {

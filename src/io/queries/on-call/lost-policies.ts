@@ -4,10 +4,13 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { allRoutes, configOf, routingOf } from '../../../projections/match/routing.ts';
-import { directoryOf, policiesOfCriticalAlert } from '../../../projections/on-call/directory.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { allRoutes, configOf, routingOf } from '../../../projections/state/match/routing.ts';
+import {
+  directoryOf,
+  policiesOfCriticalAlert,
+} from '../../../projections/alerting/on-call/directory.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { listText } from '../../lib/text/message-words.ts';
 import { NAMED_MAX } from './moved-shifts.ts';
 

@@ -15,15 +15,15 @@ import {
   latestLocalTime,
   peopleOfRotations,
   shiftNumber,
-} from '../../../projections/on-call/schedules/schedules.ts';
+} from '../../../projections/alerting/on-call/schedules/schedules.ts';
 import {
   newName,
   NOTHING_CHANGED,
   pairingOf,
   type Pairing,
-} from '../../../projections/reload/pairing.ts';
-import { isSameList } from '../../../projections/store/collections.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/alerting/reload/pairing.ts';
+import { isSameList } from '../../../projections/state/store/collections.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { MovedShift } from '../../api/forms.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 

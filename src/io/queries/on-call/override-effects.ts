@@ -1,15 +1,15 @@
 /** Finds what a new override does besides putting its people on call, and words the warnings about that. */
 
-import { namesText } from '../../../projections/on-call/schedules/names-text.ts';
-import type { StoredOverrides } from '../../../projections/on-call/schedules/overrides.ts';
+import { namesText } from '../../../projections/alerting/on-call/schedules/names-text.ts';
+import type { StoredOverrides } from '../../../projections/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   partsOf,
   RANGE_DAYS_MAX,
   SEARCHED_PARTS_MAX,
   type Roster,
-} from '../../../projections/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { AddedOverride } from '../../api/schedules.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { absencesDuring, awayText, comingAbsences } from './absences.ts';

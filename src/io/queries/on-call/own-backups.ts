@@ -4,17 +4,20 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
-import { namesText } from '../../../projections/on-call/schedules/names-text.ts';
-import { listShifts, RANGE_DAYS_MAX } from '../../../projections/on-call/schedules/shifts.ts';
-import { newName, pairingOf } from '../../../projections/reload/pairing.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
+import { namesText } from '../../../projections/alerting/on-call/schedules/names-text.ts';
+import {
+  listShifts,
+  RANGE_DAYS_MAX,
+} from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import { newName, pairingOf } from '../../../projections/alerting/reload/pairing.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { BackupOffer } from '../../api/schedules.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import type { Period } from './replacement.ts';
 import { rostersIn, type RosterOf } from './resulting-shifts.ts';
-import { isSameData } from '../../../projections/store/collections.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 
 /** The most warnings about one change. More would hide the other warnings. */
 const WARNINGS_MAX = 8;

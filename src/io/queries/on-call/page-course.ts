@@ -1,10 +1,10 @@
 /** Says whom a new page by hand notifies at once, and whom next if nobody acknowledges it. */
 
-import { configOf } from '../../../projections/match/routing.ts';
-import { policyOf } from '../../../projections/on-call/directory.ts';
-import type { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { reachableIn, skipsWait } from '../../../projections/on-call/step-targets.ts';
-import type { State } from '../../../projections/state.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import { policyOf } from '../../../projections/alerting/on-call/directory.ts';
+import type { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { reachableIn, skipsWait } from '../../../projections/alerting/on-call/step-targets.ts';
+import type { State } from '../../../projections/state/state.ts';
 import type { PageCourse } from '../../api/pages.ts';
 import { listText } from '../../lib/text/message-words.ts';
 import { durationText, SECOND_MS } from '../../lib/time/durations.ts';

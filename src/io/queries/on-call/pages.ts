@@ -1,16 +1,16 @@
 /** Queries of pages by hand. */
 
 import { labelValue } from '../../../commands/labels.ts';
-import { teamOf, teamsOfPerson } from '../../../projections/definitions/teams.ts';
-import { routingOf } from '../../../projections/match/routing.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
-import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import type { State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { isFiring, labelsObject } from '../../../projections/views.ts';
+import { teamOf, teamsOfPerson } from '../../../projections/admin/definitions/teams.ts';
+import { routingOf } from '../../../projections/state/match/routing.ts';
+import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { isFiring, labelsObject } from '../../../projections/views/views.ts';
 import type { PageAnswer, PageList } from '../../api/pages.ts';
 import { nextSteps } from './next-steps.ts';
 import { pageCourse } from './page-course.ts';

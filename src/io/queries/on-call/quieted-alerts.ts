@@ -3,10 +3,14 @@
  * policy, their urgency has fallen, or the person who has acknowledged them has left the configuration.
  */
 
-import { canEscalate, hasPerson, policyOfGroup } from '../../../projections/on-call/directory.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import {
+  canEscalate,
+  hasPerson,
+  policyOfGroup,
+} from '../../../projections/alerting/on-call/directory.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { alertsText } from '../wording/names.ts';
 

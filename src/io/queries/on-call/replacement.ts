@@ -5,9 +5,9 @@
  * and a new override must begin whenever those colleagues change.
  */
 
-import type { Shift } from '../../../projections/on-call/schedules/shifts.ts';
-import { isSameList } from '../../../projections/store/collections.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Shift } from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import { isSameList } from '../../../projections/state/store/collections.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 
 export type Period = Pick<Shift, 'people' | 'startsAt' | 'endsAt'>;
 

@@ -2,15 +2,15 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import { withRenamedOverridePeople } from '../../../commands/on-call/overrides.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
-import type { StoredOverrides } from '../../../projections/on-call/schedules/overrides.ts';
+import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
+import type { StoredOverrides } from '../../../projections/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   rosterOf as rosterIn,
   type Roster,
-} from '../../../projections/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import type { Override } from '../../../projections/tables/on-call/overrides.ts';
+} from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Override } from '../../../projections/state/tables/on-call/overrides.ts';
 import type { ResultingCalendar } from '../../api/people/absences.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { shiftJson } from './schedules.ts';

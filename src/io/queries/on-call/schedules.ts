@@ -3,9 +3,9 @@
 import type { Config } from '../../../commands/config/config.ts';
 import { overridePeopleFields, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
-import { isPersonIn } from '../../../projections/on-call/directory.ts';
-import { coveredOverridesOf } from '../../../projections/on-call/schedules/overrides.ts';
-import { isOverrideInEffect } from '../../../projections/on-call/schedules/schedules.ts';
+import { isPersonIn } from '../../../projections/alerting/on-call/directory.ts';
+import { coveredOverridesOf } from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { isOverrideInEffect } from '../../../projections/alerting/on-call/schedules/schedules.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
@@ -14,11 +14,11 @@ import {
   partsOf,
   type Roster,
   type Shift,
-} from '../../../projections/on-call/schedules/shifts.ts';
-import { absentPerson } from '../../../projections/on-call/schedules/stand-ins.ts';
-import { isSameList } from '../../../projections/store/collections.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import type { Override } from '../../../projections/tables/on-call/overrides.ts';
+} from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import { absentPerson } from '../../../projections/alerting/on-call/schedules/stand-ins.ts';
+import { isSameList } from '../../../projections/state/store/collections.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Override } from '../../../projections/state/tables/on-call/overrides.ts';
 import type {
   ListedOverride,
   ListedShift,

@@ -13,16 +13,16 @@ import {
   capturesOf,
   levelsOf,
   type AnyCheck,
-} from '../../../projections/conditions/check-of-alert.ts';
-import { titleOf } from '../../../projections/definitions/references.ts';
-import { matches } from '../../../projections/match/matching.ts';
-import { configOf, ownerOf } from '../../../projections/match/routing.ts';
-import { gapLabels } from '../../../projections/on-call/schedules/gap-alert.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+} from '../../../projections/views/conditions/check-of-alert.ts';
+import { titleOf } from '../../../projections/admin/definitions/references.ts';
+import { matches } from '../../../projections/state/match/matching.ts';
+import { configOf, ownerOf } from '../../../projections/state/match/routing.ts';
+import { gapLabels } from '../../../projections/alerting/on-call/schedules/gap-alert.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import type { Findings } from './findings.ts';
 

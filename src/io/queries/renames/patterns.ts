@@ -2,16 +2,19 @@
 
 import type { Config, Monitor } from '../../../commands/config/config.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { allChecks, isPlain } from '../../../projections/conditions/check-of-alert.ts';
-import { namedPattern, singlePattern } from '../../../projections/conditions/input-patterns.ts';
-import { titleOf } from '../../../projections/definitions/references.ts';
-import { globMatches, type Glob } from '../../../projections/match/glob.ts';
-import { configOf } from '../../../projections/match/routing.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowsOf } from '../../../projections/store/pages.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import { allChecks, isPlain } from '../../../projections/views/conditions/check-of-alert.ts';
+import {
+  namedPattern,
+  singlePattern,
+} from '../../../projections/sources/conditions/input-patterns.ts';
+import { titleOf } from '../../../projections/admin/definitions/references.ts';
+import { globMatches, type Glob } from '../../../projections/state/match/glob.ts';
+import { configOf } from '../../../projections/state/match/routing.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowsOf } from '../../../projections/state/store/pages.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import type { Findings } from './findings.ts';
 import type { LabelChange } from './matchers.ts';
 

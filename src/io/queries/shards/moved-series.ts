@@ -10,13 +10,13 @@ import {
   HAND_OVER_MAX,
   type MovedSeries,
 } from '../../../commands/input/senders.ts';
-import { owns } from '../../../projections/match/ownership.ts';
-import { isHeld } from '../../../projections/alerts/holds.ts';
-import { settledMs } from '../../../projections/senders/moves.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { owns } from '../../../projections/state/match/ownership.ts';
+import { isHeld } from '../../../projections/alerting/alerts/holds.ts';
+import { settledMs } from '../../../projections/alerting/alerts/shard-moves.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import type { Announcement, MovedAnswer } from '../../ports/announcement.ts';
 import type { View } from '../../ports/node.ts';
 

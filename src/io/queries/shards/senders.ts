@@ -2,10 +2,10 @@
 
 import { byCodePoint } from '../../../commands/labels.ts';
 import { senderOf } from '../../../commands/input/senders.ts';
-import { isHeld } from '../../../projections/alerts/holds.ts';
-import { isMoving } from '../../../projections/senders/moves.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { isHeld } from '../../../projections/alerting/alerts/holds.ts';
+import { isMoving } from '../../../projections/alerting/alerts/shard-moves.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import type { SendersAnswer } from '../../api/senders.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 

@@ -8,13 +8,13 @@
 import type { Config } from '../../../commands/config/config.ts';
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { matches } from '../../../projections/match/matching.ts';
-import { allRoutes, routeOfGroup, routingOf } from '../../../projections/match/routing.ts';
-import type { RouteNode } from '../../../projections/match/routing.ts';
-import { forwardsOf, onlyForwards } from '../../../projections/notifications/forwards.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { matches } from '../../../projections/state/match/matching.ts';
+import { allRoutes, routeOfGroup, routingOf } from '../../../projections/state/match/routing.ts';
+import type { RouteNode } from '../../../projections/state/match/routing.ts';
+import { forwardsOf, onlyForwards } from '../../../projections/alerting/notifications/forwards.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 
 export interface ForwardingShard {
   readonly name: string;

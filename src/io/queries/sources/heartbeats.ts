@@ -1,10 +1,10 @@
 /** The status of a heartbeat. */
 
-import { deadlineOf, dueAtOf } from '../../../projections/heartbeats/deadlines.ts';
-import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import { heartbeatState, type DownReason } from '../../../projections/tables/heartbeats.ts';
+import { deadlineOf, dueAtOf } from '../../../projections/sources/heartbeats/deadlines.ts';
+import { heartbeatsOf } from '../../../projections/sources/heartbeats/definitions.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { heartbeatState, type DownReason } from '../../../projections/state/tables/heartbeats.ts';
 import type { PingAnswer } from '../../api/definitions.ts';
 import { nextCronTime } from '../../lib/time/cron.ts';
 

@@ -1,9 +1,9 @@
 /** The status of an intake, and the intakes that need attention. */
 
-import { intakesOf } from '../../../projections/intakes/definitions.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import { intakesOf } from '../../../projections/state/config/intakes.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { IntakeStatus } from '../../api/definitions.ts';
 import { HOUR_MS } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';

@@ -1,12 +1,12 @@
 /** The status of a monitor, which is the same on every member. */
 
 import type { Monitor } from '../../../commands/config/config.ts';
-import { membersOf } from '../../../projections/monitors/placement.ts';
-import { lacksRules } from '../../../projections/prometheus/definitions.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { PollFailure } from '../../../projections/tables/polls.ts';
+import { membersOf } from '../../../projections/state/config/placement.ts';
+import { lacksRules } from '../../../projections/sources/prometheus/definitions.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { PollFailure } from '../../../projections/state/tables/polls.ts';
 import type { MonitorReport } from '../../ports/status.ts';
 
 interface MonitorStatus {

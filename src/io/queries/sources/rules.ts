@@ -12,11 +12,11 @@ import {
   groupStatus,
   ruleStatus,
   type ActiveSet,
-} from '../../../projections/prometheus/views.ts';
-import { isRuleStale } from '../../../projections/prometheus/stale.ts';
-import type { State } from '../../../projections/state.ts';
-import type { RuleRow } from '../../../projections/tables/prometheus.ts';
-import { labelsObject } from '../../../projections/views.ts';
+} from '../../../projections/views/prometheus/views.ts';
+import { isRuleStale } from '../../../projections/decisions/stale-rule-alerts.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { RuleRow } from '../../../projections/state/tables/prometheus.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import type { RuleAlertAnswer, RuleAnswer, RuleGroupAnswer } from '../../api/rules.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 

@@ -17,15 +17,20 @@ import {
   integrationsOf,
   routeOfGroup,
   routingOf,
-} from '../../../projections/match/routing.ts';
-import { limitReached } from '../../../projections/alerts/deferrals.ts';
-import type { Alert, AlertingState, Group, NotifiedAlert } from '../../../projections/state.ts';
-import { isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
-import { isQuiet } from '../../../projections/on-call/urgency.ts';
-import { get } from '../../../projections/store/table.ts';
-import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
-import { waitingAlertOf } from '../../../projections/sources/registry.ts';
-import type { StateView } from '../../../projections/sources/source.ts';
+} from '../../../projections/state/match/routing.ts';
+import { limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
+import type {
+  Alert,
+  AlertingState,
+  Group,
+  NotifiedAlert,
+} from '../../../projections/state/state.ts';
+import { isUnconfirmedAlert } from '../../../projections/alerting/notifications/followed.ts';
+import { isQuiet } from '../../../projections/alerting/on-call/urgency.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { namesakesOf } from '../../../projections/views/conditions/check-of-alert.ts';
+import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
 import { alertsText, receiverOf } from '../wording/names.ts';
 import {
   BLOCKING_REASONS,

@@ -15,20 +15,20 @@ import {
   routesOfAlert,
   routingOf,
   type RouteNode,
-} from '../../../projections/match/routing.ts';
-import { REASSIGNED_RECEIVER } from '../../../projections/match/page-routes.ts';
-import { yieldsOf } from '../../../projections/match/subscriptions.ts';
+} from '../../../projections/state/match/routing.ts';
+import { REASSIGNED_RECEIVER } from '../../../projections/state/match/page-routes.ts';
+import { yieldsOf } from '../../../projections/state/match/subscriptions.ts';
 import {
   directoryOf,
   isPersonIn,
   policyOf,
   receiverOfKey,
   recipientOf,
-} from '../../../projections/on-call/directory.ts';
-import { serves } from '../../../projections/on-call/urgency.ts';
-import type { Alert } from '../../../projections/state.ts';
-import type { Reassignment } from '../../../projections/tables/alerts.ts';
-import type { Escalation } from '../../../projections/tables/groups.ts';
+} from '../../../projections/alerting/on-call/directory.ts';
+import { serves } from '../../../projections/alerting/on-call/urgency.ts';
+import type { Alert } from '../../../projections/state/state.ts';
+import type { Reassignment } from '../../../projections/state/tables/alerts.ts';
+import type { Escalation } from '../../../projections/state/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
 /** How far the escalation of an alert has progressed. */

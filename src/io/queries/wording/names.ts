@@ -3,11 +3,11 @@
 import { integrationKey } from '../../../commands/config/config.ts';
 import type { Verdict } from '../../../commands/notifications/decisions.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
-import { routingOf } from '../../../projections/match/routing.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import { noticeText } from '../../../projections/on-call/schedules/notice-text.ts';
-import type { OnCallContext } from '../../../projections/tables/notifications.ts';
+import { routingOf } from '../../../projections/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { noticeText } from '../../../projections/views/shift-notice-text.ts';
+import type { OnCallContext } from '../../../projections/state/tables/notifications.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { listText } from '../../lib/text/message-words.ts';
 import { durationText } from '../../lib/time/durations.ts';

@@ -8,12 +8,12 @@
 import { actorText, channelSuffix, type Actor } from '../../../commands/actor.ts';
 import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import { integrationKey, type Integration } from '../../../commands/config/config.ts';
-import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
-import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
-import { isPersonIn } from '../../../projections/on-call/directory.ts';
-import { isCall } from '../../../projections/on-call/urgency.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import type { AckEndCause } from '../../../projections/transitions.ts';
+import { integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
+import { DIP_MS_MAX } from '../../../projections/alerting/on-call/dips.ts';
+import { isPersonIn } from '../../../projections/alerting/on-call/directory.ts';
+import { isCall } from '../../../projections/alerting/on-call/urgency.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import type { AckEndCause } from '../../../projections/state/transitions.ts';
 import { authorText } from '../../lib/text/author-text.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';

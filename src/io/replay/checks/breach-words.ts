@@ -4,7 +4,10 @@ import type { Condition } from '../../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import { numbersIn, numberText } from '../../lib/text/evaluation-text.ts';
 import { durationText } from '../../lib/time/durations.ts';
-import { isPlain, type CheckOfAlert } from '../../../projections/conditions/check-of-alert.ts';
+import {
+  isPlain,
+  type CheckOfAlert,
+} from '../../../projections/views/conditions/check-of-alert.ts';
 
 export interface BreachWords {
   /** The value that breached. Null if the condition does not compare a number, or if there was no value. */

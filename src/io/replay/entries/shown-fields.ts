@@ -7,7 +7,7 @@ import { actorText, type Actor } from '../../../commands/actor.ts';
 import type { Command, CommandKind } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { redactDetail } from '../export/redact/results.ts';
 

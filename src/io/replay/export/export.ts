@@ -8,8 +8,8 @@
 
 import type { LogEntry } from '../../../log/entry.ts';
 import { GENESIS } from '../../../log/entry.ts';
-import { INITIAL_STATE } from '../../../projections/initial.ts';
-import type { State } from '../../../projections/state.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { COMMANDS, Fold } from '../recording/fold.ts';

@@ -3,11 +3,11 @@
  * unknown part. Its memory holds the open incidents, and the incidents and pages of the last two days.
  */
 
-import { escalatingRoutesOf } from '../../../projections/on-call/directory.ts';
-import { DIP_MS_MAX, dipEndOf } from '../../../projections/on-call/dips.ts';
-import type { Alert, AlertingState } from '../../../projections/state.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { hasTemplates } from '../../../projections/tables/alerts.ts';
+import { escalatingRoutesOf } from '../../../projections/alerting/on-call/directory.ts';
+import { DIP_MS_MAX, dipEndOf } from '../../../projections/alerting/on-call/dips.ts';
+import type { Alert, AlertingState } from '../../../projections/state/state.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import { hasTemplates } from '../../../projections/state/tables/alerts.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';

@@ -1,8 +1,8 @@
 /** Defines an incident: one firing of an alert, dips included, with what people did about it. Times are epoch milliseconds. */
 
 import type { Labels } from '../../../commands/labels.ts';
-import type { ResolvedCause } from '../../../projections/transitions.ts';
-import type { AlertTexts } from '../../../projections/views.ts';
+import type { ResolvedCause } from '../../../projections/state/transitions.ts';
+import type { AlertTexts } from '../../../projections/views/views.ts';
 import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
 import { alertTitle } from '../../lib/text/alert-title.ts';
 import { alertTexts } from '../../template/alert-texts.ts';

@@ -1,8 +1,11 @@
 /** Parses the terms of a search for incidents. The API and the command line use the same terms. */
 
 import { labelsFrom } from '../../../commands/labels.ts';
-import { broadLikenessOf, type Likeness } from '../../../projections/on-call/held-alerts.ts';
-import { REDUCERS_MAX } from '../../../projections/reducers.ts';
+import {
+  broadLikenessOf,
+  type Likeness,
+} from '../../../projections/alerting/on-call/held-alerts.ts';
+import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
 import { INCIDENT_ANSWERS } from '../../api/incidents/incidents.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { zoneNamed } from '../../lib/time/zone.ts';

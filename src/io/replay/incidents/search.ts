@@ -1,9 +1,9 @@
 /** Searches the incidents of a range. It keeps only the newest matching incidents, and counts the others. */
 
 import { labelPairs } from '../../../commands/labels.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { areAlike, broadLikenessOf } from '../../../projections/on-call/held-alerts.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { areAlike, broadLikenessOf } from '../../../projections/alerting/on-call/held-alerts.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import type { FoundIncidents, IncidentAnswer } from '../../api/incidents/incidents.ts';
 import { ENDINGS_BY_CAUSE } from '../../lib/text/endings.ts';
 import { timeText } from '../../lib/time/time-text.ts';

@@ -4,18 +4,18 @@
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { policyOfGroup } from '../../../projections/on-call/directory.ts';
-import { checkOfAlert } from '../../../projections/conditions/check-of-alert.ts';
-import type { PairedIntegration } from '../../../projections/reload/pairing.ts';
-import { pairingSince } from '../../../projections/reload/renames.ts';
-import { valueOf } from '../../../projections/series/values.ts';
-import { waitingAlertOf } from '../../../projections/sources/registry.ts';
-import type { StateView } from '../../../projections/sources/source.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
-import { matchingSilences } from '../../../projections/suppressors/silence.ts';
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
+import { policyOfGroup } from '../../../projections/alerting/on-call/directory.ts';
+import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
+import type { PairedIntegration } from '../../../projections/alerting/reload/pairing.ts';
+import { pairingSince } from '../../../projections/alerting/reload/renames.ts';
+import { valueOf } from '../../../projections/alerting/alerts/values.ts';
+import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
 import type { Story } from '../../api/stories.ts';
 import { evaluationOfAlert } from '../../queries/checks/evaluations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
@@ -24,7 +24,7 @@ import { zoneOfPerson } from '../messages/nights.ts';
 import { isPageOf } from '../messages/pages.ts';
 import { SOURCE_KINDS } from '../story/definitions.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
-import { isSameData } from '../../../projections/store/collections.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export interface Annex {
   /**

@@ -5,12 +5,12 @@
  */
 
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import { deferredCount, limitReached } from '../../../projections/alerts/deferrals.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
-import { waitingAlertOf } from '../../../projections/sources/registry.ts';
-import type { StateView } from '../../../projections/sources/source.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import type { Transition } from '../../../projections/transitions.ts';
+import { deferredCount, limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
+import { alertLabels } from '../../../projections/state/match/checks.ts';
+import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Transition } from '../../../projections/state/transitions.ts';
 import { HOUR_MS } from '../../lib/time/durations.ts';
 import { WAITING_ROWS_MAX, type WaitingRows } from './waiting.ts';
 

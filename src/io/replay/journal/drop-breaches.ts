@@ -5,7 +5,7 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
+import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { bodiesOf, ChunkBuilder, visitItems } from './chunks.ts';
 import type { EncodedItem, StoredSection } from './chunks.ts';

@@ -10,14 +10,14 @@
 
 import { createHmac } from 'node:crypto';
 import type { Receiver } from '../../../commands/config/config.ts';
-import { settingsOf } from '../../../projections/config/settings.ts';
-import { obstacleKeysOf } from '../../../projections/notifications/obstacles.ts';
-import type { AppliedConfig, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { changedTable, emptyTable, get } from '../../../projections/store/table.ts';
-import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
-import type { ObstacleRow } from '../../../projections/tables/on-call/obstacles.ts';
-import { LINK_KEY } from '../../../projections/tables/secrets.ts';
+import { settingsOf } from '../../../projections/state/config/settings.ts';
+import { obstacleKeysOf } from '../../../projections/alerting/notifications/obstacles.ts';
+import type { AppliedConfig, State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { changedTable, emptyTable, get } from '../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
+import type { ObstacleRow } from '../../../projections/state/tables/on-call/obstacles.ts';
+import { LINK_KEY } from '../../../projections/state/tables/secrets.ts';
 import { shownDefinition } from '../../config/definitions/written.ts';
 import { redactSecrets, SECRET, withoutUrlSecrets } from '../../config/redact.ts';
 import { maskedConfig, maskedList } from '../masked-config.ts';

@@ -3,9 +3,9 @@
  * configuration for each changed definition would cost the square of their number.
  */
 
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { isObject } from '../../lib/text/json-values.ts';
-import { isSameData } from '../../../projections/store/collections.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export type Patch =
   | { readonly value: unknown }

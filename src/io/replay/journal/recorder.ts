@@ -7,13 +7,13 @@
 
 import { readingsIn } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
-import { STILL_SENDING } from '../../../projections/alerts/missed-ticks.ts';
-import { INITIAL_STATE } from '../../../projections/initial.ts';
-import type { StateView } from '../../../projections/sources/source.ts';
-import type { State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { STILL_SENDING } from '../../../projections/alerting/alerts/missed-ticks.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import { BLOCKING_REASONS } from '../../queries/why-not/blocker.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';

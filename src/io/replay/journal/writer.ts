@@ -6,8 +6,8 @@
  */
 
 import path from 'node:path';
-import type { State } from '../../../projections/state.ts';
-import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { EncodedItem, EntryPosition, Reach } from './chunks.ts';
 import { FileWriter } from './file-writer.ts';

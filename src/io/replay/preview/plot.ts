@@ -5,13 +5,13 @@
 
 import type { Condition } from '../../../commands/config/config.ts';
 import { labelValue } from '../../../commands/labels.ts';
-import { compileFormula, type Formula } from '../../../projections/conditions/formula.ts';
-import { capturedIn } from '../../../projections/conditions/input-patterns.ts';
-import { evaluationAt, instancesOf } from '../../../projections/conditions/views.ts';
-import { globMatches } from '../../../projections/match/glob.ts';
-import type { State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
+import { compileFormula, type Formula } from '../../../projections/sources/conditions/formula.ts';
+import { capturedIn } from '../../../projections/sources/conditions/input-patterns.ts';
+import { evaluationAt, instancesOf } from '../../../projections/views/conditions/views.ts';
+import { globMatches } from '../../../projections/state/match/glob.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
 import type { PreviewPlot } from '../../api/preview.ts';
 import { PREVIEW_LIMITS } from '../../ports/preview.ts';
 import type { Inputs } from './inputs.ts';

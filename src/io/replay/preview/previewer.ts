@@ -8,7 +8,7 @@
  */
 
 import { labelPairs } from '../../../commands/labels.ts';
-import { globMatches } from '../../../projections/match/glob.ts';
+import { globMatches } from '../../../projections/state/match/glob.ts';
 import type { Preview } from '../../api/preview.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';

@@ -5,9 +5,9 @@
 
 import { readingsIn } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import { waitingAlerts } from '../../../projections/sources/registry.ts';
-import type { State } from '../../../projections/state.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
+import { waitingAlerts } from '../../../projections/views/sources/registry.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
 import { annexOf, type Annex } from '../journal/annexes.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { Folded } from '../recording/fold.ts';

@@ -5,7 +5,7 @@
  * election. The `leader` event at its end records it, and even a thin file of the journal keeps that event.
  */
 
-import { GAP_MS } from '../../../projections/time/gaps.ts';
+import { GAP_MS } from '../../../projections/state/time/gaps.ts';
 import type { Outage } from '../../api/common-schemas.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { spanText, timeText, timeTextIn } from '../../lib/time/time-text.ts';

@@ -1,7 +1,7 @@
 /** Declares what a tool asks of the history reader, and which sections of the journal such a question needs. */
 
-import type { WaitingAlert } from '../../../projections/sources/source.ts';
-import type { AlertingState, AppliedConfig, State } from '../../../projections/state.ts';
+import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
+import type { AlertingState, AppliedConfig, State } from '../../../projections/state/state.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { Amendments } from './amendments.ts';
 import type { ListedJournal } from './plan.ts';

@@ -6,10 +6,10 @@
  * unless missing entries make it impossible to tell that it was rejected.
  */
 
-import { INITIAL_STATE } from '../../../projections/initial.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import { Projection } from '../../../projections/projection.ts';
-import { RULES } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+import { RULES } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import {
   eventsOf,
   recordedEvents,

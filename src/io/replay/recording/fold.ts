@@ -9,10 +9,10 @@
 import { readingsIn, type Batch } from '../../../commands/command.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
-import { INITIAL_STATE } from '../../../projections/initial.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import { Projection } from '../../../projections/projection.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Transition } from '../../../projections/transitions.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Transition } from '../../../projections/state/transitions.ts';
 
 /** An entry that holds commands, together with the effects of those commands. */
 export interface Folded {

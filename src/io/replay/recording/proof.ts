@@ -7,10 +7,10 @@
  */
 
 import { isSameData } from '../../../log/codec.ts';
-import { pagesOf } from '../../../projections/tables/snapshot-pages.ts';
-import type { State } from '../../../projections/state.ts';
+import { pagesOf } from '../../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { rootOf, type PageHashes } from '../../snapshots/root.ts';
-import { rowsOfPage } from '../../../projections/store/page-rows.ts';
+import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
 import { Fold } from './fold.ts';
 import type { ManifestHead, Recording } from './recording.ts';
 

@@ -19,10 +19,10 @@ import {
 } from '../../../log/read-log.ts';
 import { sortSegments, segmentFileName, withFile } from '../../../log/segment-file.ts';
 import { decodeHeader, HEADER_BYTES } from '../../../log/segment-header.ts';
-import { stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
-import { REDUCERS_MAX } from '../../../projections/reducers.ts';
-import type { State } from '../../../projections/state.ts';
-import type { TableName } from '../../../projections/tables.ts';
+import { stateFrom, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
+import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { TableName } from '../../../projections/state/tables.ts';
 import { isBackup } from '../../disk/backup-format.ts';
 import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import type { PageHashes } from '../../snapshots/root.ts';

@@ -9,9 +9,9 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import type { LogItem } from '../../../log/read-log.ts';
-import { INITIAL_STATE } from '../../../projections/initial.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import { Fold, type Folded, type FoldOptions, type Tally } from './fold.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';

@@ -1,8 +1,8 @@
 /** Computes the state after a given entry, by loading the nearest earlier snapshot and folding from there. */
 
-import { INITIAL_STATE } from '../../../projections/initial.ts';
-import type { State } from '../../../projections/state.ts';
-import type { TableName } from '../../../projections/tables.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { TableName } from '../../../projections/state/tables.ts';
 import type { View } from '../../ports/node.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { COMMANDS } from './fold.ts';

@@ -1,8 +1,8 @@
 /** Collects the intervals in which each alert was pending or firing during the range. */
 
 import { fingerprint, labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Alert } from '../../../projections/state.ts';
-import { entries } from '../../../projections/store/table.ts';
+import type { Alert } from '../../../projections/state/state.ts';
+import { entries } from '../../../projections/state/store/table.ts';
 import type { Moment } from '../reader/question.ts';
 import { headlineOf } from '../../lib/text/alert-title.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';

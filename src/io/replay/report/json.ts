@@ -4,7 +4,7 @@
  */
 
 import { actorText } from '../../../commands/actor.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { omissionsOf } from './omissions.ts';
 import type { Report } from './report.ts';

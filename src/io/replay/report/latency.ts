@@ -1,6 +1,6 @@
 /** The report's section on how long the first notification of each alert took, and where the time went. */
 
-import { addToList } from '../../../projections/store/collections.ts';
+import { addToList } from '../../../projections/state/store/collections.ts';
 import type { Stories } from '../../api/stories.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import { spanText } from '../../lib/time/time-text.ts';

@@ -7,12 +7,12 @@
 
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
 import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
 import { isRepeat, type Message } from '../messages/message.ts';
 import { integrationName } from '../../queries/wording/names.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import { entries } from '../../../projections/store/table.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import { entries } from '../../../projections/state/store/table.ts';
 import { GIVEN_UP } from '../timeline/events/notifications.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Unrecovered } from '../../api/stories.ts';

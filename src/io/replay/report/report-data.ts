@@ -8,11 +8,14 @@
 import type { ApplyConfig, TimeInterval } from '../../../commands/config/config.ts';
 import { actorText } from '../../../commands/actor.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { logTimeOf } from '../../../projections/time/client-time.ts';
-import { intervalHolds, type LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { AppliedConfig, AlertingState } from '../../../projections/state.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import {
+  intervalHolds,
+  type LocalTimeIn,
+} from '../../../projections/alerting/suppressors/muting.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import type { AppliedConfig, AlertingState } from '../../../projections/state/state.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';

@@ -6,7 +6,7 @@
  */
 
 import { createTwoFilesPatch } from 'diff';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import type { Outage } from '../../api/common-schemas.ts';
 import type { Stories } from '../../api/stories.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';

@@ -1,10 +1,10 @@
 /** Collects the periods in which an alert fired and reached nobody, by the rule of the banner and of `tocsin status`. */
 
-import type { AlertingState } from '../../../projections/state.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import { isFiring } from '../../../projections/views.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
+import { isFiring } from '../../../projections/views/views.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import { unreachedText } from '../../lib/text/failure-text.ts';
 import { findingJson, ReachFinder } from '../../queries/alerts/reach.ts';

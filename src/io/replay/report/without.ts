@@ -6,8 +6,8 @@
  * depend on where a store begins.
  */
 
-import { fileCommandOf } from '../../../projections/definitions/lists.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
+import { fileCommandOf } from '../../../projections/state/config/lists.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import type { Recording } from '../recording/recording.ts';
 import { earliestKnown } from '../recording/range.ts';
 import { stateAt } from '../recording/state-at.ts';

@@ -1,7 +1,7 @@
 /** Counts the figures of a review from incidents, pages and shifts. It reads nothing, and knows no clock. */
 
-import { groupBy } from '../../../projections/store/collections.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { groupBy } from '../../../projections/state/store/collections.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import type {
   AlertFigures,
   Compared,

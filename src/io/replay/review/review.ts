@@ -3,7 +3,7 @@
  * the incidents and pages, and passes these facts to `figures.ts`.
  */
 
-import type { AlertingState } from '../../../projections/state.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
 import type { Review } from '../../api/review/review.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';

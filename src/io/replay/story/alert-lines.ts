@@ -4,10 +4,10 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { checkOfAlert, levelsOf } from '../../../projections/conditions/check-of-alert.ts';
-import { isShortOfRecover } from '../../../projections/match/checks.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import type { AlertLimit } from '../../../projections/transitions.ts';
+import { checkOfAlert, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
+import { isShortOfRecover } from '../../../projections/state/match/checks.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import type { AlertLimit } from '../../../projections/state/transitions.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { comparedValueText, thresholdText } from '../../queries/checks/formula-text.ts';
 import { unrecoveredIn } from '../../queries/wording/endings.ts';

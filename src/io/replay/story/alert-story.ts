@@ -6,16 +6,16 @@
 
 import type { Story } from '../../api/stories.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import { GAP_MS } from '../../../projections/time/gaps.ts';
-import { valueOf } from '../../../projections/series/values.ts';
+import { routesOfLabels, routingOf } from '../../../projections/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { GAP_MS } from '../../../projections/state/time/gaps.ts';
+import { valueOf } from '../../../projections/alerting/alerts/values.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
 import { breachWords, readingText } from '../checks/breach-words.ts';
-import { checkOfAlert } from '../../../projections/conditions/check-of-alert.ts';
-import type { WaitingAlert } from '../../../projections/sources/source.ts';
+import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
+import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
 import {
   definitionOf,
   detailText,

@@ -4,11 +4,11 @@ import { DEFINITION_KINDS, KINDS, singular } from '../../../commands/config/defi
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
-import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { routesOfLabels, routingOf } from '../../../projections/state/match/routing.ts';
+import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { bySuffix } from '../../queries/wording/sentences.ts';
 import { actorSuffix } from '../timeline/event-fields.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';

@@ -4,10 +4,10 @@
  */
 
 import type { Config, Route } from '../../../commands/config/config.ts';
-import { routingOf } from '../../../projections/match/routing.ts';
-import { newKey, newName, type Pairing } from '../../../projections/reload/pairing.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { routingOf } from '../../../projections/state/match/routing.ts';
+import { newKey, newName, type Pairing } from '../../../projections/alerting/reload/pairing.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import {
   movedText,
   pausedText,
@@ -18,7 +18,7 @@ import {
 } from '../timeline/events/escalations.ts';
 import { ackWords, escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
-import { escalatesIn } from '../../../projections/on-call/directory.ts';
+import { escalatesIn } from '../../../projections/alerting/on-call/directory.ts';
 import type { Blocker } from '../../queries/why-not/blocker.ts';
 import {
   reachedOf,

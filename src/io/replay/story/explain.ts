@@ -1,11 +1,11 @@
 /** Answers `tocsin explain` and the history API: the histories of the alerts that a query selects. */
 
 import { labelsFrom } from '../../../commands/labels.ts';
-import { NoDataFinder } from '../../../projections/census/no-data.ts';
-import type { StateView } from '../../../projections/sources/source.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
-import { RETURN_MS } from '../../../projections/time/gaps.ts';
+import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { RETURN_MS } from '../../../projections/state/time/gaps.ts';
 import type { Stories, Story } from '../../api/stories.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { explainedChecks } from '../../queries/explain/explained-checks.ts';
@@ -17,7 +17,7 @@ import type { Recording } from '../recording/recording.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import { withOutages } from './outage-lines.ts';
 import { StoryCollector } from './stories.ts';
-import { intakeOriginOf } from '../../../projections/life-cycle/shared-alerts.ts';
+import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
 
 export interface ExplainOptions extends Pick<
   Question,

@@ -1,6 +1,6 @@
 /** Names the outages that may have delayed an alert in the history of that alert. */
 
-import { RETURN_MS } from '../../../projections/time/gaps.ts';
+import { RETURN_MS } from '../../../projections/state/time/gaps.ts';
 import type { Outage } from '../../api/common-schemas.ts';
 import type { Story, StoryLine } from '../../api/stories.ts';
 import { spanText } from '../../lib/time/time-text.ts';

@@ -7,11 +7,11 @@ import {
   integrationsOf,
   routesOfAlert,
   routingOf,
-} from '../../../projections/match/routing.ts';
-import { isQuiet, isSilent } from '../../../projections/on-call/urgency.ts';
-import { isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
-import type { Alert, AlertingState, Notification } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+} from '../../../projections/state/match/routing.ts';
+import { isQuiet, isSilent } from '../../../projections/alerting/on-call/urgency.ts';
+import { isUnconfirmedAlert } from '../../../projections/alerting/notifications/followed.ts';
+import type { Alert, AlertingState, Notification } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { firstObstacleWords } from '../../lib/text/obstacle-text.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';

@@ -4,14 +4,14 @@
  */
 
 import { integrationKey, type Config } from '../../../commands/config/config.ts';
-import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
+import { integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
 import {
   newKey,
   newName,
   NOTHING_CHANGED,
   type Pairing,
-} from '../../../projections/reload/pairing.ts';
-import type { AlertingState } from '../../../projections/state.ts';
+} from '../../../projections/alerting/reload/pairing.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { HistoryEntry } from '../reader/question.ts';
 import type { EscalationTrail } from './escalation-trail.ts';

@@ -7,12 +7,12 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import { causeFrom } from '../../../commands/notifications/causes.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { configOf, routeOfGroup } from '../../../projections/match/routing.ts';
-import type { AlertingState } from '../../../projections/state.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { mutingIntervalsOf } from '../../../projections/suppressors/muting.ts';
-import { logTimeOf } from '../../../projections/time/client-time.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { configOf, routeOfGroup } from '../../../projections/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
+import { mutingIntervalsOf } from '../../../projections/alerting/suppressors/muting.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { receiverOf } from '../../queries/wording/names.ts';

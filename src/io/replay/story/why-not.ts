@@ -7,9 +7,9 @@
  */
 
 import { causeText } from '../../../commands/notifications/causes.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { AlertingState } from '../../../projections/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import type { AlertingState } from '../../../projections/state/state.ts';
 import type { Story } from '../../api/stories.ts';
 import {
   blockerText,

@@ -22,12 +22,15 @@ import {
   hasItem,
   isOfKind,
   itemsIn,
-} from '../../../projections/definitions/lists.ts';
-import { indexRules, type ConfiguredRule } from '../../../projections/prometheus/definitions.ts';
-import { shardText } from '../../../projections/match/ownership.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
-import type { AppliedConfig } from '../../../projections/state.ts';
-import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/state/config/lists.ts';
+import {
+  indexRules,
+  type ConfiguredRule,
+} from '../../../projections/sources/prometheus/definitions.ts';
+import { shardText } from '../../../projections/state/match/ownership.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
+import type { AppliedConfig } from '../../../projections/state/state.ts';
+import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { conditionText } from '../checks/breach-words.ts';
@@ -37,8 +40,8 @@ import {
   isPlain,
   levelsOf,
   type AnyCheck,
-} from '../../../projections/conditions/check-of-alert.ts';
-import { teamInFile } from '../../../projections/definitions/teams.ts';
+} from '../../../projections/views/conditions/check-of-alert.ts';
+import { teamInFile } from '../../../projections/admin/definitions/teams.ts';
 
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];

@@ -1,7 +1,7 @@
 /** Converts a timeline event to JSON. All tools and the HTTP API use this form. */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { TimelineEvent } from './timeline-event.ts';

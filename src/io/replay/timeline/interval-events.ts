@@ -6,8 +6,11 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { intervalHolds, type LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import type { State } from '../../../projections/state.ts';
+import {
+  intervalHolds,
+  type LocalTimeIn,
+} from '../../../projections/alerting/suppressors/muting.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Range } from '../recording/point.ts';
 import type { Replay } from '../recording/run.ts';

@@ -1,8 +1,8 @@
 /** Words timeline events for the default table of `tocsin replay`, with the sentences of `tocsin explain`. */
 
 import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { get } from '../../../projections/store/table.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
 import { alertTitle } from '../../lib/text/alert-title.ts';
 import { numberText } from '../../lib/text/evaluation-text.ts';
 import { preciseSpanText } from '../../lib/time/time-text.ts';

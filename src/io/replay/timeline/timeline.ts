@@ -7,11 +7,15 @@
  * commands.
  */
 
-import { logTimeOf } from '../../../projections/time/client-time.ts';
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { Silence, State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { runToCompletion, sortInSteps, type Steps } from '../../../projections/store/steps.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import type { Silence, State } from '../../../projections/state/state.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import {
+  runToCompletion,
+  sortInSteps,
+  type Steps,
+} from '../../../projections/state/store/steps.ts';
 import type { Position } from './event-definition.ts';
 import { configChangesIn } from './events/config.ts';
 import type { Folded } from '../recording/fold.ts';

@@ -3,8 +3,8 @@
  * the log reaches. Wording is not compared, because a later release may word the same event differently.
  */
 
-import type { AlertingState, State } from '../../../projections/state.ts';
-import { runToCompletion } from '../../../projections/store/steps.ts';
+import type { AlertingState, State } from '../../../projections/state/state.ts';
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
 import { marksIn } from '../journal/extent.ts';
 import {
   damageOf,
@@ -37,7 +37,7 @@ import { earliestKnown } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
 import { Replay } from '../recording/run.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { isSameData } from '../../../projections/store/collections.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export interface JournalReport {
   readonly files: number;

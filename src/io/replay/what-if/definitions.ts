@@ -12,11 +12,11 @@ import {
   type Define,
   type DefinitionChange,
 } from '../../../commands/config/definitions.ts';
-import { wasDefined } from '../../../projections/definitions/define.ts';
-import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
-import { withRemaining } from '../../../projections/definitions/refusals.ts';
-import type { AppliedConfig, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { wasDefined } from '../../../projections/admin/definitions/define.ts';
+import { fileConfigOf, isInFile } from '../../../projections/state/config/lists.ts';
+import { withRemaining } from '../../../projections/admin/definitions/refusals.ts';
+import type { AppliedConfig, State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import { definitionsIn, type Put, type WithDefinitions } from '../recording/definitions.ts';
 import type { Sides } from './change.ts';
 

@@ -24,21 +24,28 @@ import {
   type Attempt,
   type Outcome,
 } from '../../../commands/notifications/delivery.ts';
-import { messageOfAttempt } from '../../../projections/bundles/bundles.ts';
-import { AttemptQueue, type SendLimits } from '../../../projections/notifications/attempt-queue.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import { nextCommands, nextWakeAt, type NextOptions } from '../../../projections/next-commands.ts';
-import { readableCommands } from '../../../projections/readable-commands.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+import { messageOfAttempt } from '../../../projections/alerting/bundles/bundles.ts';
+import {
+  AttemptQueue,
+  type SendLimits,
+} from '../../../projections/alerting/notifications/attempt-queue.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
+import {
+  nextCommands,
+  nextWakeAt,
+  type NextOptions,
+} from '../../../projections/decisions/next-commands.ts';
+import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
 import {
   changedTimers,
   nextTimer,
   someDue,
   type Timer,
   type Timers,
-} from '../../../projections/store/timers.ts';
-import { openAttempts } from '../../../projections/views.ts';
+} from '../../../projections/state/store/timers.ts';
+import { openAttempts } from '../../../projections/views/views.ts';
 import { nextCronTime } from '../../lib/time/cron.ts';
 import type { ModelledAttempt, Outcomes } from './outcome-models.ts';
 

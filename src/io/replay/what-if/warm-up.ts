@@ -8,11 +8,14 @@ import {
   expressionCheckSchema,
   type ExpressionCheck,
 } from '../../../commands/config/expression-checks.ts';
-import { parseExpression, type Expression } from '../../../projections/conditions/expression.ts';
-import { changedLists, fileCommandOf, withLists } from '../../../projections/definitions/lists.ts';
-import type { State } from '../../../projections/state.ts';
-import type { MergedConfig } from '../../../projections/tables/config.ts';
-import { indexRules } from '../../../projections/prometheus/definitions.ts';
+import {
+  parseExpression,
+  type Expression,
+} from '../../../projections/sources/conditions/expression.ts';
+import { changedLists, fileCommandOf, withLists } from '../../../projections/state/config/lists.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { MergedConfig } from '../../../projections/state/tables/config.ts';
+import { indexRules } from '../../../projections/sources/prometheus/definitions.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';

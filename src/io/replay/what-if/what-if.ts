@@ -8,9 +8,9 @@
  */
 
 import type { Batch } from '../../../commands/command.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Transition } from '../../../projections/transitions.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Transition } from '../../../projections/state/transitions.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { Span } from '../messages/message.ts';
@@ -31,7 +31,7 @@ import {
   type Owed,
 } from './results/messages.ts';
 import { waitsUntil } from '../../queries/why-not/blocker.ts';
-import type { StateView } from '../../../projections/sources/source.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
 import { firstBlocker, type WhyNotQuery } from '../../queries/why-not/first-blocker.ts';
 import type { QuietSeries } from './quiet-series/quiet-series.ts';
 import type { RecordedReceivers } from './receivers.ts';

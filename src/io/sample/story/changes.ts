@@ -10,7 +10,7 @@ import { OVERRIDE_KEEP_MS } from '../../../commands/on-call/overrides.ts';
 import { readDefinition } from '../../config/definitions/read.ts';
 import { readConfig } from '../../config/read.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
-import { wasDefined } from '../../../projections/definitions/define.ts';
+import { wasDefined } from '../../../projections/admin/definitions/define.ts';
 import {
   checkDraft,
   CONFIG_FILE,

@@ -10,10 +10,10 @@ import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import type { ModelledAttempt, ModelledOutcome } from '../../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../../replay/what-if/virtual-leader.ts';
-import { isQuiet } from '../../../projections/on-call/urgency.ts';
-import { hasRule } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Transition } from '../../../projections/transitions.ts';
+import { isQuiet } from '../../../projections/alerting/on-call/urgency.ts';
+import { hasRule } from '../../../projections/state/rules.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Transition } from '../../../projections/state/transitions.ts';
 import { foundingTeams, type Job, type Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
 

@@ -5,19 +5,19 @@
 
 import { causeWords } from '../../../commands/notifications/causes.ts';
 import { labelValue } from '../../../commands/labels.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import type { Alert, State } from '../../../projections/state.ts';
-import { firstOf, type Steps } from '../../../projections/store/steps.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import { entries, get } from '../../../projections/store/table.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { firstOf, type Steps } from '../../../projections/state/store/steps.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import { entries, get } from '../../../projections/state/store/table.ts';
 import {
   alertView,
   isFiring,
   pendingAlerts,
   type AlertView,
   type PendingView,
-} from '../../../projections/views.ts';
+} from '../../../projections/views/views.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { html, type Markup } from '../../template/markup.ts';
 import { section } from './section.ts';

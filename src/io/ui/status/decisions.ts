@@ -1,9 +1,14 @@
 /** The sections of the status page for groups, with their next flush, and for recent notifications. */
 
-import type { Group, Notification, NotificationStatus, State } from '../../../projections/state.ts';
-import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { firstOf, type Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
+import type {
+  Group,
+  Notification,
+  NotificationStatus,
+  State,
+} from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { firstOf, type Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
 import { positionOf } from '../../queries/notifications/notification-rows.ts';
 import { endingsOf, reasonWithoutRecovery } from '../../queries/wording/endings.ts';
 import { readableReason } from '../../queries/wording/names.ts';

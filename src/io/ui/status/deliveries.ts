@@ -6,9 +6,9 @@
 import {
   deliveriesInSteps,
   type DeliveryView,
-} from '../../../projections/notifications/deliveries.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+} from '../../../projections/alerting/notifications/deliveries.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import { html, type Markup } from '../../template/markup.ts';
 import { section } from './section.ts';
 import { timeElement, untrusted } from './words.ts';

@@ -1,6 +1,6 @@
 /** The sections of the status page that summarize the node and the members of its cluster. */
 
-import { seriesTotal } from '../../../projections/series/series-ids.ts';
+import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
 import type { FitnessReport, MemberStatus } from '../../ports/status.ts';
 import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';

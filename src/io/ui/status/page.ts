@@ -9,10 +9,10 @@
  * - Each status is shown by a word and a symbol, never by colour alone.
  */
 
-import { unmatchedChecks } from '../../../projections/census/checks.ts';
-import { unknownChecks } from '../../../projections/census/unknown.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { unmatchedChecks } from '../../../projections/sources/conditions/check-census.ts';
+import { unknownChecks } from '../../../projections/views/census/unknown.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { PageFacts, StatusPage } from '../../ports/ui.ts';
 import { expiredAlerts } from '../../queries/alerts/expired-alerts.ts';
 import { alertsReachingNobody } from '../../queries/alerts/reach.ts';

@@ -1,6 +1,6 @@
 /** The summary at the top of the page: four numbers and one sentence. */
 
-import { deferredAlerts } from '../../../projections/sources/registry.ts';
+import { deferredAlerts } from '../../../projections/views/sources/registry.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { PageFacts } from '../../ports/ui.ts';
 import type { Trouble } from '../../ports/troubles.ts';

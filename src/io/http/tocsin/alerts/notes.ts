@@ -2,10 +2,10 @@
 
 import type { Context } from 'hono';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { directoryOf } from '../../../../projections/on-call/directory.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/rules.ts';
-import type { Steps } from '../../../../projections/store/steps.ts';
-import { get } from '../../../../projections/store/table.ts';
+import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
 import type { SelectedAlerts } from '../../../actions/action.ts';
 import { note, withdrawNotes } from '../../../actions/note.ts';
 import { reassign } from '../../../actions/reassign.ts';
@@ -20,7 +20,7 @@ import { API } from '../../../api/operations.ts';
 import { proposeInTurn } from '../../../lib/proposals.ts';
 import { alertTitle } from '../../../lib/text/alert-title.ts';
 import { listText } from '../../../lib/text/message-words.ts';
-import { isFiring, labelsObject } from '../../../../projections/views.ts';
+import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import {
   AMENDED_INCIDENTS_MAX,
   NOTED_INCIDENTS_PATH,

@@ -11,25 +11,28 @@ import {
   type Absence,
 } from '../../../../commands/on-call/overrides.ts';
 import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../../projections/match/routing.ts';
-import { hasPerson } from '../../../../projections/on-call/directory.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
+import { hasPerson } from '../../../../projections/alerting/on-call/directory.ts';
 import {
   hasRoomFor,
   overlaps,
   overridesOf,
   storedIn,
   type StoredOverrides,
-} from '../../../../projections/on-call/schedules/overrides.ts';
+} from '../../../../projections/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
   type Roster,
-} from '../../../../projections/on-call/schedules/shifts.ts';
-import { absentPerson, type Span } from '../../../../projections/on-call/schedules/stand-ins.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/rules.ts';
-import type { State } from '../../../../projections/state.ts';
-import type { Steps } from '../../../../projections/store/steps.ts';
-import type { Override } from '../../../../projections/tables/on-call/overrides.ts';
+} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
+import {
+  absentPerson,
+  type Span,
+} from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
 import { postedAwaySchema, type AwayAnswer } from '../../../api/people/absences.ts';
 import { bad, good, type Parsed } from '../../../lib/parsed.ts';
 import { listText } from '../../../lib/text/message-words.ts';

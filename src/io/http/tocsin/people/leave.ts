@@ -1,6 +1,6 @@
 /**
  * Serves `POST /people/{name}/leave`. One `define` command deletes the person, and puts the successor in their place in
- * every definition. The fold then does the rest: see `projections/definitions/leavers.ts`.
+ * every definition. The fold then does the rest: see `projections/admin/definitions/leavers.ts`.
  */
 
 import type { Context } from 'hono';
@@ -11,17 +11,17 @@ import {
   isLeaversName,
   isOverrideOf,
   isPageTo,
-} from '../../../../projections/definitions/leavers.ts';
-import { titleOf } from '../../../../projections/definitions/references.ts';
-import { configOf, routingOf } from '../../../../projections/match/routing.ts';
-import { directoryOf, hasPerson } from '../../../../projections/on-call/directory.ts';
-import { suspendedAck } from '../../../../projections/on-call/dips.ts';
-import { storedIn } from '../../../../projections/on-call/schedules/overrides.ts';
-import { listShifts } from '../../../../projections/on-call/schedules/shifts.ts';
-import { ruleRefusal } from '../../../../projections/rules.ts';
-import type { State } from '../../../../projections/state.ts';
-import type { Steps } from '../../../../projections/store/steps.ts';
-import { entries, get } from '../../../../projections/store/table.ts';
+} from '../../../../projections/admin/definitions/leavers.ts';
+import { titleOf } from '../../../../projections/admin/definitions/references.ts';
+import { configOf, routingOf } from '../../../../projections/state/match/routing.ts';
+import { directoryOf, hasPerson } from '../../../../projections/alerting/on-call/directory.ts';
+import { suspendedAck } from '../../../../projections/alerting/on-call/dips.ts';
+import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import { listShifts } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
+import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
 import { postedLeaveSchema, type LeaveAnswer } from '../../../api/people/absences.ts';
 import { listText } from '../../../lib/text/message-words.ts';
 import { DAY_MS } from '../../../lib/time/durations.ts';

@@ -1,12 +1,12 @@
 /** Warns of the silences that a leaver has created. They outlast the leaver, and nobody else may know why they exist. */
 
 import { matcherText } from '../../../../commands/matchers.ts';
-import { isLeaversName } from '../../../../projections/definitions/leavers.ts';
-import { configOf, routingOf } from '../../../../projections/match/routing.ts';
-import type { Silence, State } from '../../../../projections/state.ts';
-import type { Steps } from '../../../../projections/store/steps.ts';
-import { entries } from '../../../../projections/store/table.ts';
-import { silenceStatus } from '../../../../projections/suppressors/silences.ts';
+import { isLeaversName } from '../../../../projections/admin/definitions/leavers.ts';
+import { configOf, routingOf } from '../../../../projections/state/match/routing.ts';
+import type { Silence, State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { entries } from '../../../../projections/state/store/table.ts';
+import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import { listText } from '../../../lib/text/message-words.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { TopN } from '../../../queries/top-n.ts';

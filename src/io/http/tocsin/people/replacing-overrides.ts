@@ -14,9 +14,9 @@ import {
   despiteField,
   overridesOf,
   type StoredOverrides,
-} from '../../../../projections/on-call/schedules/overrides.ts';
-import type { Roster } from '../../../../projections/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../../projections/store/steps.ts';
+} from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import type { Roster } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
 import { bad, good, type Parsed } from '../../../lib/parsed.ts';
 import { replacing, type Period } from '../../../queries/on-call/replacement.ts';
 import { editedOverrides } from '../../../queries/on-call/resulting-shifts.ts';

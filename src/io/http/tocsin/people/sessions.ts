@@ -2,13 +2,13 @@
 
 import type { Context } from 'hono';
 import { auditText } from '../../../../commands/cluster/admin.ts';
-import { ruleRefusal } from '../../../../projections/rules.ts';
-import type { State } from '../../../../projections/state.ts';
-import { compareStrings } from '../../../../projections/store/compare-strings.ts';
-import { lowerAscii } from '../../../../projections/store/lower-ascii.ts';
-import { sortInSteps, type Steps } from '../../../../projections/store/steps.ts';
-import { entries } from '../../../../projections/store/table.ts';
-import type { Session } from '../../../../projections/tables/sessions.ts';
+import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { lowerAscii } from '../../../../projections/state/store/lower-ascii.ts';
+import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import { entries } from '../../../../projections/state/store/table.ts';
+import type { Session } from '../../../../projections/state/tables/sessions.ts';
 import type { EndedSessions, SignedInUser } from '../../../api/people/sessions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Context } from 'hono';
-import type { Roster, Shift } from '../../../../projections/on-call/schedules/shifts.ts';
+import type { Roster, Shift } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { HISTORY_PATHS } from '../../../api/history.ts';
 import type { ServedShiftsAnswer } from '../../../api/schedules.ts';
 import { timeText } from '../../../lib/time/time-text.ts';

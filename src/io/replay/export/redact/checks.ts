@@ -11,8 +11,8 @@ import {
 import { labelPairs, labelValue } from '../../../../commands/labels.ts';
 import type { NoFields } from '../../../../commands/schema.ts';
 import { durationText } from '../../../lib/time/durations.ts';
-import { isPlain, type AnyCheck } from '../../../../projections/conditions/check-of-alert.ts';
-import { ID_ANNOTATION } from '../../../../projections/conditions/composites.ts';
+import { isPlain, type AnyCheck } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
 import type { Context } from './context.ts';
 
 export function checkOf(check: AnyCheck, context: Context): object {

@@ -11,14 +11,14 @@ import {
   type Config,
   type Integration,
 } from '../../../../commands/config/config.ts';
-import { obstacleKeysOf } from '../../../../projections/notifications/obstacles.ts';
-import { recipientOf } from '../../../../projections/on-call/directory.ts';
-import { hasCredentialsInFile } from '../../../../projections/on-call/refused-pages.ts';
-import { isCall } from '../../../../projections/on-call/urgency.ts';
-import { destinationOf } from '../../../../projections/reload/destinations.ts';
-import type { State } from '../../../../projections/state.ts';
-import { changedTable, emptyTable, get } from '../../../../projections/store/table.ts';
-import type { ObstacleRow } from '../../../../projections/tables/on-call/obstacles.ts';
+import { obstacleKeysOf } from '../../../../projections/alerting/notifications/obstacles.ts';
+import { recipientOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { hasCredentialsInFile } from '../../../../projections/alerting/on-call/refused-pages.ts';
+import { isCall } from '../../../../projections/alerting/on-call/urgency.ts';
+import { destinationOf } from '../../../../projections/alerting/reload/destinations.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { changedTable, emptyTable, get } from '../../../../projections/state/store/table.ts';
+import type { ObstacleRow } from '../../../../projections/state/tables/on-call/obstacles.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** For each type that has `loginKeys`, the key that gets the pseudonym of the credentials. */

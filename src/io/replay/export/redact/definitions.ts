@@ -24,12 +24,12 @@ import {
   countsOf,
   isOfKind,
   withLists,
-} from '../../../../projections/definitions/lists.ts';
-import { targetsOf, usesOf } from '../../../../projections/definitions/references.ts';
-import type { State } from '../../../../projections/state.ts';
-import { changedTable, emptyTable, existing } from '../../../../projections/store/table.ts';
-import type { DefinedRoute, MergedConfig } from '../../../../projections/tables/config.ts';
-import type { DefinitionRow } from '../../../../projections/tables/definitions.ts';
+} from '../../../../projections/state/config/lists.ts';
+import { targetsOf, usesOf } from '../../../../projections/admin/definitions/references.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { changedTable, emptyTable, existing } from '../../../../projections/state/store/table.ts';
+import type { DefinedRoute, MergedConfig } from '../../../../projections/state/tables/config.ts';
+import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import { optionalDuration } from '../../file-keys.ts';
 import { definitionsIn, type Put } from '../../recording/definitions.ts';
 import { NotExported } from '../not-exported.ts';

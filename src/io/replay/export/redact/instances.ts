@@ -3,11 +3,11 @@
 import {
   checkWithId,
   expressionChecksOf,
-} from '../../../../projections/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../../projections/conditions/instance-rows.ts';
-import type { State } from '../../../../projections/state.ts';
-import { existing } from '../../../../projections/store/table.ts';
-import type { NamedInstance } from '../../../../projections/tables/conditions.ts';
+} from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '../../../../projections/sources/conditions/instance-rows.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { existing } from '../../../../projections/state/store/table.ts';
+import type { NamedInstance } from '../../../../projections/state/tables/conditions.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** Returns the redacted captures of a row of `state`. A capture becomes a label, so it is redacted as that label's value. */

@@ -17,9 +17,9 @@ import {
   capturedIn,
   captureIn,
   namedPattern,
-} from '../../../../projections/conditions/input-patterns.ts';
-import { globMatches, parseGlob } from '../../../../projections/match/glob.ts';
-import { matches } from '../../../../projections/match/matching.ts';
+} from '../../../../projections/sources/conditions/input-patterns.ts';
+import { globMatches, parseGlob } from '../../../../projections/state/match/glob.ts';
+import { matches } from '../../../../projections/state/match/matching.ts';
 import { quoteMeta } from '../../../lib/text/quote-meta.ts';
 import { FAILURES, type Pseudonyms } from './pseudonyms.ts';
 import { NotExported } from '../not-exported.ts';

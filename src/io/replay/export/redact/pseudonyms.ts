@@ -17,21 +17,30 @@ import {
   isHostLabel,
   isPathId,
   portOf,
-} from '../../../../projections/alerts/machines.ts';
+} from '../../../../projections/alerting/alerts/machines.ts';
 import {
   isPartial,
   type CaptureInPart,
-} from '../../../../projections/conditions/input-patterns.ts';
-import { SCHEDULE_GAP } from '../../../../projections/on-call/schedules/gap-alert.ts';
+} from '../../../../projections/sources/conditions/input-patterns.ts';
+import { SCHEDULE_GAP } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
 import {
   receiverOfSubscription,
   subscriptionOfReceiver,
 } from '../../../../commands/config/subscriptions.ts';
-import { PAGE_RECEIVER, REASSIGNED_RECEIVER } from '../../../../projections/match/page-routes.ts';
-import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';
-import { FAILURES_ALERT_NAME, FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
+import {
+  PAGE_RECEIVER,
+  REASSIGNED_RECEIVER,
+} from '../../../../projections/state/match/page-routes.ts';
+import {
+  SHARD_DOWN,
+  SHARD_DOWN_SEVERITY,
+} from '../../../../projections/sources/senders/senders.ts';
+import {
+  FAILURES_ALERT_NAME,
+  FAILURES_SERIES,
+} from '../../../../projections/state/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
-import { SEVERITY_WORDS } from '../../../../projections/alerts/severity-ranks.ts';
+import { SEVERITY_WORDS } from '../../../../projections/alerting/alerts/severity-ranks.ts';
 
 /** The start of the name of each series of failed deliveries. The key of an integration follows. */
 export const FAILURES = `${FAILURES_SERIES};integration=`;

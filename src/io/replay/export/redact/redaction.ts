@@ -12,17 +12,21 @@ import type { Define } from '../../../../commands/config/definitions.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
-import { wasDefined } from '../../../../projections/definitions/define.ts';
-import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';
-import { shardOf, shardText } from '../../../../projections/match/ownership.ts';
-import type { State } from '../../../../projections/state.ts';
-import { entries, get } from '../../../../projections/store/table.ts';
-import { rowsOf } from '../../../../projections/store/pages.ts';
-import { INITIAL_STATE } from '../../../../projections/initial.ts';
-import type { Transition } from '../../../../projections/transitions.ts';
+import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
+import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
+import { shardOf, shardText } from '../../../../projections/state/match/ownership.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
+import { rowsOf } from '../../../../projections/state/store/pages.ts';
+import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
+import type { Transition } from '../../../../projections/state/transitions.ts';
 import { Fold, type Folded } from '../../recording/fold.ts';
 import { COMMANDS } from '../../recording/fold.ts';
-import { allChecks, isPlain, levelsOf } from '../../../../projections/conditions/check-of-alert.ts';
+import {
+  allChecks,
+  isPlain,
+  levelsOf,
+} from '../../../../projections/views/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { isLeftOut, redactCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';

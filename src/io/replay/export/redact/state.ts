@@ -5,48 +5,55 @@
 
 import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
 import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
-import { withoutMachine } from '../../../../projections/alerts/machines.ts';
-import { MANY_GROUPS_TEXT } from '../../../../projections/notifications/ack-notices.ts';
+import { withoutMachine } from '../../../../projections/alerting/alerts/machines.ts';
+import { MANY_GROUPS_TEXT } from '../../../../projections/alerting/notifications/ack-notices.ts';
 import type { Config } from '../../../../commands/config/config.ts';
-import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
-import { checkKey } from '../../../../projections/match/checks.ts';
-import { digestTimer, integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';
-import { groupOfTimer, offTickTimer } from '../../../../projections/on-call/off-ticks.ts';
-import type { Pages } from '../../../../projections/store/pages.ts';
-import { fileConfigOf } from '../../../../projections/definitions/lists.ts';
+import { expressionCheckKey } from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { checkKey } from '../../../../projections/state/match/checks.ts';
+import {
+  digestTimer,
+  integrationOfTimer,
+} from '../../../../projections/alerting/on-call/digest-windows.ts';
+import { groupOfTimer, offTickTimer } from '../../../../projections/state/off-ticks.ts';
+import type { Pages } from '../../../../projections/state/store/pages.ts';
+import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
 import {
   groupOf,
   routeAt,
   routingOf,
   type GroupIdentity,
-} from '../../../../projections/match/routing.ts';
+} from '../../../../projections/state/match/routing.ts';
 import type {
   Alert,
   AuditEvent,
   Group,
   Notification,
   State,
-} from '../../../../projections/state.ts';
+} from '../../../../projections/state/state.ts';
 import {
   changedTable,
   emptyTable,
   entries,
   get,
   type Table,
-} from '../../../../projections/store/table.ts';
-import { changedTimers, dueTimers, type Timers } from '../../../../projections/store/timers.ts';
-import type { Origin } from '../../../../projections/tables/alerts.ts';
-import { allChecks, isPlain } from '../../../../projections/conditions/check-of-alert.ts';
+} from '../../../../projections/state/store/table.ts';
+import {
+  changedTimers,
+  dueTimers,
+  type Timers,
+} from '../../../../projections/state/store/timers.ts';
+import type { Origin } from '../../../../projections/state/tables/alerts.ts';
+import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
 import {
   EMPTY_LIST,
   itemsOf,
   withItem,
   type SortedList,
-} from '../../../../projections/store/sorted-list.ts';
-import type { Track } from '../../../../projections/tables/conditions.ts';
-import { formerGroupKey } from '../../../../projections/match/group-identity.ts';
-import { openAlertKey } from '../../../../projections/intakes/definitions.ts';
-import { importedKey } from '../../../../projections/notifications/imported.ts';
+} from '../../../../projections/state/store/sorted-list.ts';
+import type { Track } from '../../../../projections/state/tables/conditions.ts';
+import { formerGroupKey } from '../../../../projections/state/match/group-identity.ts';
+import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
+import { importedKey } from '../../../../projections/alerting/notifications/imported.ts';
 import { NotExported } from '../not-exported.ts';
 import { redactObstacles } from './credentials.ts';
 import { redactDefinitions } from './definitions.ts';
@@ -64,7 +71,7 @@ import {
   type Redactors,
 } from './redactors.ts';
 import { redactResult } from './results.ts';
-import { sizeOf } from '../../../../projections/on-call/work/notes.ts';
+import { sizeOf } from '../../../../projections/alerting/on-call/work/notes.ts';
 import type { Context, RedactConfig } from './context.ts';
 
 interface StateContext extends Context {

@@ -2,12 +2,12 @@
 
 import { z } from 'zod';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { ID_ANNOTATION } from '../../../../projections/conditions/composites.ts';
-import { valueOf } from '../../../../projections/series/values.ts';
-import type { Alert as AlertRow } from '../../../../projections/state.ts';
-import { get } from '../../../../projections/store/table.ts';
-import type { ClosedBy } from '../../../../projections/tables/alerts.ts';
-import type { ResolvedCause } from '../../../../projections/transitions.ts';
+import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
+import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
+import type { Alert as AlertRow } from '../../../../projections/state/state.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import type { ClosedBy } from '../../../../projections/state/tables/alerts.ts';
+import type { ResolvedCause } from '../../../../projections/state/transitions.ts';
 import { ENDING_WORDS, ENDINGS_BY_CAUSE } from '../../../lib/text/endings.ts';
 import { numberText } from '../../../lib/text/evaluation-text.ts';
 import { listText } from '../../../lib/text/message-words.ts';

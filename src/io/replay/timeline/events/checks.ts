@@ -3,12 +3,12 @@
 import { z } from 'zod';
 import type { Check } from '../../../../commands/config/config.ts';
 import { labelValue } from '../../../../commands/labels.ts';
-import type { PendingChanged } from '../../../../projections/transitions.ts';
-import { alertLabels } from '../../../../projections/match/checks.ts';
+import type { PendingChanged } from '../../../../projections/state/transitions.ts';
+import { alertLabels } from '../../../../projections/state/match/checks.ts';
 import { waitsForSchema } from '../../../api/stories.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { breachWords, readingText } from '../../checks/breach-words.ts';
-import { checkOfAlert } from '../../../../projections/conditions/check-of-alert.ts';
+import { checkOfAlert } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { deferredText } from '../../../queries/wording/waiting.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';

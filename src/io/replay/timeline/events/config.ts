@@ -11,12 +11,12 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
-import type { Renames } from '../../../../projections/reload/pairing.ts';
-import { pairingSince } from '../../../../projections/reload/renames.ts';
-import { runToCompletion, type Steps } from '../../../../projections/store/steps.ts';
-import { routeCount } from '../../../../projections/tables/config.ts';
+import type { Renames } from '../../../../projections/alerting/reload/pairing.ts';
+import { pairingSince } from '../../../../projections/alerting/reload/renames.ts';
+import { runToCompletion, type Steps } from '../../../../projections/state/store/steps.ts';
+import { routeCount } from '../../../../projections/state/tables/config.ts';
 import { counted } from '../../../lib/text/counted.ts';
-import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
+import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { definitionIn } from '../../recording/definitions.ts';
 import { changesInSteps, definitionChanges } from '../configuration-changes.ts';
 import { actorName, bySuffix } from '../../../queries/wording/sentences.ts';

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import type { EscalationChange } from '../../../../commands/notifications/decisions.ts';
-import { get } from '../../../../projections/store/table.ts';
-import type { Pause } from '../../../../projections/tables/groups.ts';
-import type { EscalationEndCause } from '../../../../projections/transitions.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import type { Pause } from '../../../../projections/state/tables/groups.ts';
+import type { EscalationEndCause } from '../../../../projections/state/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { isPartOfRise } from '../../../queries/why-not/replacement.ts';
 import { groupName, receiverOf, stepName } from '../../../queries/wording/names.ts';

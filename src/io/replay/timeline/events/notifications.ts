@@ -13,10 +13,10 @@ import {
   isReceiverStatus,
   type FinalOutcome,
 } from '../../../../commands/notifications/delivery.ts';
-import { keyOf } from '../../../../projections/notifications/uncertain-deliveries.ts';
-import type { Notification, State } from '../../../../projections/state.ts';
-import { get } from '../../../../projections/store/table.ts';
-import type { GivenUpCause } from '../../../../projections/transitions.ts';
+import { keyOf } from '../../../../projections/alerting/notifications/uncertain-deliveries.ts';
+import type { Notification, State } from '../../../../projections/state/state.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import type { GivenUpCause } from '../../../../projections/state/transitions.ts';
 import { counted } from '../../../lib/text/counted.ts';
 import { failureReason } from '../../../lib/text/failure-text.ts';
 import { timeText } from '../../../lib/time/time-text.ts';

@@ -3,7 +3,10 @@
 import { z } from 'zod';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/amendments.ts';
-import type { AckEndCause, ReassignmentEndCause } from '../../../../projections/transitions.ts';
+import type {
+  AckEndCause,
+  ReassignmentEndCause,
+} from '../../../../projections/state/transitions.ts';
 import { alertName } from '../../../queries/wording/names.ts';
 import {
   ackEndSentence,

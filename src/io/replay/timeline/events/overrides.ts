@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { namesText } from '../../../../projections/on-call/schedules/names-text.ts';
-import type { Override } from '../../../../projections/tables/on-call/overrides.ts';
+import { namesText } from '../../../../projections/alerting/on-call/schedules/names-text.ts';
+import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { authorName, bySuffix } from '../../../queries/wording/sentences.ts';
 import { anySelected, defineEvent } from '../event-definition.ts';

@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { sameLabels } from '../../../../commands/labels.ts';
-import { shardDownLabels } from '../../../../projections/senders/senders.ts';
-import { SENDER_CHANGES, type SenderChange } from '../../../../projections/transitions.ts';
+import { shardDownLabels } from '../../../../projections/sources/senders/senders.ts';
+import { SENDER_CHANGES, type SenderChange } from '../../../../projections/state/transitions.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
 

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Actor } from '../../../../commands/actor.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/match/matching.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { silenceName } from '../../../queries/wording/names.ts';
 import { actorName, silenceSentence, worded } from '../../../queries/wording/sentences.ts';

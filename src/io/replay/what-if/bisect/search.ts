@@ -2,9 +2,13 @@
 
 import { integrationKey, type ApplyConfig } from '../../../../commands/config/config.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/match/matching.ts';
-import { integrationsOf, routesOf, routingOf } from '../../../../projections/match/routing.ts';
-import type { NotifiedAlert } from '../../../../projections/state.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import {
+  integrationsOf,
+  routesOf,
+  routingOf,
+} from '../../../../projections/state/match/routing.ts';
+import type { NotifiedAlert } from '../../../../projections/state/state.ts';
 import type { WhatIfMessage } from '../results/messages.ts';
 import type { WhatIf } from '../what-if.ts';
 import { smallestWithEffect, type Probe } from './smallest.ts';

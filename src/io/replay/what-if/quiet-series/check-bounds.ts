@@ -11,13 +11,13 @@ import {
   expressionCheckKey,
   globsOf,
   type CompiledExpressionCheck,
-} from '../../../../projections/conditions/compiled-checks.ts';
-import { fileCommandOf } from '../../../../projections/definitions/lists.ts';
-import { inBreach } from '../../../../projections/match/checks.ts';
-import { globOfCheck } from '../../../../projections/match/exclusions.ts';
-import type { Glob } from '../../../../projections/match/glob.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../projections/state-limits.ts';
-import { traitsOf } from '../../../../projections/steps/traits.ts';
+} from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { fileCommandOf } from '../../../../projections/state/config/lists.ts';
+import { inBreach } from '../../../../projections/state/match/checks.ts';
+import { globOfCheck } from '../../../../projections/state/match/exclusions.ts';
+import type { Glob } from '../../../../projections/state/match/glob.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../../projections/state/state-limits.ts';
+import { traitsOf } from '../../../../projections/sources/steps/traits.ts';
 import { changeOf, definitionEdits, type RequestedChange } from '../changes.ts';
 import { editDefinition } from '../definitions.ts';
 import { canonicalText } from '../warm-up.ts';

@@ -11,16 +11,16 @@ import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
 import {
   checkWithId,
   expressionChecksOf,
-} from '../../../../projections/conditions/compiled-checks.ts';
-import { GlobList } from '../../../../projections/match/glob-list.ts';
-import type { State } from '../../../../projections/state.ts';
-import { rowAt } from '../../../../projections/store/pages.ts';
-import { runToCompletion } from '../../../../projections/store/steps.ts';
-import { get } from '../../../../projections/store/table.ts';
-import type { Track } from '../../../../projections/tables/conditions.ts';
-import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
-import { hasPointTimes, pointsAt } from '../../../../projections/windows/layout.ts';
-import { summariesOf } from '../../../../projections/windows/summaries.ts';
+} from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { GlobList } from '../../../../projections/state/match/glob-list.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { rowAt } from '../../../../projections/state/store/pages.ts';
+import { runToCompletion } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import type { Track } from '../../../../projections/state/tables/conditions.ts';
+import { FAILURES_SERIES } from '../../../../projections/state/tables/failures.ts';
+import { hasPointTimes, pointsAt } from '../../../../projections/sources/windows/layout.ts';
+import { summariesOf } from '../../../../projections/sources/windows/summaries.ts';
 import type { Recording } from '../../recording/recording.ts';
 import { snapshotTables } from '../../recording/state-at.ts';
 import { ChangeRefused, type RequestedChange } from '../changes.ts';

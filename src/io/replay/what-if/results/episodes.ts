@@ -1,13 +1,13 @@
 /** Tracks the episodes of alerts in one fold. An episode lasts from an alert's firing to its resolution. */
 
 import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
-import { labelsOfLevel } from '../../../../projections/conditions/compiled-checks.ts';
-import { instancesOf } from '../../../../projections/conditions/views.ts';
-import { checksOf } from '../../../../projections/match/checks.ts';
-import { rowAt } from '../../../../projections/store/pages.ts';
-import type { Alert, Breach, State } from '../../../../projections/state.ts';
-import { entries, get } from '../../../../projections/store/table.ts';
-import type { Transition } from '../../../../projections/transitions.ts';
+import { labelsOfLevel } from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { instancesOf } from '../../../../projections/views/conditions/views.ts';
+import { checksOf } from '../../../../projections/state/match/checks.ts';
+import { rowAt } from '../../../../projections/state/store/pages.ts';
+import type { Alert, Breach, State } from '../../../../projections/state/state.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
+import type { Transition } from '../../../../projections/state/transitions.ts';
 import type { Span } from '../../messages/message.ts';
 import { Breaches } from './breaches.ts';
 

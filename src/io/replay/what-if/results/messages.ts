@@ -8,9 +8,9 @@
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { isNotice } from '../../../../commands/notifications/decisions.ts';
 import { labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { Notification, NotifiedAlert, State } from '../../../../projections/state.ts';
-import { entries } from '../../../../projections/store/table.ts';
-import type { Transition } from '../../../../projections/transitions.ts';
+import type { Notification, NotifiedAlert, State } from '../../../../projections/state/state.ts';
+import { entries } from '../../../../projections/state/store/table.ts';
+import type { Transition } from '../../../../projections/state/transitions.ts';
 import { withCommas } from '../../../lib/text/counted.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
 import type { BlockedAlert } from '../../../queries/why-not/first-blocker.ts';

@@ -13,16 +13,12 @@ import type {
   Flush,
   Verdict,
 } from '../../../../commands/notifications/decisions.ts';
-import { decideGroups, type DecideOptions } from '../../../../projections/decide.ts';
-import { integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';
-import {
-  groupOfTimer,
-  offTickAt,
-  offTickTimer,
-} from '../../../../projections/on-call/off-ticks.ts';
-import type { State } from '../../../../projections/state.ts';
-import { runToCompletion } from '../../../../projections/store/steps.ts';
-import { get } from '../../../../projections/store/table.ts';
+import { decideGroups, type DecideOptions } from '../../../../projections/decisions/decide.ts';
+import { integrationOfTimer } from '../../../../projections/alerting/on-call/digest-windows.ts';
+import { groupOfTimer, offTickAt, offTickTimer } from '../../../../projections/state/off-ticks.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { runToCompletion } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
 import { sameGroupIn } from './same-group.ts';
 
 /** Ticks of one group that are at most this many milliseconds apart count as the same tick. */

@@ -10,10 +10,17 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import type { Evaluation, RuleResult } from '../../../../commands/input/evaluation.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
-import { indexRules, type ConfiguredRule } from '../../../../projections/prometheus/definitions.ts';
-import { withLacking } from '../../../../projections/prometheus/replicas.ts';
-import { groupStatus, presentSets, ruleStatus } from '../../../../projections/prometheus/views.ts';
-import type { State } from '../../../../projections/state.ts';
+import {
+  indexRules,
+  type ConfiguredRule,
+} from '../../../../projections/sources/prometheus/definitions.ts';
+import { withLacking } from '../../../../projections/sources/prometheus/replicas.ts';
+import {
+  groupStatus,
+  presentSets,
+  ruleStatus,
+} from '../../../../projections/views/prometheus/views.ts';
+import type { State } from '../../../../projections/state/state.ts';
 
 interface Sides {
   /** `a` and `after` are the states of A before and after the entry. `b` is the state of B before it. */

@@ -10,12 +10,12 @@ import {
   intakesOf,
   intakeWithKey,
   openAlertKey,
-} from '../../../../projections/intakes/definitions.ts';
-import { withIntakeName } from '../../../../projections/intakes/edits.ts';
-import type { State } from '../../../../projections/state.ts';
-import { get } from '../../../../projections/store/table.ts';
-import { isSameData } from '../../../../projections/store/collections.ts';
-import { intakeOriginOf } from '../../../../projections/life-cycle/shared-alerts.ts';
+} from '../../../../projections/state/config/intakes.ts';
+import { withIntakeName } from '../../../../projections/sources/intakes/edits.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import { isSameData } from '../../../../projections/state/store/collections.ts';
+import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
 
 /** The recorded state (`a`) and the state of the second fold (`b`). */
 interface States {

@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { ScheduleReview } from '../../../../commands/on-call/schedules.ts';
-import { reviewOf } from '../../../../projections/on-call/schedules/review-decisions.ts';
-import type { State } from '../../../../projections/state.ts';
-import { runToCompletion } from '../../../../projections/store/steps.ts';
-import { get } from '../../../../projections/store/table.ts';
-import type { LocalTimeIn } from '../../../../projections/suppressors/muting.ts';
+import { reviewOf } from '../../../../projections/decisions/on-call/schedule-reviews.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { runToCompletion } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
 
 /**
  * Returns the review that B's leader makes at the time of a recorded review, or null if B has no review due. If A and B

@@ -7,17 +7,17 @@
  */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { PAGE_ROUTE } from '../../../../projections/match/page-routes.ts';
+import { PAGE_ROUTE } from '../../../../projections/state/match/page-routes.ts';
 import {
   allRoutes,
   groupOf,
   routeAt,
   routingOf,
   type Routing,
-} from '../../../../projections/match/routing.ts';
-import type { Group, State } from '../../../../projections/state.ts';
-import { addToList } from '../../../../projections/store/collections.ts';
-import { get } from '../../../../projections/store/table.ts';
+} from '../../../../projections/state/match/routing.ts';
+import type { Group, State } from '../../../../projections/state/state.ts';
+import { addToList } from '../../../../projections/state/store/collections.ts';
+import { get } from '../../../../projections/state/store/table.ts';
 
 export interface KeyedGroup {
   readonly key: string;

@@ -8,10 +8,10 @@
 
 import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
 import type { ForgetSeries } from '../../../../commands/input/series.ts';
-import { rowAt } from '../../../../projections/store/pages.ts';
+import { rowAt } from '../../../../projections/state/store/pages.ts';
 import type { Projection } from '../../../../projections/projection.ts';
-import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';
-import type { State } from '../../../../projections/state.ts';
+import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
+import type { State } from '../../../../projections/state/state.ts';
 
 /** `a` is the recorded state before the command, and `b` is the second fold. */
 interface Sides {

@@ -5,10 +5,10 @@
  * B's groups keep the recorded ticks, as far as their routes allow.
  */
 
-import { configOf, routeOfGroup } from '../../../../projections/match/routing.ts';
-import type { Group, State } from '../../../../projections/state.ts';
-import { changedTable, entries } from '../../../../projections/store/table.ts';
-import { changedTimers, type TimerChange } from '../../../../projections/store/timers.ts';
+import { configOf, routeOfGroup } from '../../../../projections/state/match/routing.ts';
+import type { Group, State } from '../../../../projections/state/state.ts';
+import { changedTable, entries } from '../../../../projections/state/store/table.ts';
+import { changedTimers, type TimerChange } from '../../../../projections/state/store/timers.ts';
 import { sameGroupIn } from './same-group.ts';
 
 /** Returns the state `b` at the time `at`, with the ticks that its groups have in `a`. */

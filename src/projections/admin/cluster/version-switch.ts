@@ -1,0 +1,21 @@
+/** Folds the command `reducers`: switches the reducer version, and converts the rows that the new fold rules read differently. */
+
+import type { SetReducers } from '../../../commands/cluster/membership.ts';
+import { countCheckAlerts } from '../../alerting/alerts/deferrals.ts';
+import { upgradeConditions } from '../../sources/legacy/upgrade.ts';
+import { shortenImported } from '../../alerting/notifications/imported.ts';
+import { narrowHolds } from '../../alerting/on-call/ack-holds.ts';
+import { setReducers, type Build } from '../../state/reducers.ts';
+import { hasRule, type Rule } from '../../state/rules.ts';
+import type { Steps } from '../../state/store/steps.ts';
+import type { Transaction } from '../../state/transaction.ts';
+
+export function* switchVersion(tx: Transaction, command: SetReducers, build: Build): Steps<void> {
+  const before = tx.reducers.version;
+  setReducers(tx, command, build);
+  const isNew = (rule: Rule): boolean => !hasRule(before, rule) && hasRule(tx, rule);
+  if (isNew('steps')) yield* upgradeConditions(tx);
+  if (isNew('alikeEnvironments') || isNew('alikeMachines')) yield* narrowHolds(tx);
+  yield* shortenImported(tx);
+  yield* countCheckAlerts(tx);
+}

@@ -1,0 +1,101 @@
+/**
+ * Decides, on the leader, what a digest contains when its window ends: the current alerts of each group that was held
+ * back for it.
+ *
+ * The result is a pure function of the state and the time, and always fits into one log entry. Groups that do not fit
+ * stay held, and go into another digest as soon as this one is delivered.
+ */
+
+import {
+  DIGEST_ALERTS_MAX,
+  DIGEST_GROUPS_MAX,
+  type Digest,
+} from '../../../commands/notifications/decisions.ts';
+import { digestPartBytes, ENTRY_BYTES } from '../../../commands/entry-size.ts';
+import { alertsNow } from '../group-alerts.ts';
+import type { DecideOptions } from '../decide.ts';
+import { configOf } from '../../state/match/routing.ts';
+import type { Group, State } from '../../state/state.ts';
+import type { Steps } from '../../state/store/steps.ts';
+import { existing, get } from '../../state/store/table.ts';
+import { someDue } from '../../state/store/timers.ts';
+import { Suppressions } from '../suppressors/suppressions.ts';
+import { announcedTo, selectionFor, type Selection } from '../../alerting/on-call/announced.ts';
+import { integrationOfTimer } from '../../alerting/on-call/digest-windows.ts';
+import { recipientOf } from '../../alerting/on-call/directory.ts';
+import { recipientsOf } from '../../alerting/on-call/fallbacks.ts';
+
+const NOTHING: Selection = { firing: [], resolved: [] };
+
+/** Returns a `digest` command for each window that has ended. Only the first `groupsMax` due timers are examined. */
+export function* decideDigests(
+  state: State,
+  now: number,
+  { dueBy = now, groupsMax, localTimeIn, startBudget }: DecideOptions,
+): Steps<readonly Digest[]> {
+  if (state.digests.size === 0) return [];
+  const due = someDue(state.flushTimers, dueBy, groupsMax).flatMap(
+    ({ key }) => integrationOfTimer(key) ?? [],
+  );
+  if (due.length === 0) return [];
+  const suppressions = yield* Suppressions.at({ state, now, localTimeIn });
+  const isEnough = startBudget?.();
+  const digests: Digest[] = [];
+  for (const integration of due) {
+    const digest = yield* digestOf(state, integration, suppressions);
+    digests.push(digest);
+    let alerts = 0;
+    for (const { firing, resolved } of digest.groups) alerts += firing.length + resolved.length;
+    if (isEnough?.(alerts) === true) break;
+  }
+  return digests;
+}
+
+function* digestOf(state: State, integration: string, suppressions: Suppressions): Steps<Digest> {
+  const row = existing(state.digests, integration);
+  const isSending = get(state.notifications, row.owed ?? '')?.status === 'trying';
+  const groups: Digest['groups'][number][] = [];
+  let [alerts, bytes] = [0, 0];
+  for (const key of new Set(isSending ? [] : row.groups)) {
+    yield;
+    const group = get(state.groups, key);
+    if (group?.held?.[integration] === undefined) continue;
+    const all = yield* heldAlerts(state, group, integration, suppressions);
+    const firing = all.firing.slice(0, DIGEST_ALERTS_MAX);
+    const resolved = all.resolved.slice(0, DIGEST_ALERTS_MAX - firing.length);
+    const part = { group: key, firing, resolved };
+    alerts += firing.length + resolved.length;
+    bytes += digestPartBytes(part);
+    if (alerts > DIGEST_ALERTS_MAX || bytes > ENTRY_BYTES) break;
+    if (groups.push(part) === DIGEST_GROUPS_MAX) break;
+  }
+  return { kind: 'digest', integration, tick: row.endsAt, groups };
+}
+
+/**
+ * Returns the alerts of a held group that go into the digest of integration `key`. The selection is empty if the group
+ * has nothing left to report.
+ */
+function* heldAlerts(
+  state: State,
+  group: Group,
+  key: string,
+  suppressions: Suppressions,
+): Steps<Selection> {
+  const { config } = configOf(state).command;
+  const recipient = recipientOf(config, key);
+  if (recipient === undefined) return NOTHING;
+  const { alerts, departedResolved } = yield* alertsNow(state, group, suppressions);
+  const isActive = recipientsOf(config, group).has(key);
+  const { firing, resolved } = selectionFor(group, key, recipient.receiver, isActive, alerts);
+  const [announced, held] = [announcedTo(group, key), new Set(group.held?.[key]?.alerts)];
+  const ofHeld = [...alerts.resolved, ...departedResolved].filter(
+    (each) => held.has(each) || announced.has(each),
+  );
+  const ends = [...new Set([...resolved, ...ofHeld])];
+  const hasNews =
+    (isActive && alerts.triggering.length > 0) ||
+    (recipient.integration.sendResolved && ends.length > 0) ||
+    ofHeld.some((each) => !announced.has(each));
+  return hasNews ? { firing, resolved: ends } : NOTHING;
+}

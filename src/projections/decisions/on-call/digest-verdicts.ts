@@ -1,0 +1,95 @@
+/** Decides, on the leader, which notifications are sent now and which are held back for a digest. */
+
+import type { Matcher } from '../../../commands/matchers.ts';
+import { COVERED, type Reason, type Verdict } from '../../../commands/notifications/decisions.ts';
+import { matchesAll } from '../../state/match/matching.ts';
+import { configOf } from '../../state/match/routing.ts';
+import { hasRule } from '../../state/rules.ts';
+import type { Group, State } from '../../state/state.ts';
+import type { Steps } from '../../state/store/steps.ts';
+import { get } from '../../state/store/table.ts';
+import { HELD, NO_WINDOW } from '../../alerting/on-call/digest-windows.ts';
+import { recipientOf } from '../../alerting/on-call/directory.ts';
+
+/** The number of alerts to match before yielding to the event loop. */
+const ALERTS_PER_YIELD = 256;
+
+/**
+ * Reasons to skip a resolved notification. They do not apply while the firing notification is held back for a digest.
+ */
+const SKIPPED_RESOLUTION_REASONS: ReadonlySet<Reason> = new Set([
+  'resolved before anyone was told',
+  'resolved notices are off for this integration',
+]);
+
+/** Enforces the `digest` limits of receivers across one batch of decisions. */
+export class DigestCounts {
+  readonly #state: State;
+  /**
+   * For each integration, the number of notifications that this batch of decisions has allowed so far. The state does
+   * not count them yet, because the decisions are not folded.
+   */
+  readonly #added = new Map<string, number>();
+
+  constructor(state: State) {
+    this.#state = state;
+  }
+
+  /**
+   * Returns the verdicts of one group, changed to "held for the digest" where an integration has reached its limit.
+   * `firing` lists the unmuted alerts of the group; if one matches `except`, the limit does not apply.
+   */
+  *applyLimits(
+    verdicts: readonly Verdict[],
+    group: Group,
+    firing: readonly string[],
+  ): Steps<readonly Verdict[]> {
+    const { config } = configOf(this.#state).command;
+    const exempt = new Map<readonly Matcher[], boolean>();
+    const applied: Verdict[] = [];
+    for (const verdict of verdicts) {
+      const { integration, notify, reason } = verdict;
+      const digest = notify ? recipientOf(config, integration)?.receiver.digest : undefined;
+      if (digest === undefined) {
+        const isHeld =
+          group.held?.[integration] !== undefined && SKIPPED_RESOLUTION_REASONS.has(reason);
+        applied.push(isHeld ? { ...verdict, reason: HELD } : verdict);
+        continue;
+      }
+      const { except, limit } = digest;
+      if (!exempt.has(except)) exempt.set(except, yield* this.#hasMatch(except, firing));
+      applied.push(exempt.get(except) === true ? verdict : this.#applyLimit(verdict, group, limit));
+    }
+    if (group.held === undefined || !hasRule(this.#state, 'digestsOnce')) return applied;
+    return applied.map((each) =>
+      each.reason === HELD && group.held?.[each.integration] !== undefined
+        ? { ...each, wasHeld: true }
+        : each,
+    );
+  }
+
+  #applyLimit(verdict: Verdict, group: Group, limit: number): Verdict {
+    const { integration, reason } = verdict;
+    const { count, endsAt, openedAt } = get(this.#state.digests, integration) ?? NO_WINDOW;
+    const replaced = get(this.#state.notifications, group.owed[integration] ?? '');
+    // This notification replaces an undelivered notification. Both together count once in this window.
+    if (endsAt !== 0 && replaced !== undefined && replaced.decidedAt >= openedAt) return verdict;
+    const added = this.#added.get(integration) ?? 0;
+    // A digest may be urgent, so it cannot stand in for the announcement of a held alert.
+    const isExempt = reason === 'escalation step' || reason === 'hand-over' || reason === COVERED;
+    if (!isExempt && (count + added >= limit || group.held?.[integration] !== undefined))
+      return { ...verdict, notify: false, reason: HELD };
+    this.#added.set(integration, added + 1);
+    return { ...verdict, isCounted: true };
+  }
+
+  *#hasMatch(matchers: readonly Matcher[], firing: readonly string[]): Steps<boolean> {
+    if (matchers.length === 0) return false;
+    for (const [i, fingerprint] of firing.entries()) {
+      if (i % ALERTS_PER_YIELD === 0) yield;
+      const alert = get(this.#state.alerts, fingerprint);
+      if (alert !== undefined && matchesAll(matchers, alert.labels)) return true;
+    }
+    return false;
+  }
+}

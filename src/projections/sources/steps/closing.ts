@@ -1,0 +1,170 @@
+/**
+ * Decides how long the steps of an instance are, and which of them have closed. Nothing here changes the state.
+ *
+ * A step is named by its end T, a multiple of its length in the senders' time. It holds the points with
+ * T − step ≤ time < T.
+ */
+
+import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import type { Steps } from '../../state/store/steps.ts';
+import type { Progress, Wait } from '../../state/tables/conditions.ts';
+import { RETURN_MS, type Resumptions } from '../../state/time/gaps.ts';
+import { newestTime } from '../windows/layout.ts';
+import { READ_AT, type Samples } from '../windows/samples.ts';
+import type { InputSeries, Pace } from './input-series.ts';
+import { INTERVAL } from './owed.ts';
+import { IS_POLLED, knownInterval, MINUTE_MS } from './points.ts';
+import { traitsOf } from './traits.ts';
+
+/** How long the steps wait if all series fall silent, because a relay has probably stalled. */
+const SILENCE_MS = 5 * MINUTE_MS;
+
+/** An instance keeps about this many waits, so a wait may be an eighth shorter than `delay`. */
+const WAITS_MAX = 8;
+
+/** How far the senders of an instance have come. All times of arrival are listening times. */
+export interface Front {
+  /** The time of the newest point, and the last arrival of the series that has this point. */
+  readonly newest: number;
+  readonly arrivedAt: number;
+  /** The last arrival of any series. */
+  readonly heardAt: number;
+}
+
+export interface Closing {
+  /** The end of the newest step that has closed. */
+  readonly closed: number;
+  /** The end of the newest step that any series has reached. */
+  readonly reached: number;
+  readonly waits: readonly Wait[];
+  /** The listening time at which a wait for some of the series ends, or Infinity. */
+  readonly changesAt: number;
+}
+
+/** Rounds a time down to the end of a step. */
+export function stepEndAt(time: number, stepMs: number): number {
+  // V8 computes `%` slowly for numbers as large as a time. Division gives the same result wherever `end` is exact.
+  const end = Math.floor(time / stepMs) * stepMs;
+  const isExact = end > 0 && end <= time && Number.isSafeInteger(time) && Number.isInteger(stepMs);
+  return isExact ? end : time - (time % stepMs);
+}
+
+export function paceOf(compiled: CompiledExpressionCheck, inputs: readonly InputSeries[]): Pace {
+  const { delayMs, stepMs: writtenMs } = compiled.check;
+  let stepMs = traitsOf(compiled).stepMsMax;
+  for (const { knownMs, suggestedMs } of inputs)
+    stepMs = Math.min(stepMs, knownMs === Infinity ? Math.min(MINUTE_MS, suggestedMs) : knownMs);
+  stepMs = writtenMs ?? stepMs;
+  return {
+    stepMs,
+    isWritten: writtenMs !== undefined,
+    delayMs: delayMs ?? Math.ceil(1.5 * stepMs),
+  };
+}
+
+/** Returns the end of the newest step that one series has reached, for an instance that has only this series. */
+export function reachedBy(
+  compiled: CompiledExpressionCheck,
+  samples: Samples,
+): readonly [end: number, stepMs: number] {
+  const [newest, knownMs] = [newestTime(samples), knownInterval(samples)];
+  const learnedMs = knownMs || Math.min(MINUTE_MS, (samples[INTERVAL] as number) || Infinity);
+  const stepMs = compiled.check.stepMs ?? Math.min(traitsOf(compiled).stepMsMax, learnedMs);
+  const aheadMs = samples[IS_POLLED] === 1 ? 0 : Math.min(stepMs, knownMs || stepMs);
+  return [stepEndAt(newest + aheadMs, stepMs), stepMs];
+}
+
+/** Returns null if no series of the instance has had a point. */
+export function frontOf(inputs: readonly InputSeries[]): Front | null {
+  let [newest, arrivedAt, heardAt] = [-Infinity, 0, 0];
+  for (const { front, latest } of inputs) {
+    if (front === undefined || latest === undefined) continue;
+    heardAt = Math.max(heardAt, latest[READ_AT] as number);
+    if (newestTime(front) > newest)
+      [newest, arrivedAt] = [newestTime(front), front[READ_AT] as number];
+  }
+  return newest === -Infinity ? null : { newest, arrivedAt, heardAt };
+}
+
+/** Returns the time that the senders' clocks show at the listening time `now`. */
+export function sendersTime({ arrivedAt, newest }: Front, now: number): number {
+  return newest + now - arrivedAt;
+}
+
+/** Returns the listening time before which nothing is overdue, because senders are reconnecting after an outage. */
+function reconnectedAt({ resumedAt }: Resumptions): number {
+  return (resumedAt?.at(-1) ?? -Infinity) + RETURN_MS;
+}
+
+/** Returns the listening time at which the step that ends at `end` closes if all series stay silent. */
+export function closesInSilenceAt(
+  compiled: CompiledExpressionCheck,
+  front: Front,
+  { delayMs }: Pace,
+  end: number,
+  gaps: Resumptions,
+): number {
+  const endsAt = front.arrivedAt + end - front.newest;
+  const overdueAt = Math.max(
+    front.heardAt + (compiled.check.delayMs ?? SILENCE_MS),
+    endsAt + delayMs,
+  );
+  // A written `stale_after` says when the values end, so no wait is longer.
+  const staleMs =
+    compiled.check.delayMs === undefined ? traitsOf(compiled).keepsValueMs || Infinity : Infinity;
+  return Math.max(
+    reconnectedAt(gaps),
+    Math.min(overdueAt, Math.max(front.heardAt + staleMs, endsAt)),
+  );
+}
+
+/**
+ * A step closes when every series has reached it, or has been silent for `delay` since the first series reached it. If
+ * all series are silent, the steps close with log time. `before` is the progress that the last evaluation has left.
+ */
+export function* closingOf(
+  compiled: CompiledExpressionCheck,
+  inputs: readonly InputSeries[],
+  front: Front,
+  pace: Pace,
+  before: Progress | undefined,
+  now: number,
+  gaps: Resumptions,
+): Steps<Closing> {
+  const { delayMs, stepMs } = pace;
+  let reached = stepEndAt(front.newest, stepMs);
+  for (const { newestPushed } of inputs)
+    reached = Math.max(reached, stepEndAt(newestPushed, stepMs) + stepMs);
+  let [active, silent, changesAt] = [reached, Infinity, Infinity];
+  for (const input of inputs) {
+    const found = yield* input.progression(pace, reached, now);
+    [active, silent] = [Math.min(active, found.active), Math.min(silent, found.silent)];
+    changesAt = Math.min(changesAt, found.changesAt);
+  }
+  const endOf = ([, since]: Wait): number => Math.max(since + delayMs, reconnectedAt(gaps));
+  const all = withWait(before?.waits ?? [], [reached, front.arrivedAt], delayMs);
+  const over = all.findLast((each) => endOf(each) <= now);
+  const waited = Math.min(active, Math.max(silent, over?.[0] ?? -Infinity));
+  let closed = Math.max(before?.closed ?? 0, stepEndAt(waited, stepMs));
+  // In silence, the last step that has closed ended either `delay` ago or, with a written `stale_after`, just now.
+  for (const agoMs of [delayMs, 0]) {
+    const end = stepEndAt(sendersTime(front, now) - agoMs, stepMs);
+    if (closesInSilenceAt(compiled, front, pace, end, gaps) <= now) closed = Math.max(closed, end);
+  }
+  // A single series can only wait for its own next point.
+  const isAlone = inputs.length === 1 && inputs[0]?.all.length === 1;
+  if (closed >= reached || (isAlone && active < reached))
+    return { closed, reached, waits: [], changesAt: Infinity };
+  const waits = all.filter((each) => each[0] > closed && (each === over || endOf(each) > now));
+  for (const each of waits) if (each !== over) changesAt = Math.min(changesAt, endOf(each));
+  return { closed, reached, waits, changesAt };
+}
+
+/** Adds the wait for a step that a series has newly reached. Waits that begin close together share one item. */
+function withWait(waits: readonly Wait[], wait: Wait, delayMs: number): readonly Wait[] {
+  const [[step, since], last] = [wait, waits.at(-1)];
+  if (last === undefined) return [wait];
+  if (step <= last[0]) return waits;
+  if (since - last[1] < delayMs / WAITS_MAX) return waits.with(-1, [step, last[1]]);
+  return waits.length > WAITS_MAX ? waits.with(-1, wait) : [...waits, wait];
+}

@@ -1,0 +1,245 @@
+/**
+ * The engine of expression checks from reducer version 10 on. A check with a window or with named inputs is evaluated
+ * once for each step, on all series of an instance together (docs/reference/expressions.md).
+ *
+ * A reading only marks its instance, which is evaluated at the end of the entry. Nearly all readings of an instance with
+ * one series take a fast path, which gives the same results.
+ */
+
+import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import { evaluateComposite } from '../conditions/composite-alerts.ts';
+import { isComposite } from '../conditions/composites.ts';
+import type { Engine } from '../conditions/engine.ts';
+import type { Input } from '../conditions/formula.ts';
+import { subjectOf } from '../conditions/instance-rows.ts';
+import {
+  rowsIn,
+  seriesOfInputs,
+  type ConditionRows,
+  type SharedResults,
+} from '../conditions/instance-series.ts';
+import { withDeadline } from '../conditions/instance-timers.ts';
+import { hasFired, subjectOfSeries, type Occasion } from '../conditions/levels.ts';
+import { hasRule } from '../../state/rules.ts';
+import { itemsOf } from '../../state/store/sorted-list.ts';
+import { runToCompletion, type Steps } from '../../state/store/steps.ts';
+import { visitRows } from '../../state/store/visited.ts';
+import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
+import { listeningTime, type Resumptions } from '../../state/time/gaps.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { newestTime, pointsAt } from '../windows/layout.ts';
+import type { Point } from '../windows/point.ts';
+import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
+import { advance, isCalm, withProgress } from './advance.ts';
+import { staysCalm } from './calm.ts';
+import { reachedBy } from './closing.ts';
+import { evaluationOn, newestEvaluation, type Sources } from './course.ts';
+import { InputSeries } from './input-series.ts';
+import { isLate, withPoint } from './points.ts';
+import { traitsOf } from './traits.ts';
+
+/** The engines of reducer version 10, and of the later versions. */
+export const STEP_ENGINE: Engine = stepEngine(false);
+export const LONG_WINDOW_ENGINE: Engine = stepEngine(true);
+
+/** `hasLongWindows` says whether that fold rule applies. Views have no transaction, and readings save the lookup. */
+function stepEngine(hasLongWindows: boolean): Engine {
+  return {
+    withReading: withReading.bind(null, hasLongWindows),
+    evaluateSeries,
+    evaluateNamed,
+    markListed,
+    evaluationOfSeries(compiled, id, samples, instance, now, gaps) {
+      const sources = sourcesOfSeries(compiled, id, samples, now, gaps, hasLongWindows);
+      return runToCompletion(newestEvaluation(sources, instance));
+    },
+    *evaluationOfNamed(rows, compiled, row, now, shared = new Map()) {
+      const sources = yield* sourcesOfNamed(rows, compiled, row, now, shared, hasLongWindows);
+      return yield* newestEvaluation(sources, row);
+    },
+  };
+}
+
+function withReading(
+  hasLongWindows: boolean,
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+  track: Track,
+  point: Point,
+  isPast: boolean,
+  isInPlace = false,
+): Track {
+  const { checkId, input, instance, samples: before } = track;
+  const { windows } = compiled.formula.inputs[input] as Input;
+  const { hasOneSeries, usesSteps } = traitsOf(compiled);
+  visitRows(compiled.formula.cost);
+  if (!usesSteps) {
+    const samples = withPoint(before, windows, point, Infinity, hasLongWindows);
+    if (typeof instance !== 'string')
+      return {
+        checkId,
+        input,
+        samples,
+        instance: evaluateReading(tx, compiled, id, before, samples, instance, point, isPast),
+      };
+    if (samples !== before) tx.instancesToEvaluate.set(instance, 'reading');
+    return { checkId, input, samples, instance };
+  }
+  const row =
+    typeof instance === 'string' ? (tx.get('instances', instance) as NamedInstance) : instance;
+  const readAt = before[READ_AT] as number;
+  const isDerived = hasOneSeries && row.progress === undefined && row.hadValue && readAt !== NEVER;
+  const closed = isDerived ? reachedBy(compiled, before)[0] : (row.progress?.closed ?? 0);
+  const samples = withPoint(before, windows, point, closed, hasLongWindows, isInPlace);
+  if (samples === before && !isInPlace) return track;
+  if (isDerived && staysCalm(compiled, row, samples, closed))
+    return samples === before ? track : { checkId, input, samples, instance };
+  const marked = isDerived ? withProgress(row, { closed, born: 0, valuedAt: readAt }) : row;
+  if (typeof instance !== 'string') {
+    tx.tracksToEvaluate.add(`${checkId}:${id}`);
+    return { checkId, input, samples, instance: marked };
+  }
+  if (marked !== row) tx.put('instances', instance, marked as NamedInstance);
+  tx.instancesToEvaluate.set(instance, 'reading');
+  return { checkId, input, samples, instance };
+}
+
+/** Evaluates a check without steps, after a point has changed the samples of its series from `before` to `samples`. */
+function evaluateReading(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+  before: Samples,
+  samples: Samples,
+  instance: Instance,
+  point: Point,
+  isPast: boolean,
+): Instance {
+  const { check, formula, quiet } = compiled;
+  const { alerts, wakeAt } = instance;
+  const isQuiet = quiet?.window === null && point.value >= quiet.low && point.value <= quiet.high;
+  if (isQuiet && isCalm(instance) && (wakeAt !== 0 || !quiet.needsValue)) return instance;
+  // The point is already known. A poll repeats its newest point after any older points, so evaluate that point now.
+  if (samples === before)
+    return isPast ? instance : evaluateSeries(tx, compiled, id, samples, instance, 'timer');
+  // An older point of a poll can restart `for`. But it must not resolve an alert that is in breach again by now, nor
+  // fire an alert for a breach that is already over.
+  const isPending = alerts.length > 0 && !alerts.some(hasFired);
+  if (isPast && check.among === null && !isPending) return instance;
+  if (!isLate(samples)) {
+    const isRevision = point.replaces && point.time === newestTime(before);
+    return evaluateSeries(tx, compiled, id, samples, instance, isRevision ? 'revision' : 'reading');
+  }
+  // A late point can start a breach, but it never ends one. A point that is older than all kept points is ignored.
+  const counts =
+    formula.holds + formula.windowMs === 0 &&
+    check.among === null &&
+    point.time >= (samples[pointsAt(samples)] as number);
+  const isEvaluated = counts && !alerts.some(({ isInBreach }) => isInBreach);
+  return evaluateSeries(
+    tx,
+    compiled,
+    id,
+    isEvaluated ? samples.with(READING, point.value) : samples,
+    instance,
+    'timer',
+  );
+}
+
+function evaluateSeries(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+  samples: Samples,
+  instance: Instance,
+  occasion: Occasion,
+): Instance {
+  const sources = sourcesOfSeries(
+    compiled,
+    id,
+    samples,
+    listeningTime(tx.facts, tx.at),
+    tx.facts,
+    hasRule(tx, 'longWindows'),
+  );
+  const [row, deadline] = runToCompletion(
+    advance(tx, subjectOfSeries(tx, compiled, id), sources, instance, occasion),
+  );
+  // A stale reading changes no alert of a calm instance, unless `no_data` fires.
+  const needsNone = isCalm(row) && compiled.quiet?.window === null && !compiled.quiet.needsValue;
+  return withDeadline(tx, compiled.id, id, row, needsNone ? Infinity : deadline);
+}
+
+function* evaluateNamed(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  row: NamedInstance,
+  occasion: Occasion,
+  shared: SharedResults,
+): Steps<readonly [row: NamedInstance, deadline: number]> {
+  const sources = yield* sourcesOfNamed(
+    rowsIn(tx),
+    compiled,
+    row,
+    listeningTime(tx.facts, tx.at),
+    shared,
+    hasRule(tx, 'longWindows'),
+  );
+  if (!isComposite(tx, compiled))
+    return yield* advance(tx, subjectOf(compiled, row), sources, row, occasion);
+  const evaluation = yield* evaluationOn(sources, row, null);
+  return [yield* evaluateComposite(tx, compiled, row, evaluation, occasion), evaluation.changesAt];
+}
+
+/** The shared row records the earliest step of its instances, so that its series keep the points of that step. */
+function* markListed(
+  tx: Transaction,
+  row: NamedInstance,
+  occasion: 'reading' | 'timer',
+): Steps<NamedInstance> {
+  let closed = Number.MAX_SAFE_INTEGER;
+  for (const key of itemsOf(row.instances)) {
+    closed = Math.min(closed, tx.get('instances', key)?.progress?.closed ?? 0);
+    yield void tx.instancesToEvaluate.set(key, occasion);
+  }
+  return withProgress(row, { closed, born: 0, valuedAt: 0 });
+}
+
+function sourcesOfSeries(
+  compiled: CompiledExpressionCheck,
+  id: number,
+  samples: Samples,
+  now: number,
+  gaps: Resumptions,
+  hasLongWindows: boolean,
+): Sources {
+  return { compiled, inputs: [new InputSeries().add([id, samples])], now, gaps, hasLongWindows };
+}
+
+/** What all instances of a check share: the series of the inputs without captures, and the results computed from them. */
+interface Shared {
+  readonly inputs: InputSeries[];
+  readonly aggregates: NonNullable<Sources['shared']>;
+}
+
+function* sourcesOfNamed(
+  rows: ConditionRows,
+  compiled: CompiledExpressionCheck,
+  row: NamedInstance,
+  now: number,
+  all: SharedResults,
+  hasLongWindows: boolean,
+): Steps<Sources> {
+  const { formula } = compiled;
+  const shared = (all.get(formula) as Shared | undefined) ?? { inputs: [], aggregates: new Map() };
+  all.set(formula, shared);
+  const seriesOf = seriesOfInputs(rows, compiled, row);
+  const inputs: InputSeries[] = [];
+  for (const [i, { captures }] of formula.inputs.entries()) {
+    const input = shared.inputs[i] ?? (yield* InputSeries.of(seriesOf(i), captures.length === 0));
+    if (captures.length === 0) shared.inputs[i] = input;
+    inputs.push(input);
+  }
+  return { compiled, inputs, now, gaps: rows.facts, hasLongWindows, shared: shared.aggregates };
+}

@@ -1,0 +1,19 @@
+/** Lists the thresholds that are compared directly with each reading of a series. */
+
+import type { Condition } from '../../../commands/config/config.ts';
+import { checksOf, checksOfSeries } from '../../state/match/checks.ts';
+import { expressionChecksOf, type Configured } from '../../sources/conditions/compiled-checks.ts';
+
+/** Returns the thresholds of plain checks, and of the levels of checks without a window, an expression or `N of M`. */
+export function readingConditionsOf(state: Configured, series: string): readonly Condition[] {
+  const plain = checksOfSeries(checksOf(state.config, state.facts), series);
+  const levels = expressionChecksOf(state)
+    .feedsOf(series)
+    .flatMap(([{ check, quiet }]) =>
+      quiet?.window === null && check.among === null ? check.levels : [],
+    );
+  return [
+    ...plain.map(({ check }) => check.condition),
+    ...levels.flatMap(({ threshold }) => threshold ?? []),
+  ];
+}
