@@ -1,328 +1,233 @@
 /**
- * The arrows of docs/internals/architecture.md as rules: who may import whom, and which folder owns which
- * npm package. `npm run check:arrows` runs them through scripts/check-arrows.mjs, which also fails
- * when not every file under src/ was seen.
+ * Says which folder may import which, and which folder owns which npm package. `npm run check:arrows` enforces these
+ * rules. Every path in a list is the beginning of a path, as a regular expression.
  */
 
-/** The folders of src/io, by layer. A folder may not import a folder of a later layer. */
-const layers = [
-  ['ports', 'lib', 'schema', 'template', 'http-client'],
-  ['node', 'net', 'discovery', 'disk', 'snapshots'],
-  ['api', 'queries'],
-  ['actions', 'answers', 'intakes', 'monitors', 'notify'],
-  ['config'],
-  ['replay', 'pipeline-test', 'importer'],
-  ['http', 'ui', 'metrics'],
-  ['daemon', 'sample', 'cli'],
+/** For each pure folder of src, the other folders and the npm packages that it may import. */
+const PURE = {
+  commands: { folders: [], packages: [] },
+  log: { folders: ['commands'], packages: ['msgpackr'] },
+  projections: { folders: ['commands'], packages: ['immer', 're2js'] },
+  raft: { folders: [], packages: [] },
+};
+
+/** The parts of src/projections. A part imports only earlier parts. The fold ends with its two top files. */
+const PROJECTIONS = [
+  'state/',
+  'alerting/',
+  'sources/',
+  'admin/',
+  '(projection|fire-timers).ts',
+  'decisions/',
+  'views/',
 ];
 
-const inFolders = (folders) => `^src/io/(${folders.join('|')})/`;
-const withoutLayer = { path: '^src/io/', pathNot: inFolders(layers.flat()) };
-
-/** What all of io/ agrees on, and the helpers that all of it may use. */
-const ports = '(ports|lib)/';
-
-/** Libraries over the ports and the read-only openers, for the adapters that answer people. */
-const libraries = 'actions|answers|api|intakes|queries|replay';
-const libraryUsers = 'http|ui';
-
-/** The pure template engine: whoever renders texts for people may import it. */
-const templates = 'template/';
-
-/** Adapters that speak HTTP as a client do it in one way. */
-const httpClients = 'monitors|notify';
-
-/** The building blocks of schemas: below `config` and the adapters whose settings it reads. */
-const schemas = 'schema/';
-
-const INNER = '^src/(commands|io/template|log|projections|raft)/';
-
-/** Which folders may import a package; every other package is free to all of io/. */
-const packageHomes = {
-  msgpackr: '^src/(log|io/net)/',
-  immer: '^src/projections/',
-  level: '^src/io/snapshots/',
-  etcd3: '^src/io/discovery/',
+/** The only imports against that order. No exception may lead into decisions/ or views/. */
+const EXCEPTIONS = {
+  // A fold rule says whether a configuration needs the rule.
+  'state/released-rules/version-9.ts': [
+    'alerting/answers/interactive.ts',
+    'sources/conditions/formula.ts',
+  ],
+  'state/released-rules/version-10.ts': [
+    'alerting/answers/interactive.ts',
+    'sources/conditions/(formula|input-patterns).ts',
+  ],
+  // Failed deliveries are a series, which checks can watch.
+  'alerting/notifications/failures.ts': ['sources/(conditions/compiled-checks|series/series).ts'],
+  // The command that closes a page by hand also closes the alert of an intake.
+  'alerting/on-call/pages.ts': ['sources/intakes/events.ts'],
+  // A person who is deleted, and not renamed, is signed out.
+  'alerting/reload/renames.ts': ['admin/cluster/sessions.ts'],
 };
 
-/** npm packages that a pure folder may import; all others are for io/. */
-const packagesOf = {
-  commands: [],
-  log: ['msgpackr'],
-  projections: ['immer', 're2js'],
-  raft: [],
+/** For each folder of src/io, the folders that it may import beside `base`. These are always earlier folders. */
+const IO = {
+  base: [],
+  storage: [],
+  connectors: [],
+  config: ['connectors'],
+  service: [],
+  web: ['service'],
+  replay: ['storage', 'config', 'service'],
+  daemon: ['storage', 'connectors', 'config', 'service', 'replay'],
+  tools: ['storage', 'connectors', 'config', 'service', 'replay', 'daemon'],
+  cli: ['storage', 'config', 'service', 'replay', 'daemon', 'tools'],
 };
+
+const PORTS = 'base/(ports|lib)/';
+const PORTS_AND_TEMPLATES = 'base/(ports|lib|template)/';
+
+/** Stricter rules within src/io. The first path of a rule may import only itself and the other paths of the rule. */
+const STRICTER = {
+  'ports-know-no-lib': ['base/ports/', 'base/template/'],
+  'lib-knows-ports': ['base/lib/', PORTS_AND_TEMPLATES],
+  'node-knows-ports': ['daemon/node/', PORTS],
+  'adapters-stand-alone': [
+    'storage/[^/]+/|daemon/(net|discovery)/|connectors/intakes/',
+    PORTS_AND_TEMPLATES,
+  ],
+  'connectors-stand-alone': ['connectors/[^/]+/', 'base/'],
+  'schemas-of-integrations-are-data': [
+    'connectors/notify/[^/]+/schema.ts',
+    'connectors/notify/integration(-schema)?.ts',
+    'base/(schema/|lib/parsed.ts)',
+  ],
+  'config-reads-the-registries': [
+    'config/',
+    'base/(?!http-client)',
+    'connectors/(notify|monitors)/(registry|integration|monitor-type).ts',
+  ],
+  'queries-read-a-state': ['service/queries/', PORTS_AND_TEMPLATES, 'service/api/'],
+  'actions-plan-commands': ['service/actions/', PORTS, 'service/'],
+  'replay-reads-recordings': [
+    'replay/(?!export/)',
+    PORTS_AND_TEMPLATES,
+    'service/(api|queries)/',
+    'config/(matcher-text|redact|definitions/written).ts',
+    'storage/disk/(backup-format|compressor|digest|real-disk).ts',
+    'storage/snapshots/(format|read|read-only|root).ts',
+  ],
+  'exports-write-stores': [
+    'replay/(?=export/)',
+    PORTS,
+    'storage/(disk/(compressor|digest|real-disk)|snapshots/(open|root)).ts',
+  ],
+  'answers-know-no-connector': ['daemon/answers/', PORTS, 'service/(actions|queries)/'],
+  'metrics-count-by-queries': ['daemon/metrics/', PORTS_AND_TEMPLATES, 'service/queries/'],
+  'libraries-for-http-and-ui': [
+    'daemon/(http|ui)/',
+    PORTS_AND_TEMPLATES,
+    '(service|replay|connectors/intakes|daemon/answers)/',
+  ],
+  'pipeline-tests-run-the-pipeline': [
+    'tools/pipeline-test/',
+    '(base/(lib|schema)|config|service/(actions|queries)|replay)/',
+    'connectors/(intakes/|monitors/series-name.ts)',
+  ],
+  'the-importer-knows-no-node': [
+    'tools/importer/',
+    '(base|config|connectors/intakes|service/api)/',
+  ],
+  'cli-opens-the-daemon-or-a-store': [
+    'cli/',
+    'base/(?!http-client)',
+    '(storage|config|service/api|replay|daemon/app|tools)/',
+    'service/queries/(on-call/schedules.ts|wording/)',
+  ],
+};
+
+/** Rules in the same form, for the parts of src/io that may not even import all pure folders. */
+const STRICTEST = {
+  'templates-are-pure': ['io/base/template/', 'commands/', 'projections/'],
+  'api-is-schemas': [
+    'io/service/api/',
+    'io/base/ports/forms.ts',
+    'commands/(config/definitions|on-call/channel-codes).ts',
+  ],
+  'web-runs-in-a-browser': [
+    'io/web/',
+    'io/service/api/',
+    'io/base/lib/text/(alert-title|author-text|curl-line|failure-text|failure-tolerance|morning|shared-causes|status-tag|yaml-losses).ts',
+    'commands/(labels|config/(channel-traits|kinds)).ts',
+  ],
+};
+
+/** The only folders that may import these packages. All of src/io may import any other package. */
+const PACKAGE_HOMES = {
+  msgpackr: 'src/(log|io/daemon/net)/',
+  immer: 'src/projections/',
+  level: 'src/io/storage/snapshots/',
+  etcd3: 'src/io/daemon/discovery/',
+};
+
+const below = (root, paths) => `^${root}(${paths.join('|')})`;
+const asFolders = (names) => names.map((name) => `${name}/`);
+const eachOf = (table, toRules) => Object.entries(table).flatMap((entry) => toRules(...entry));
+const forbid = (name, from, to, comment) => ({ name, from, to, comment, severity: 'error' });
+
+/** Of the files below `root`, `from` may import only itself and `allowed`. The rule leaves out the files in `exempt`. */
+function only(name, root, [from, ...allowed], exempt = []) {
+  return forbid(
+    name,
+    { path: below(root, [from]), pathNot: below(root, ['$', ...exempt]) },
+    { path: `^${root}`, pathNot: below(root, ['$1', ...allowed]) },
+    `Below ${root}, ${from} may import only ${['itself', ...allowed].join(', ')}`,
+  );
+}
+
+function pureRules(folder, packages) {
+  const from = { path: `^src/${folder}/` };
+  const others = { path: 'node_modules/', pathNot: `node_modules/(${packages.join('|')})/` };
+  return [
+    forbid(`${folder}-packages`, from, others, `Allowed: ${packages.join(', ') || 'no package'}.`),
+    forbid(
+      'pure-folders-know-no-node',
+      from,
+      { dependencyTypes: ['core'] },
+      'Move this code to src/io.',
+    ),
+  ];
+}
+
+const partsUpTo = (file) =>
+  PROJECTIONS.slice(0, PROJECTIONS.findIndex((part) => file.startsWith(part)) + 1);
+const SRC = { path: '^src/' };
+const UNLISTED = {
+  path: '^src/(io|projections)/',
+  pathNot: `${below('src/io/', asFolders(Object.keys(IO)))}|${below('src/projections/', PROJECTIONS)}`,
+};
+const LIST_IT = 'Move the file to a folder that .dependency-cruiser.cjs lists, or list its folder.';
 
 module.exports = {
   forbidden: [
-    ...Object.entries({
-      commands: [],
-      log: ['commands'],
-      projections: ['commands'],
-      raft: [],
-    }).map(([folder, friends]) => ({
-      name: `${folder}-imports-${friends.join('-and-') || 'nothing'}`,
-      comment: `src/${folder} may import ${friends.map((f) => `src/${f}`).join(', ') || 'no other folder'}.`,
-      from: { path: `^src/${folder}/` },
-      to: { path: '^src/', pathNot: `^src/(${[folder, ...friends].join('|')})/` },
-    })),
-    ...Object.entries(packagesOf).map(([folder, packages]) => ({
-      name: `${folder}-packages`,
-      comment: `src/${folder} may import ${packages.join(', ') || 'no npm package'}.`,
-      from: { path: `^src/${folder}/` },
-      to: {
-        path: '(^|/)node_modules/',
-        pathNot: `(^|/)node_modules/(${packages.join('|') || '-'})/`,
-      },
-    })),
-    {
-      name: 'pure-folders-know-no-node',
-      comment: 'The inner folders and the templates give the same answer everywhere.',
-      from: { path: INNER },
-      to: { dependencyTypes: ['core'] },
-    },
-    ...layers.slice(0, -1).map((folders, i) => ({
-      name: `io-layer-${i + 1}`,
-      comment: `Layer ${i + 1} of src/io (${folders.join(', ')}) may not import a later layer.`,
-      from: { path: inFolders(folders) },
-      to: { path: inFolders(layers.slice(i + 1).flat()) },
-    })),
-    {
-      name: 'every-io-folder-has-a-layer',
-      comment: 'Add a new folder of src/io to `layers` in .dependency-cruiser.cjs.',
-      from: withoutLayer,
-      to: {},
-    },
-    // The previous rule misses a folder that imports nothing.
-    {
-      name: 'imported-io-folder-has-a-layer',
-      comment: 'Add a new folder of src/io to `layers` in .dependency-cruiser.cjs.',
-      from: {},
-      to: withoutLayer,
-    },
-    // The following rules for src/io are stricter than the layers.
-    {
-      name: 'adapters-stand-alone',
-      comment: 'An adapter meets the rest of io/ through src/io/ports/ only.',
-      from: { path: inFolders(['discovery', 'disk', 'net', 'snapshots']) },
-      to: { path: '^src/io/', pathNot: `^src/io/($1/|${templates}|${ports})` },
-    },
-    {
-      name: 'metrics-count-by-queries',
-      comment: 'src/io/metrics may also use the queries, so that a gauge agrees with the API.',
-      from: { path: '^src/io/metrics/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(metrics/|queries/|${templates}|${ports})` },
-    },
-    {
-      name: 'templates-are-pure',
-      comment:
-        'src/io/template renders the same text everywhere; it reads nothing and imports no io/.',
-      from: { path: '^src/io/template/' },
-      to: {
-        path: ['^src/', '(^|/)node_modules/'],
-        pathNot: '^src/(io/template|commands|projections)/|(^|/)node_modules/re2js/',
-      },
-    },
-    {
-      name: 'libraries-for-http-and-ui',
-      comment: 'http and ui may use the libraries; they import no other part of io/ than ports.',
-      from: { path: `^src/io/(${libraryUsers})/` },
-      to: {
-        path: '^src/io/',
-        pathNot: `^src/io/($1/|(${libraries})/|${templates}|${ports})`,
-      },
-    },
-    {
-      name: 'replay-reads-recordings',
-      comment:
-        'src/io/replay reads a recording; it parses and masks text as config does, and writes only the journal.',
-      from: { path: '^src/io/replay/', pathNot: '^src/io/replay/export/' },
-      to: {
-        path: '^src/io/',
-        pathNot:
-          `^src/io/(replay/|api/|queries/|template/|config/(matcher-text|redact|definitions/written)\\.ts$|${ports}` +
-          '|disk/(backup-format|compressor|digest|real-disk)\\.ts$|snapshots/(format|read|read-only|root)\\.ts$)',
-      },
-    },
-    {
-      name: 'queries-read-a-state',
-      comment:
-        'src/io/queries turns a state into an answer; it knows no adapter. src/io/replay builds on it, never the reverse.',
-      from: { path: '^src/io/queries/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(api/|queries/|${templates}|${ports})` },
-    },
-    {
-      name: 'actions-plan-commands',
-      comment:
-        'src/io/actions turns what a person asks for into commands; it knows no adapter, and no way of asking.',
-      from: { path: '^src/io/actions/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(actions/|api/|queries/|${ports})` },
-    },
-    {
-      name: 'answers-know-no-service',
-      comment: 'src/io/answers meets the node and the services of integrations through ports only.',
-      from: { path: '^src/io/answers/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(actions/|answers/|queries/|${ports})` },
-    },
-    {
-      name: 'intakes-translate-bodies',
-      comment: 'src/io/intakes turns the body of a request into events; it knows no adapter.',
-      from: { path: '^src/io/intakes/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(intakes/|${templates}|${ports})` },
-    },
-    {
-      name: 'exports-write-stores',
-      comment: 'src/io/replay/export writes a data directory, as a node would have.',
-      from: { path: '^src/io/replay/export/' },
-      to: {
-        path: '^src/io/',
-        pathNot: `^src/io/(replay/|${ports}|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(open|root)\\.ts$)`,
-      },
-    },
-    {
-      name: 'pipeline-tests-run-the-pipeline',
-      comment: 'src/io/pipeline-test reads files as config does, and runs the pure pipeline.',
-      from: { path: '^src/io/pipeline-test/' },
-      to: {
-        path: '^src/io/',
-        pathNot:
-          '^src/io/(pipeline-test|actions|config|intakes|lib|queries|replay|schema)/|^src/io/monitors/series-name\\.ts$',
-      },
-    },
-    {
-      name: 'the-importer-writes-definitions',
-      comment: 'src/io/importer reads a vendor and writes files; it knows no node.',
-      from: { path: '^src/io/importer/' },
-      to: {
-        path: '^src/io/',
-        pathNot: `^src/io/(importer/|api/|config/|http-client/|intakes/|${schemas}|${ports})`,
-      },
-    },
-    {
-      name: 'api-is-schemas',
-      comment:
-        'src/io/api says what requests and answers are; of src it needs only the kinds of definitions, and the types of forms and channels.',
-      from: { path: '^src/io/api/' },
-      to: {
-        path: '^src/',
-        pathNot:
-          '^src/io/api/|^src/(commands/config/definitions|commands/on-call/channel-codes|io/ports/forms)\\.ts$',
-      },
-    },
-    {
-      name: 'one-http-client',
-      comment: 'src/io/http-client is a library over the ports, for the adapters that need it.',
-      from: { path: `^src/io/(${httpClients})/` },
-      to: {
-        path: '^src/io/',
-        pathNot: `^src/io/($1/|http-client/|${schemas}|${templates}|${ports})`,
-      },
-    },
-    {
-      name: 'config-reads-the-registries',
-      comment:
-        'The configuration reader takes the schemas of integrations and monitors from their registries.',
-      from: { path: '^src/io/config/' },
-      to: {
-        path: '^src/io/',
-        pathNot: `^src/io/(config/|${schemas}|(notify|monitors)/(registry|integration|monitor-type)\\.ts$|${templates}|${ports})`,
-      },
-    },
-    {
-      name: 'schemas-of-integrations-are-data',
-      comment: 'A schema.ts is built from src/io/schema, and does no I/O.',
-      from: { path: '^src/io/notify/[^/]+/schema\\.ts$' },
-      to: {
-        path: '^src/io/',
-        pathNot: `^src/io/(notify/integration(-schema)?\\.ts$|${schemas}|lib/parsed\\.ts$)`,
-      },
-    },
-    {
-      name: 'node-knows-ports',
-      comment: 'src/io/node joins the inner folders over ports; it names no adapter.',
-      from: { path: '^src/io/node/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(node/|${ports})` },
-    },
-    {
-      name: 'ports-know-the-inner-folders',
-      comment: 'All of io/ imports the ports and lib/, so they import only what is pure.',
-      from: { path: `^src/io/${ports}` },
-      to: { path: '^src/io/', pathNot: `^src/io/(${templates}|${ports})` },
-    },
-    {
-      name: 'ports-know-no-lib',
-      comment: 'lib/ is written against the ports, so the ports do not import it.',
-      from: { path: '^src/io/ports/' },
-      to: { path: '^src/io/lib/' },
-    },
-    {
-      name: 'cli-opens-the-daemon-or-a-store',
-      comment: 'A subcommand starts a daemon, or reads a file or a store.',
-      from: { path: '^src/io/cli/' },
-      to: {
-        path: '^src/io/',
-        pathNot: `^src/io/(api|cli|daemon|config|disk|importer|pipeline-test|replay|sample|schema|snapshots|template)/|^src/io/queries/(on-call/schedules\\.ts$|wording/)|^src/io/${ports}`,
-      },
-    },
-    {
-      name: 'web-runs-in-a-browser',
-      comment:
-        'src/io/ui/web takes types from src/io/api, a few pure files of lib/text and commands, and nothing else of src.',
-      from: { path: '^src/io/ui/web/' },
-      to: {
-        path: '^src/',
-        pathNot:
-          '^src/io/(ui/web/|api/|lib/text/(alert-title|author-text|curl-line|failure-text|failure-tolerance|morning|shared-causes|status-tag|yaml-losses)\\.ts$)|^src/commands/(labels|config/(channel-traits|kinds))\\.ts$',
-      },
-    },
-    {
-      name: 'web-takes-types-only',
-      comment: 'A value of src/io/api would bring zod into the browser; severity.ts has no schema.',
-      from: { path: '^src/io/ui/web/' },
-      to: { path: '^src/io/api/', pathNot: '/severity\\.ts$', dependencyTypesNot: ['type-only'] },
-    },
-    {
-      name: 'nothing-imports-web',
-      comment: 'The server hands out what is built of src/io/ui/web; it runs none of it.',
-      from: { path: '^src/', pathNot: '^src/io/ui/web/' },
-      to: { path: '^src/io/ui/web/' },
-    },
-    {
-      name: 'daemon-knows-no-cli',
-      comment: 'The command line starts the daemon and writes the sample, and never the reverse.',
-      from: { path: '^src/io/daemon/' },
-      to: { path: '^src/io/(cli|sample)/' },
-    },
-    {
-      name: 'src-never-imports-test',
-      from: { path: '^src/' },
-      to: { path: '^(test|bench|scripts)/' },
-    },
-    ...Object.entries(packageHomes).map(([name, home]) => ({
-      name: `home-of-${name}`,
-      comment: `Only ${home.replace(/[\^()]/g, '')} may import ${name}.`,
-      from: { path: '^src/', pathNot: home },
-      to: { path: `(^|/)node_modules/${name}/` },
-    })),
-    {
-      name: 'no-circular',
-      comment: 'Two files that need each other, be it for types, are one file or want a third.',
-      from: { path: '^src/' },
-      to: { circular: true },
-    },
-    {
-      name: 'no-unresolved',
-      comment: 'An import that resolves to nothing would slip through every other rule.',
-      from: { path: '^src/' },
-      to: { couldNotResolve: true },
-    },
-    {
-      name: 'no-dev-dependency-at-run-time',
-      // What a browser runs is bundled by the build.
-      from: { path: '^src/', pathNot: '^src/io/ui/web/' },
-      to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'] },
-    },
-  ].map((rule) => ({ severity: 'error', ...rule })),
+    ...eachOf(PURE, (name, { folders, packages }) => [
+      only(`${name}-imports-${folders[0] ?? 'nothing'}`, 'src/', asFolders([name, ...folders])),
+      ...pureRules(name, packages),
+    ]),
+    ...pureRules('io/base/template', ['re2js']),
+    ...PROJECTIONS.map((part) =>
+      only(
+        `order of ${part}`,
+        'src/projections/',
+        [part, ...partsUpTo(part)],
+        Object.keys(EXCEPTIONS),
+      ),
+    ),
+    ...eachOf(EXCEPTIONS, (file, allowed) =>
+      only(`order of ${file}`, 'src/projections/', [file, ...partsUpTo(file), ...allowed]),
+    ),
+    ...eachOf(IO, (name, allowed) =>
+      only(`io-${name}`, 'src/io/', asFolders([name, 'base', ...allowed])),
+    ),
+    ...eachOf(STRICTER, (name, paths) => only(name, 'src/io/', paths)),
+    ...eachOf(STRICTEST, (name, paths) => only(name, 'src/', paths)),
+    ...eachOf(PACKAGE_HOMES, (name, home) =>
+      forbid(
+        `home-of-${name}`,
+        { ...SRC, pathNot: `^${home}` },
+        { path: `node_modules/${name}/` },
+        `Only ${home} may import it.`,
+      ),
+    ),
+    forbid('every-folder-is-listed', UNLISTED, {}, LIST_IT),
+    forbid('imported-folder-is-listed', {}, UNLISTED, LIST_IT),
+    forbid(
+      'web-takes-types-only',
+      { path: '^src/io/web/' },
+      { path: '^src/io/service/api/(?!severity.ts)', dependencyTypesNot: ['type-only'] },
+      'A value of the API would bring zod into the browser.',
+    ),
+    forbid(
+      'no-dev-dependency-at-run-time',
+      { path: '^src/(?!io/web/)' },
+      { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'] },
+      'Add the package to `dependencies`.',
+    ),
+    forbid('src-never-imports-test', SRC, { path: '^(test|bench|scripts)/' }, 'Move it to src.'),
+    forbid('no-circular', SRC, { circular: true }, 'Move what the files share to another file.'),
+    forbid('no-unresolved', SRC, { couldNotResolve: true }, 'No other rule can check this import.'),
+  ],
   options: {
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },

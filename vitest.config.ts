@@ -55,7 +55,7 @@ const built: Plugin = {
   resolveId(source, importer) {
     if (importer === undefined || !/^\.{1,2}\/.*\.ts$/.test(source)) return null;
     const file = path.resolve(path.dirname(importer), source);
-    if (!file.startsWith(SRC) || file.startsWith(path.join(SRC, 'io/ui/web/'))) return null;
+    if (!file.startsWith(SRC) || file.startsWith(path.join(SRC, 'io/web/'))) return null;
     return path.join(DIST, `${path.relative(SRC, file).slice(0, -'.ts'.length)}.js`);
   },
 };

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
-import { NODE_NAME } from '../src/io/sample/installation.ts';
+import { NODE_NAME } from '../src/io/tools/sample/installation.ts';
 
 const { isFresh, options, own } = readAgedFlags(['out']);
 const out = own('out');

@@ -9,8 +9,8 @@
 
 import { availableParallelism } from 'node:os';
 import type { Command } from '../src/commands/command.ts';
-import { PostedAlerts, pushCommands } from '../src/io/http/alertmanager/posted-alerts.ts';
-import { nodeDigest } from '../src/io/disk/digest.ts';
+import { PostedAlerts, pushCommands } from '../src/io/daemon/http/alertmanager/posted-alerts.ts';
+import { nodeDigest } from '../src/io/storage/disk/digest.ts';
 import {
   decodeBatch,
   decodeCommands,

@@ -12,7 +12,7 @@ import { once } from 'node:events';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { MINUTE_MS } from '../src/io/lib/time/durations.ts';
+import { MINUTE_MS } from '../src/io/base/lib/time/durations.ts';
 import { buildFromGit } from '../test/released/from-git.ts';
 import { Cluster, startNode } from './cluster/members.ts';
 import { inScratch, kill, progress, until } from './cluster/process.ts';

@@ -11,13 +11,13 @@
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { DAY_MS } from '../src/io/lib/time/durations.ts';
-import { timeText } from '../src/io/lib/time/time-text.ts';
+import { DAY_MS } from '../src/io/base/lib/time/durations.ts';
+import { timeText } from '../src/io/base/lib/time/time-text.ts';
 import { listJournal } from '../src/io/replay/journal/files.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
-import type { AgedOptions, Installation } from '../src/io/sample/installation.ts';
+import type { AgedOptions, Installation } from '../src/io/tools/sample/installation.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
 import { costsOf } from './history/costs.ts';

@@ -15,7 +15,7 @@ import { Writable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import type { Command } from '../src/commands/command.ts';
 import { replay } from '../src/io/cli/history/replay.ts';
-import { nodeDigest } from '../src/io/disk/digest.ts';
+import { nodeDigest } from '../src/io/storage/disk/digest.ts';
 import { encodeBatch } from '../src/log/codec.ts';
 import { check, config, route } from '../test/support/scenario-config.ts';
 import { compareReplays } from './replay/against-release.ts';

@@ -9,15 +9,15 @@
 
 import type { ApplyConfig } from '../src/commands/config/config.ts';
 import type { Observe } from '../src/commands/input/observe.ts';
-import { nodeDigest } from '../src/io/disk/digest.ts';
+import { nodeDigest } from '../src/io/storage/disk/digest.ts';
 import { createSimulatedDisk } from '../test/simulator/simulated-disk.ts';
-import type { NodeObserver } from '../src/io/ports/node.ts';
-import type { Logger } from '../src/io/ports/system.ts';
+import type { NodeObserver } from '../src/io/base/ports/node.ts';
+import type { Logger } from '../src/io/base/ports/system.ts';
 import { openSnapshots, startProcess, type Process } from '../test/simulator/process.ts';
 import { SimulatedDatabase } from '../test/simulator/simulated-database.ts';
 import { Receivers } from '../test/simulator/receivers.ts';
 import { FIRST_ACTIONS } from '../test/simulator/schedule.ts';
-import { SeededRandom } from '../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../src/io/base/lib/seeded-random.ts';
 import { VirtualClock } from '../test/simulator/virtual-clock.ts';
 import { VirtualTime } from '../test/simulator/virtual-time.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';

@@ -10,11 +10,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Source } from '../src/io/template/parse/ast.ts';
-import { dataValue, type TemplateData } from '../src/io/template/data.ts';
-import { DEFAULT_TEMPLATES } from '../src/io/template/default-texts.ts';
-import { Templates } from '../src/io/template/templates.ts';
-import type { RenderContext } from '../src/io/template/values.ts';
+import type { Source } from '../src/io/base/template/parse/ast.ts';
+import { dataValue, type TemplateData } from '../src/io/base/template/data.ts';
+import { DEFAULT_TEMPLATES } from '../src/io/base/template/default-texts.ts';
+import { Templates } from '../src/io/base/template/templates.ts';
+import type { RenderContext } from '../src/io/base/template/values.ts';
 
 const MESSAGES = 20_000;
 const ROUNDS = 5;

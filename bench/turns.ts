@@ -9,12 +9,12 @@
 
 import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config/config.ts';
-import { localTimeIn } from '../src/io/lib/time/zone.ts';
-import { alertList, groupList } from '../src/io/http/alertmanager/alert-rows.ts';
-import type { AlertQuery } from '../src/io/http/alertmanager/query.ts';
-import { countsInSteps } from '../src/io/metrics/state-counts.ts';
-import { templateDataInSteps } from '../src/io/notify/template-data.ts';
-import { webhookPayload } from '../src/io/notify/webhook/payload.ts';
+import { localTimeIn } from '../src/io/base/lib/time/zone.ts';
+import { alertList, groupList } from '../src/io/daemon/http/alertmanager/alert-rows.ts';
+import type { AlertQuery } from '../src/io/daemon/http/alertmanager/query.ts';
+import { countsInSteps } from '../src/io/daemon/metrics/state-counts.ts';
+import { templateDataInSteps } from '../src/io/connectors/notify/template-data.ts';
+import { webhookPayload } from '../src/io/connectors/notify/webhook/payload.ts';
 import { decide } from '../src/projections/decisions/decide.ts';
 import { notifiedAlert } from '../src/projections/alerting/notifications/contents.ts';
 import { INITIAL_STATE } from '../src/projections/state/initial.ts';

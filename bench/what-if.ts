@@ -10,8 +10,8 @@
  */
 
 import { parseArgs } from 'node:util';
-import { localTimeIn } from '../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../src/io/disk/digest.ts';
+import { localTimeIn } from '../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../src/io/storage/disk/digest.ts';
 import { simulate } from '../test/simulator/simulation.ts';
 import type { LogEntry } from '../src/log/entry.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';

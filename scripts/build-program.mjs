@@ -60,7 +60,7 @@ export async function buildProgram() {
 
 function modules() {
   return readdirSync(src, { recursive: true })
-    .filter((name) => name.endsWith('.ts') && !name.startsWith(path.join('io/ui/web')))
+    .filter((name) => name.endsWith('.ts') && !name.startsWith(path.join('io/web')))
     .map((name) => [name.slice(0, -'.ts'.length), path.join(src, name)]);
 }
 

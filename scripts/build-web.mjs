@@ -1,5 +1,5 @@
 /**
- * Builds the web interface from `src/io/ui/web` into `dist/ui`. File names change with their content, and each file is
+ * Builds the web interface from `src/io/web` into `dist/ui`. File names change with their content, and each file is
  * compressed in advance, so that the server only has to send bytes.
  *
  * The build is skipped if its sources are unchanged, because most changes in this repository do not affect them.
@@ -11,9 +11,11 @@ import path from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { root } from './prepare.mjs';
 
-const source = path.join(root, 'src/io/ui/web');
+const source = path.join(root, 'src/io/web');
 /** The other folders from which the web interface imports files. */
-const imported = ['commands', 'io/api', 'io/lib/text'].map((each) => path.join(root, 'src', each));
+const imported = ['commands', 'io/service/api', 'io/base/lib/text'].map((each) =>
+  path.join(root, 'src', each),
+);
 /** Where the server expects the files. */
 export const webFolder = path.join(root, 'dist/ui');
 const stamp = path.join(webFolder, '.built-from');

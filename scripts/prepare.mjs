@@ -116,7 +116,7 @@ async function announce(what, command) {
 export function manualSources() {
   const pages = ['AGENTS', 'CHANGELOG', 'CONTRIBUTING', 'README', 'SECURITY'];
   return [
-    ...[...pages, 'snapshots/README', 'src/io/ui/web/README'].map((name) => `${name}.md`),
+    ...[...pages, 'snapshots/README', 'src/io/web/README'].map((name) => `${name}.md`),
     'packaging/chart/values.yaml',
     ...filesBelow('docs'),
     ...filesBelow('examples'),

@@ -5,8 +5,8 @@ import {
   AGED_DEFAULTS,
   EARLIER_RELEASES,
   type AgedOptions,
-} from '../../src/io/sample/installation.ts';
-import { DAYS_MIN } from '../../src/io/sample/story/story.ts';
+} from '../../src/io/tools/sample/installation.ts';
+import { DAYS_MIN } from '../../src/io/tools/sample/story/story.ts';
 
 export interface AgedFlags {
   readonly options: AgedOptions;

@@ -9,9 +9,9 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Observe } from '../../src/commands/input/observe.ts';
-import { brotliCompressor } from '../../src/io/disk/compressor.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { createRealDisk } from '../../src/io/disk/real-disk.ts';
+import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { createRealDisk } from '../../src/io/storage/disk/real-disk.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';

@@ -1,7 +1,7 @@
 /** Runs the ordinary load on a cluster, and measures what it costs each member. */
 
 import { readFileSync } from 'node:fs';
-import { DAY_MS, SECOND_MS } from '../../src/io/lib/time/durations.ts';
+import { DAY_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
 import type { Member } from '../cluster/members.ts';
 import { cpuSeconds, pause, percentile } from '../cluster/process.ts';
 import { writtenBytes } from '../soak/usage.ts';

@@ -5,8 +5,8 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
-import { MINUTE_MS, SECOND_MS } from '../../src/io/lib/time/durations.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
+import { MINUTE_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
 import type { Member } from '../cluster/members.ts';
 import { pause, until } from '../cluster/process.ts';
 import type { Receiver } from '../storm/receiver.ts';

@@ -1,9 +1,9 @@
 /** Lists the questions about the past, as the web interface and the command line ask them. */
 
-import { DAY_MS, SECOND_MS } from '../../src/io/lib/time/durations.ts';
-import { timeText } from '../../src/io/lib/time/time-text.ts';
-import type { Installation } from '../../src/io/sample/installation.ts';
-import type { Firing, Ledger } from '../../src/io/sample/story/ledger.ts';
+import { DAY_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
+import { timeText } from '../../src/io/base/lib/time/time-text.ts';
+import type { Installation } from '../../src/io/tools/sample/installation.ts';
+import type { Firing, Ledger } from '../../src/io/tools/sample/story/ledger.ts';
 
 export interface Question {
   readonly what: string;

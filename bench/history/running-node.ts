@@ -3,7 +3,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { NODE_NAME, type Installation } from '../../src/io/sample/installation.ts';
+import { NODE_NAME, type Installation } from '../../src/io/tools/sample/installation.ts';
 import { cpuSeconds, freePort, kill, launch, pause, until } from '../cluster/process.ts';
 
 export interface RunningNode {

@@ -5,8 +5,8 @@
 
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { READINGS_BETWEEN_MAX } from '../../src/io/node/storage/thinning.ts';
-import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
+import { READINGS_BETWEEN_MAX } from '../../src/io/daemon/node/storage/thinning.ts';
+import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
 import { buildFromGit } from '../../test/released/from-git.ts';
 import { inScratch } from '../cluster/process.ts';
 import { minuteText, READINGS_PER_MINUTE, writeBusyLog } from './busy-log.ts';

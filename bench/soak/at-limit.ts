@@ -13,15 +13,15 @@ import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Level } from 'level';
-import { WITNESS_FOLDER } from '../../src/io/daemon/data/storage.ts';
-import { dayBytesOf } from '../../src/io/daemon/journal/limits.ts';
-import { brotliCompressor } from '../../src/io/disk/compressor.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { makePrivate } from '../../src/io/disk/private-files.ts';
-import { createRealDisk } from '../../src/io/disk/real-disk.ts';
-import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
-import { hex } from '../../src/io/node/storage/restore.ts';
-import type { Manifest, SnapshotStore } from '../../src/io/ports/snapshots.ts';
+import { WITNESS_FOLDER } from '../../src/io/daemon/app/data/storage.ts';
+import { dayBytesOf } from '../../src/io/daemon/app/journal/limits.ts';
+import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { makePrivate } from '../../src/io/storage/disk/private-files.ts';
+import { createRealDisk } from '../../src/io/storage/disk/real-disk.ts';
+import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
+import { hex } from '../../src/io/daemon/node/storage/restore.ts';
+import type { Manifest, SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
 import { JournalWriter } from '../../src/io/replay/journal/writer.ts';
 import {
   chunkKey,
@@ -31,14 +31,14 @@ import {
   readingsKey,
   rootOfList,
   type Chunk,
-} from '../../src/io/snapshots/format.ts';
-import { bytesIn } from '../../src/io/snapshots/leveldb/open.ts';
-import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
+} from '../../src/io/storage/snapshots/format.ts';
+import { bytesIn } from '../../src/io/storage/snapshots/leveldb/open.ts';
+import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
 import type { State } from '../../src/projections/state/state.ts';
-import { DEFAULT_RETENTION } from '../../src/io/daemon/options.ts';
+import { DEFAULT_RETENTION } from '../../src/io/daemon/app/options.ts';
 
 export interface FilledDirectory {
   /** The value of `--retention` with which the directory is at its size limit. */

@@ -1,8 +1,8 @@
 /** Plays the users of a node in real time: the hosts of the fleet, Prometheus, and a person who has History open. */
 
 import { connect } from 'node:net';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
-import { MINUTE_MS, SECOND_MS } from '../../src/io/lib/time/durations.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
+import { MINUTE_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
 import { pause } from '../cluster/process.ts';
 import { HIDDEN } from '../history/questions.ts';
 import type { RunningNode } from '../history/running-node.ts';

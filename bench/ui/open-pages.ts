@@ -1,11 +1,11 @@
 /**
- * Simulates the web interface being open in other browsers. Like `src/io/ui/web/core/data.ts`, each client follows the
+ * Simulates the web interface being open in other browsers. Like `src/io/web/core/data.ts`, each client follows the
  * event stream and fetches the changed alerts, at most once a second and one request at a time.
  */
 
 import { setMaxListeners } from 'node:events';
 import { Pool } from 'undici';
-import type { AppliedEvent } from '../../src/io/api/events.ts';
+import type { AppliedEvent } from '../../src/io/service/api/events.ts';
 
 const CALM_MS = 1_000;
 

@@ -1,6 +1,6 @@
 /**
  * Builds the manual that a node serves, in `dist/ui/manual`: a file for each page, the table of contents, and the
- * sections that the search reads. `src/io/ui/web/views/manual/data.ts` describes these files. The pictures are not
+ * sections that the search reads. `src/io/web/views/manual/data.ts` describes these files. The pictures are not
  * copied: a node serves them from `docs/img`.
  *
  * The manual has the pages in `docs` and whatever they link to. A linked file that is not Markdown, such as an example or

@@ -1,5 +1,5 @@
 /**
- * Turns Markdown into the tree of elements that `src/io/ui/web/views/manual/data.ts` describes. The browser builds the
+ * Turns Markdown into the tree of elements that `src/io/web/views/manual/data.ts` describes. The browser builds the
  * page from that tree, and so never has to parse or trust HTML.
  */
 

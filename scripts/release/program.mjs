@@ -57,7 +57,7 @@ function bundled() {
 }
 
 function importsOfWeb() {
-  const sources = readTree(path.join(root, 'src/io/ui/web'), (name) => /\.tsx?$/.test(name));
+  const sources = readTree(path.join(root, 'src/io/web'), (name) => /\.tsx?$/.test(name));
   return [...sources.values()].flatMap(({ data }) =>
     [...String(data).matchAll(IMPORT)].map(([, name]) => name),
   );

@@ -2,12 +2,17 @@
 
 import { expect, onTestFinished } from 'vitest';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import { runAnswers } from '../../src/io/answers/run-answers.ts';
+import { runAnswers } from '../../src/io/daemon/answers/run-answers.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { interactionOf } from '../../src/io/lib/buttons.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import type { ConnectionModules, Interaction, Press, Reply } from '../../src/io/ports/answers.ts';
-import type { DeliveryResult, Notifier } from '../../src/io/ports/notifier.ts';
+import { interactionOf } from '../../src/io/base/lib/buttons.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import type {
+  ConnectionModules,
+  Interaction,
+  Press,
+  Reply,
+} from '../../src/io/base/ports/answers.ts';
+import type { DeliveryResult, Notifier } from '../../src/io/base/ports/notifier.ts';
 import { messageOfAttempt } from '../../src/projections/alerting/bundles/bundles.ts';
 import { entries, get } from '../../src/projections/state/store/table.ts';
 import { checkTimers } from '../invariants/state.ts';

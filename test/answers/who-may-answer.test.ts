@@ -1,9 +1,9 @@
 /** A person who has left the configuration can no longer answer, and `known_people_only` refuses strangers. */
 
 import { describe, expect, it } from 'vitest';
-import { addresseeOf } from '../../src/io/answers/addressee.ts';
+import { addresseeOf } from '../../src/io/daemon/answers/addressee.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { readToken, type AckLink } from '../../src/io/lib/ack-links.ts';
+import { readToken, type AckLink } from '../../src/io/base/lib/ack-links.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { ANA, PhoneDesk, STRANGER } from './phone/phone-desk.ts';
 import type { Call } from './phone/twilio-mock.ts';

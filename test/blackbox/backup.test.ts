@@ -8,8 +8,8 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { BACKUP_KEY_FILE, BACKUP_KEY_FILE_HEADER } from '../../src/io/api/backup-key.ts';
-import { BackupDamaged, readBackup } from '../../src/io/disk/backup-format.ts';
+import { BACKUP_KEY_FILE, BACKUP_KEY_FILE_HEADER } from '../../src/io/service/api/backup-key.ts';
+import { BackupDamaged, readBackup } from '../../src/io/storage/disk/backup-format.ts';
 import { freePort } from '../support/ports.ts';
 import { inProcess } from './in-process.ts';
 import {

@@ -6,7 +6,7 @@
 import { request } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { ROUTES } from '../../src/io/http/route-table.ts';
+import { ROUTES } from '../../src/io/daemon/http/route-table.ts';
 import { thorough } from '../support/thorough.ts';
 import { configFile, Receiver, scratch, start, until, type Daemon } from './program.ts';
 

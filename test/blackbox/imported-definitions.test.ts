@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { definitionsText } from '../../src/io/importer/write/file-text.ts';
+import { definitionsText } from '../../src/io/tools/importer/write/file-text.ts';
 import {
   converted,
   FETCHED_AT,

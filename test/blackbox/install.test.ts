@@ -110,7 +110,7 @@ it('the package has what runs and the manual, in under 12 MB', () => {
     'package.json',
     'packaging/chart/values.yaml',
     'snapshots/README.md',
-    'src/io/ui/web/README.md',
+    'src/io/web/README.md',
   ]);
   expect(packed.files.map((file) => file.path)).toContain('dist/ui/manual/page-on-call.json.gz');
   expect(packed.files.map((file) => file.path)).toContain('docs/img/phone.png');

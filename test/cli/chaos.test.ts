@@ -28,7 +28,7 @@ import {
   shadowReportOn,
   type Observations,
 } from '../../src/io/cli/chaos/report.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 
 const END = 10_000_000;
 

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { definitionCommand } from '../../src/io/cli/client/definition.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { OPEN } from '../../src/io/http/auth/web-settings.ts';
+import { OPEN } from '../../src/io/daemon/http/auth/web-settings.ts';
 import { openDesk, type Desk } from '../http/harness.ts';
 import { Captured } from './recording.ts';
 

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replaySchema } from '../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
-import { csvLine } from '../../src/io/lib/text/csv.ts';
+import { csvLine } from '../../src/io/base/lib/text/csv.ts';
 import { fitLine, markdownLine, wrapLine } from '../../src/io/cli/shared/render-cells.ts';
 import { tableLines, terminalLines } from '../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';

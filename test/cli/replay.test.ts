@@ -10,8 +10,8 @@ import { replay, replayCommand, type ReplayArgs } from '../../src/io/cli/history
 import type { TimelineEvent } from '../../src/io/replay/timeline/timeline-event.ts';
 import { linesOf } from '../../src/io/cli/history/replay-print.ts';
 import { parseAlertQuery, type AlertQuery } from '../../src/io/replay/timeline/alert-filter.ts';
-import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
-import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
+import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
+import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { changedPages } from '../../src/projections/state/store/pages.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';

@@ -9,7 +9,7 @@ import {
   channelTraits,
   type ChannelTraits,
 } from '../../src/commands/config/channel-traits.ts';
-import { INTEGRATIONS } from '../../src/io/notify/registry.ts';
+import { INTEGRATIONS } from '../../src/io/connectors/notify/registry.ts';
 
 const RELEASED_TYPES =
   `discord email forward incidentio jira mattermost msteams msteamsv2 ntfy opsgenie pagerduty

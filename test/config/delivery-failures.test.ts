@@ -1,7 +1,7 @@
 /** `delivery_failures`: who is notified when a receiver cannot be reached. */
 
 import { expect, test } from 'vitest';
-import { heldBackBy } from '../../src/io/daemon/config/versioned-settings.ts';
+import { heldBackBy } from '../../src/io/daemon/app/config/versioned-settings.ts';
 import { openDesk } from '../http/harness.ts';
 import { BASE, configOf, problemsOf } from './reading.ts';
 

@@ -1,6 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { durationText, parseDuration, parseGoDuration } from '../../src/io/lib/time/durations.ts';
+import {
+  durationText,
+  parseDuration,
+  parseGoDuration,
+} from '../../src/io/base/lib/time/durations.ts';
 
 describe('a duration', () => {
   test.each([

@@ -12,7 +12,7 @@ import { standardYaml } from '../../src/io/config/compose.ts';
 import { parseYaml } from '../../src/io/config/files/yaml.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import { readRuleFile } from '../../src/io/config/rule-files/rule-file.ts';
-import { isFields, Scalar, type Value } from '../../src/io/schema/tree.ts';
+import { isFields, Scalar, type Value } from '../../src/io/base/schema/tree.ts';
 import { recordedAnswers } from '../support/recorded.ts';
 import { thorough } from '../support/thorough.ts';
 import { BASE, configOf, problemsOf, warningsOf } from './reading.ts';

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { readConfig, type ReadConfig } from '../../src/io/config/read.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
-import { keyHashOf } from '../../src/io/lib/key-hash.ts';
+import { keyHashOf } from '../../src/io/base/lib/key-hash.ts';
 
 const KEY = '0123456789abcdef';
 const EVERY = 'interval: 1m, grace: 1s';

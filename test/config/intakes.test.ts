@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
-import { keyHashOf } from '../../src/io/lib/key-hash.ts';
+import { keyHashOf } from '../../src/io/base/lib/key-hash.ts';
 import { BASE, configOf, problemsOf, warningsOf } from './reading.ts';
 
 const KEY = '0123456789abcdef';

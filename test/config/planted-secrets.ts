@@ -5,7 +5,7 @@ import { formsBelow } from '../../src/io/config/definitions/tree.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { SECTIONS } from '../../src/io/config/sections.ts';
-import { jsonSchemaOf, type JsonSchema } from '../../src/io/schema/json-schema.ts';
+import { jsonSchemaOf, type JsonSchema } from '../../src/io/base/schema/json-schema.ts';
 
 /** Every planted secret contains this word. */
 export const PLANTED = 'planted';

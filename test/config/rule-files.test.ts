@@ -7,7 +7,7 @@ import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import { readRuleFile } from '../../src/io/config/rule-files/rule-file.ts';
-import { shareableConfig } from '../../src/io/pipeline-test/shareable-config.ts';
+import { shareableConfig } from '../../src/io/tools/pipeline-test/shareable-config.ts';
 import { command, scratch } from '../blackbox/program.ts';
 import { hasTool } from '../support/tools.ts';
 import { BASE, problemsOf } from './reading.ts';

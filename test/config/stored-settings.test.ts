@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { readConfig } from '../../src/io/config/read.ts';
-import { INTEGRATIONS } from '../../src/io/notify/registry.ts';
-import { webhookSchema } from '../../src/io/notify/webhook/schema.ts';
+import { INTEGRATIONS } from '../../src/io/connectors/notify/registry.ts';
+import { webhookSchema } from '../../src/io/connectors/notify/webhook/schema.ts';
 
 const EVERY_KEY = `{"http_config":{"authorization":{"credentials_file":"/etc/tocsin/token","type":"Bearer"},"enable_http2":false,"follow_redirects":false,"http_headers":{"X-Team":{"files":["/etc/tocsin/team"],"secrets":["s"],"values":["a","b"]}},"no_proxy":"localhost","proxy_connect_header":{"X-Via":["one","two"]},"proxy_url":"http://proxy:3128","tls_config":{"ca_file":"/etc/tocsin/ca.pem","insecure_skip_verify":true,"max_version":"TLS13","min_version":"TLS12","server_name":"hook"}},"max_alerts":7,"timeout_ms":1500,"url":"http://a/b?c=d"}`;
 

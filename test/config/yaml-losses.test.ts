@@ -9,7 +9,7 @@ import { parseEdit } from '../../src/io/config/edits.ts';
 import { globalIn, readConfig } from '../../src/io/config/read.ts';
 import { Reader } from '../../src/io/config/reader.ts';
 import { readRuleFile } from '../../src/io/config/rule-files/rule-file.ts';
-import { readYaml } from '../../src/io/ui/web/views/definitions/editor/read-yaml.ts';
+import { readYaml } from '../../src/io/web/views/definitions/editor/read-yaml.ts';
 import { scratch } from '../blackbox/program.ts';
 import { BASE, configOf, problemsOf, warningsOf } from './reading.ts';
 

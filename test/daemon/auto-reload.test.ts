@@ -8,7 +8,7 @@ import {
   POLL_MS,
   RETRY_MS,
   startAutoReload,
-} from '../../src/io/daemon/config/auto-reload.ts';
+} from '../../src/io/daemon/app/config/auto-reload.ts';
 import { scratch } from '../blackbox/program.ts';
 import { HandClock } from '../support/hand-clock.ts';
 

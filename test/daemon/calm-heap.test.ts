@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { expect, it, onTestFinished } from 'vitest';
-import { keepCalmHeapSmall } from '../../src/io/daemon/process/calm-heap.ts';
-import { Heap } from '../../src/io/daemon/process/heap.ts';
+import { keepCalmHeapSmall } from '../../src/io/daemon/app/process/calm-heap.ts';
+import { Heap } from '../../src/io/daemon/app/process/heap.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 function youngMib() {

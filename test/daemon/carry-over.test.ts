@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { carryState } from '../../src/io/daemon/merge/carry-over.ts';
-import { realClock } from '../../src/io/daemon/process/system-ports.ts';
-import type { Proposed } from '../../src/io/ports/ingest.ts';
+import { carryState } from '../../src/io/daemon/app/merge/carry-over.ts';
+import { realClock } from '../../src/io/daemon/app/process/system-ports.ts';
+import type { Proposed } from '../../src/io/base/ports/ingest.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
 import { ABSENCES } from '../../src/commands/on-call/overrides.ts';
 import { overridesOf } from '../../src/projections/alerting/on-call/schedules/overrides.ts';

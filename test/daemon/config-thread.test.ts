@@ -4,7 +4,10 @@
  */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { CONFIG_THREAD_LIMITS, ConfigThread } from '../../src/io/daemon/config/config-thread.ts';
+import {
+  CONFIG_THREAD_LIMITS,
+  ConfigThread,
+} from '../../src/io/daemon/app/config/config-thread.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 /**

@@ -5,8 +5,11 @@
 
 import { describe, expect, it } from 'vitest';
 import type { ApplyConfig } from '../../src/commands/config/config.ts';
-import { asReadBy, commandFor, configHash } from '../../src/io/daemon/config/configuration.ts';
-import { ignoredWarnings, versionRefusal } from '../../src/io/daemon/config/versioned-settings.ts';
+import { asReadBy, commandFor, configHash } from '../../src/io/daemon/app/config/configuration.ts';
+import {
+  ignoredWarnings,
+  versionRefusal,
+} from '../../src/io/daemon/app/config/versioned-settings.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';

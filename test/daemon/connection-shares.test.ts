@@ -1,8 +1,8 @@
 /** The connections of a node leave descriptors for its files, whatever the system allows. */
 
 import { expect, it } from 'vitest';
-import { sharesOf } from '../../src/io/daemon/process/connection-shares.ts';
-import { HTTP_LIMITS } from '../../src/io/http/limits.ts';
+import { sharesOf } from '../../src/io/daemon/app/process/connection-shares.ts';
+import { HTTP_LIMITS } from '../../src/io/daemon/http/limits.ts';
 
 it('with enough descriptors each part has its usual limit', () => {
   const { connections, connectionsPerAddress, reservedConnections } = HTTP_LIMITS;

@@ -3,12 +3,12 @@
 import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { optionsToHeal } from '../../src/io/daemon/data/healing.ts';
-import { createRestoredCluster } from '../../src/io/daemon/data/restored-cluster.ts';
-import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
-import type { DaemonOptions, Remedy } from '../../src/io/daemon/options.ts';
-import { storageError } from '../../src/io/daemon/process/failure.ts';
-import { SYSTEM_PORTS } from '../../src/io/daemon/process/system-ports.ts';
+import { optionsToHeal } from '../../src/io/daemon/app/data/healing.ts';
+import { createRestoredCluster } from '../../src/io/daemon/app/data/restored-cluster.ts';
+import { openStorage, type Storage } from '../../src/io/daemon/app/data/storage.ts';
+import type { DaemonOptions, Remedy } from '../../src/io/daemon/app/options.ts';
+import { storageError } from '../../src/io/daemon/app/process/failure.ts';
+import { SYSTEM_PORTS } from '../../src/io/daemon/app/process/system-ports.ts';
 import { pagesOf } from '../../src/projections/state/tables/snapshot-pages.ts';
 import { scratch } from '../blackbox/program.ts';
 import { KeepingLogger } from '../monitors/world.ts';

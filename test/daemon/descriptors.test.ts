@@ -6,12 +6,12 @@ import { open } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { Descriptors } from '../../src/io/daemon/process/descriptors.ts';
+import { Descriptors } from '../../src/io/daemon/app/process/descriptors.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const HAS_PROC = existsSync('/proc/self/fd');
 const WHY = HAS_PROC ? '' : ' (skipped: this system has no /proc)';
-const BUILT = path.resolve(import.meta.dirname, '../../dist/io/daemon/process/descriptors.js');
+const BUILT = path.resolve(import.meta.dirname, '../../dist/io/daemon/app/process/descriptors.js');
 
 /** Reads again until the number is right; the time-out of the test is the limit. */
 async function look(clock: HandClock, isRight: () => boolean): Promise<void> {

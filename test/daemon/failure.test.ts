@@ -1,9 +1,9 @@
 /** Which errors end the daemon with the exit code of a failed disk. */
 
 import { expect, it } from 'vitest';
-import { EXIT } from '../../src/io/daemon/process/exit.ts';
-import { diskStartupError, exitOf, storageError } from '../../src/io/daemon/process/failure.ts';
-import { StartupError } from '../../src/io/daemon/process/startup-error.ts';
+import { EXIT } from '../../src/io/base/exit.ts';
+import { diskStartupError, exitOf, storageError } from '../../src/io/daemon/app/process/failure.ts';
+import { StartupError } from '../../src/io/daemon/app/process/startup-error.ts';
 
 it.each([
   '/srv/x-aEIOb/web.yml:2:14: tls_server_config.cert_file: cannot be read',

@@ -2,8 +2,8 @@
 
 import { getHeapStatistics } from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
-import { Heap, oldGenerationLimit } from '../../src/io/daemon/process/heap.ts';
-import { followMemoryLimit } from '../../src/io/daemon/process/memory-limit.ts';
+import { Heap, oldGenerationLimit } from '../../src/io/daemon/app/process/heap.ts';
+import { followMemoryLimit } from '../../src/io/daemon/app/process/memory-limit.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 /** A flood of refusals gives few log lines, and they count all of them. */
 
 import { expect, it } from 'vitest';
-import { LimitWarnings } from '../../src/io/daemon/limit-warnings.ts';
+import { LimitWarnings } from '../../src/io/daemon/app/limit-warnings.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 it('each limit is logged at once, then as a sum each minute, and at the stop', () => {

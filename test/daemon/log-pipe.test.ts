@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 
 const SYSTEM_PORTS = path.resolve(
   import.meta.dirname,
-  '../../dist/io/daemon/process/system-ports.js',
+  '../../dist/io/daemon/app/process/system-ports.js',
 );
 const LINES = 20_000;
 

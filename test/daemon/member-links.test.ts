@@ -1,7 +1,7 @@
 /** The warning that links in messages lead to one member of a cluster. */
 
 import { expect, test } from 'vitest';
-import { warnOfMemberLinks } from '../../src/io/daemon/config/member-links.ts';
+import { warnOfMemberLinks } from '../../src/io/daemon/app/config/member-links.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { config } from '../support/scenario-config.ts';
 import { PEOPLE } from '../support/schedules.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { parseMemoryLimit } from '../../src/io/cli/shared/flag-values.ts';
-import { cgroupMemoryLimit } from '../../src/io/daemon/process/memory-limit.ts';
+import { cgroupMemoryLimit } from '../../src/io/daemon/app/process/memory-limit.ts';
 
 const MIB = 1024 * 1024;
 const NO_LIMIT_V1 = '9223372036854771712\n';

@@ -2,8 +2,8 @@
 
 import { Hono } from 'hono';
 import { expect, it } from 'vitest';
-import { Past } from '../../src/io/daemon/history/past.ts';
-import type { HttpEnv } from '../../src/io/http/env.ts';
+import { Past } from '../../src/io/daemon/app/history/past.ts';
+import type { HttpEnv } from '../../src/io/daemon/http/env.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { InstantNode } from '../support/instant-node.ts';
 

@@ -4,8 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { NodeFile } from '../../src/io/daemon/data/node-file.ts';
-import { finalizeInMs } from '../../src/io/daemon/data/release-time.ts';
+import { NodeFile } from '../../src/io/daemon/app/data/node-file.ts';
+import { finalizeInMs } from '../../src/io/daemon/app/data/release-time.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 
 test('the time survives restarts, and begins anew after another release or a wrong clock', async () => {

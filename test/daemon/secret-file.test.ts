@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { readSecretFile, SecretFile } from '../../src/io/daemon/cluster/secret-file.ts';
+import { readSecretFile, SecretFile } from '../../src/io/daemon/app/cluster/secret-file.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { HandClock } from '../support/hand-clock.ts';
 

@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { SignalReloads } from '../../src/io/daemon/config/signal-reloads.ts';
+import { SignalReloads } from '../../src/io/daemon/app/config/signal-reloads.ts';
 import { KeepingLogger, StandingClock } from '../monitors/world.ts';
 
 function daemon() {

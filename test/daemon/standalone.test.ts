@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { forceNewCluster, lastRecovery } from '../../src/io/daemon/data/standalone.ts';
-import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
-import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
-import { forkAsSingleNode } from '../../src/io/node/storage/epoch.ts';
+import { forceNewCluster, lastRecovery } from '../../src/io/daemon/app/data/standalone.ts';
+import { openStorage, type Storage } from '../../src/io/daemon/app/data/storage.ts';
+import { realClock, realRandom } from '../../src/io/daemon/app/process/system-ports.ts';
+import { forkAsSingleNode } from '../../src/io/daemon/node/storage/epoch.ts';
 import type { Log } from '../../src/log/log.ts';
 
 const quiet = () => undefined;

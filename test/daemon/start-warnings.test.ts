@@ -2,10 +2,10 @@
 
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { warnOfLinkPrefix } from '../../src/io/daemon/config/link-prefix.ts';
-import { teamGroupWarnings } from '../../src/io/daemon/config/login-warnings.ts';
-import { reloadFiles } from '../../src/io/daemon/config/reload-files.ts';
-import { WebAccess } from '../../src/io/daemon/config/web-access.ts';
+import { warnOfLinkPrefix } from '../../src/io/daemon/app/config/link-prefix.ts';
+import { teamGroupWarnings } from '../../src/io/daemon/app/config/login-warnings.ts';
+import { reloadFiles } from '../../src/io/daemon/app/config/reload-files.ts';
+import { WebAccess } from '../../src/io/daemon/app/config/web-access.ts';
 import { scratch } from '../blackbox/program.ts';
 import { patientClock } from '../support/patient-clock.ts';
 

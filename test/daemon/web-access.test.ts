@@ -8,7 +8,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { WebAccess } from '../../src/io/daemon/config/web-access.ts';
+import { WebAccess } from '../../src/io/daemon/app/config/web-access.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { hasOpenssl, webCertificate } from '../support/web-certificates.ts';
 

@@ -10,14 +10,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { onTestFinished } from 'vitest';
-import type { Announced } from '../../src/io/discovery/address-book.ts';
+import type { Announced } from '../../src/io/daemon/discovery/address-book.ts';
 import {
   openEtcdDiscovery,
   type EtcdDiscovery,
   type EtcdDiscoveryOptions,
-} from '../../src/io/discovery/etcd-discovery.ts';
-import type { Standing } from '../../src/io/discovery/identity.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
+} from '../../src/io/daemon/discovery/etcd-discovery.ts';
+import type { Standing } from '../../src/io/daemon/discovery/identity.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
 import { freePort } from '../support/ports.ts';
 import { hasTool } from '../support/tools.ts';

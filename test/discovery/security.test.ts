@@ -10,7 +10,7 @@ import path from 'node:path';
 import tls from 'node:tls';
 import { Etcd3 } from 'etcd3';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openEtcdDiscovery } from '../../src/io/discovery/etcd-discovery.ts';
+import { openEtcdDiscovery } from '../../src/io/daemon/discovery/etcd-discovery.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
 import { signedCertificate } from '../support/signed-certificates.ts';
 import { hasOpenssl, webCertificate } from '../support/web-certificates.ts';

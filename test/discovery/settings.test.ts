@@ -1,7 +1,7 @@
 /** Valid and invalid values of --etcd and --cluster. */
 
 import { describe, expect, it } from 'vitest';
-import { parseClusterName, parseEtcdUrls } from '../../src/io/discovery/settings.ts';
+import { parseClusterName, parseEtcdUrls } from '../../src/io/daemon/discovery/settings.ts';
 
 describe('--etcd', () => {
   it('accepts several members, with and without a port', () => {

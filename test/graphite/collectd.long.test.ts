@@ -9,7 +9,7 @@ import { renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { instancesSchema } from '../../src/io/api/watched.ts';
+import { instancesSchema } from '../../src/io/service/api/watched.ts';
 import { startRelay, written } from '../blackbox/cluster/sharded.ts';
 import { Receiver, scratch, start, until, type Daemon } from '../blackbox/program.ts';
 import { freePorts } from '../support/ports.ts';

@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { TROUBLE_KINDS } from '../../src/io/ports/troubles.ts';
+import { TROUBLE_KINDS } from '../../src/io/base/ports/troubles.ts';
 import {
   configFile,
   Receiver,

@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { instancesSchema } from '../../src/io/api/watched.ts';
+import { instancesSchema } from '../../src/io/service/api/watched.ts';
 import { written } from '../blackbox/cluster/sharded.ts';
 import { scratch, start, type Daemon } from '../blackbox/program.ts';
 import { freePorts } from '../support/ports.ts';

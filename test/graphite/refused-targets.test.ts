@@ -6,8 +6,8 @@
 import http from 'node:http';
 import { asyncScheduler, firstValueFrom, take, toArray } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { graphiteMonitor } from '../../src/io/monitors/graphite/graphite-monitor.ts';
-import type { PollResult } from '../../src/io/monitors/polling.ts';
+import { graphiteMonitor } from '../../src/io/connectors/monitors/graphite/graphite-monitor.ts';
+import type { PollResult } from '../../src/io/connectors/monitors/polling.ts';
 import { until } from '../blackbox/program.ts';
 import { realClock, StandingClock, unconfiguredNode } from '../monitors/world.ts';
 import { listenOnNewPort } from '../support/listen.ts';

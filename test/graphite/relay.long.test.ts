@@ -1,7 +1,7 @@
 /** The real relay gives the same points to Graphite and to a running node, with stalls, spools and swapped points. */
 
 import { expect, it } from 'vitest';
-import { instancesSchema } from '../../src/io/api/watched.ts';
+import { instancesSchema } from '../../src/io/service/api/watched.ts';
 import { written } from '../blackbox/cluster/sharded.ts';
 import { scratch, start, until, type Daemon } from '../blackbox/program.ts';
 import { freePorts } from '../support/ports.ts';

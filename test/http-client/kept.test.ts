@@ -2,10 +2,10 @@
 
 import net, { type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { exchange, type ExchangeResult } from '../../src/io/http-client/exchange.ts';
-import { KeptConnections } from '../../src/io/http-client/kept-connections.ts';
-import type { ReusableConnection } from '../../src/io/http-client/reusable-connection.ts';
-import type { Confirmation } from '../../src/io/ports/notifier.ts';
+import { exchange, type ExchangeResult } from '../../src/io/base/http-client/exchange.ts';
+import { KeptConnections } from '../../src/io/base/http-client/kept-connections.ts';
+import type { ReusableConnection } from '../../src/io/base/http-client/reusable-connection.ts';
+import type { Confirmation } from '../../src/io/base/ports/notifier.ts';
 import { VirtualClock } from '../simulator/virtual-clock.ts';
 import { VirtualTime } from '../simulator/virtual-time.ts';
 import { socketEvents } from '../support/socket-events.ts';

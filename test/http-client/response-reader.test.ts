@@ -3,7 +3,7 @@
 import { execFile, spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ResponseReader } from '../../src/io/http-client/response-reader.ts';
+import { ResponseReader } from '../../src/io/base/http-client/response-reader.ts';
 import { STRANGE, type Strange } from './responses.ts';
 import { ask, rawServer, type RawServer } from './servers.ts';
 

@@ -1,14 +1,14 @@
 /** Servers that answer with given bytes, and functions to send them requests. */
 
 import net, { type AddressInfo, type Socket } from 'node:net';
-import { CONNECT_MS_MAX, type Route } from '../../src/io/http-client/connection.ts';
+import { CONNECT_MS_MAX, type Route } from '../../src/io/base/http-client/connection.ts';
 import {
   exchange,
   type ExchangeResult,
   type ExchangeOptions,
   type HttpRequest,
-} from '../../src/io/http-client/exchange.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
+} from '../../src/io/base/http-client/exchange.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 import { patientClock } from '../support/patient-clock.ts';
 
 export const ROUTE: Route = { tls: {}, proxy: null, connectMsMax: CONNECT_MS_MAX };

@@ -3,7 +3,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { keyHashOf } from '../../src/io/lib/key-hash.ts';
+import { keyHashOf } from '../../src/io/base/lib/key-hash.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state/state-limits.ts';
 import { config, heartbeat } from '../support/scenario-config.ts';
 import { openDesk, type Desk } from './harness.ts';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { describe, expect, it } from 'vitest';
-import { OPEN } from '../../src/io/http/auth/web-settings.ts';
+import { OPEN } from '../../src/io/daemon/http/auth/web-settings.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { receiver } from '../support/scenario-config.ts';
 import { openDesk, type Desk } from './harness.ts';

@@ -2,8 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { OPEN } from '../../src/io/http/auth/web-settings.ts';
-import { ROUTES } from '../../src/io/http/route-table.ts';
+import { OPEN } from '../../src/io/daemon/http/auth/web-settings.ts';
+import { ROUTES } from '../../src/io/daemon/http/route-table.ts';
 import { CONFIG, paged } from '../answers/chat-rig.ts';
 import { ANA, PhoneDesk } from '../answers/phone/phone-desk.ts';
 

@@ -1,8 +1,8 @@
 /** Answers the one history query that a request for a note needs, from what an `InstantNode` has folded. */
 
-import type { Work } from '../../src/io/daemon/history/event-queries.ts';
-import { notedIncidents } from '../../src/io/daemon/history/noted-incidents.ts';
-import type { HistoryAnswer } from '../../src/io/http/history-port.ts';
+import type { Work } from '../../src/io/daemon/app/history/event-queries.ts';
+import { notedIncidents } from '../../src/io/daemon/app/history/noted-incidents.ts';
+import type { HistoryAnswer } from '../../src/io/daemon/http/history-port.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { ALL, recordingOf } from '../replay/journal/journals.ts';
 import type { InstantNode } from '../support/instant-node.ts';

@@ -1,8 +1,8 @@
 /** The status page: its content, and that untrusted text cannot add markup. */
 
 import { describe, expect, it } from 'vitest';
-import { html } from '../../src/io/template/markup.ts';
-import { twoUnitsText } from '../../src/io/ui/status/words.ts';
+import { html } from '../../src/io/base/template/markup.ts';
+import { twoUnitsText } from '../../src/io/daemon/ui/status/words.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { NOON, openDesk } from './harness.ts';
 

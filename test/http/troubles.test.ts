@@ -1,7 +1,7 @@
 /** How the server shows the troubles of its node. */
 
 import { expect, test } from 'vitest';
-import { TROUBLE_KINDS, type Trouble, type TroubleKind } from '../../src/io/ports/troubles.ts';
+import { TROUBLE_KINDS, type Trouble, type TroubleKind } from '../../src/io/base/ports/troubles.ts';
 import { NOON, openDesk } from './harness.ts';
 
 const WORDS = {

@@ -3,7 +3,7 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { OnCallAnswer } from '../../src/io/api/schedules.ts';
+import type { OnCallAnswer } from '../../src/io/service/api/schedules.ts';
 import { inProcess } from '../blackbox/in-process.ts';
 import { command, configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
 import { opsgenieMock } from './opsgenie/mock.ts';

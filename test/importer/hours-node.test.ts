@@ -3,9 +3,9 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { OPSGENIE } from '../../src/io/importer/opsgenie/opsgenie.ts';
-import { reportText } from '../../src/io/importer/report/report.ts';
-import { definitionsText } from '../../src/io/importer/write/file-text.ts';
+import { OPSGENIE } from '../../src/io/tools/importer/opsgenie/opsgenie.ts';
+import { reportText } from '../../src/io/tools/importer/report/report.ts';
+import { definitionsText } from '../../src/io/tools/importer/write/file-text.ts';
 import { inProcess } from '../blackbox/in-process.ts';
 import { configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
 import { daily, named, routingRule, team, user } from './opsgenie/example.ts';

@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchToWire } from '../../src/commands/command.ts';
-import { lengthOfEvent } from '../../src/io/intakes/event.ts';
-import { INTAKE_LIMITS } from '../../src/io/intakes/limits.ts';
-import { translate } from '../../src/io/intakes/translate.ts';
+import { lengthOfEvent } from '../../src/io/connectors/intakes/event.ts';
+import { INTAKE_LIMITS } from '../../src/io/connectors/intakes/limits.ts';
+import { translate } from '../../src/io/connectors/intakes/translate.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import '../support/seed.ts';
 import { thorough } from '../support/thorough.ts';

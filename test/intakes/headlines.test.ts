@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { intakeHeadline } from '../../src/io/lib/text/intake-text.ts';
+import { intakeHeadline } from '../../src/io/base/lib/text/intake-text.ts';
 import { translated } from './fixtures.ts';
 import * as sent from './kind-bodies.ts';
 

@@ -1,6 +1,6 @@
 /** Writes the kinds of message that known senders have besides a problem and its recovery, with made-up values. */
 
-import type { IntakeRoute } from '../../src/io/intakes/translate.ts';
+import type { IntakeRoute } from '../../src/io/connectors/intakes/translate.ts';
 
 /** Writes a request that is sent at `now`, in epoch milliseconds. */
 export type Sent = (now: number) => { readonly route: IntakeRoute; readonly body: object };

@@ -1,6 +1,6 @@
 /** Writes the bodies of each format and each known sender, in the documented shape and with made-up values. */
 
-import type { IntakeRoute } from '../../src/io/intakes/translate.ts';
+import type { IntakeRoute } from '../../src/io/connectors/intakes/translate.ts';
 
 /** What a sender knows about one of its problems when it sends a body. */
 export interface Problem {

@@ -1,8 +1,8 @@
 /** No field of an alert has the credentials of a URL that its sender names. */
 
 import { expect, it } from 'vitest';
-import type { Received } from '../../src/io/intakes/translate.ts';
-import { withoutUrlCredentials } from '../../src/io/intakes/url-credentials.ts';
+import type { Received } from '../../src/io/connectors/intakes/translate.ts';
+import { withoutUrlCredentials } from '../../src/io/connectors/intakes/url-credentials.ts';
 import { translated } from './fixtures.ts';
 import { kuma } from './kind-bodies.ts';
 

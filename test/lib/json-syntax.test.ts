@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { jsonProblem, parseJson } from '../../src/io/lib/text/json-syntax.ts';
+import { jsonProblem, parseJson } from '../../src/io/base/lib/text/json-syntax.ts';
 import { thorough } from '../support/thorough.ts';
 
 test.each([

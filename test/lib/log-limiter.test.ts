@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { LogLimiter } from '../../src/io/lib/log-limiter.ts';
-import type { LogFields } from '../../src/io/ports/system.ts';
+import { LogLimiter } from '../../src/io/base/lib/log-limiter.ts';
+import type { LogFields } from '../../src/io/base/ports/system.ts';
 
 function setUp() {
   const lines: unknown[] = [];

@@ -1,11 +1,11 @@
 /** A notification about thousands of alerts is made in parts, and other work runs between them. */
 
 import { expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { runInSlices } from '../../src/io/lib/long-work.ts';
-import { preparedTexts } from '../../src/io/notify/notification-texts.ts';
-import { templateDataInSteps } from '../../src/io/notify/template-data.ts';
-import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { runInSlices } from '../../src/io/base/lib/long-work.ts';
+import { preparedTexts } from '../../src/io/connectors/notify/notification-texts.ts';
+import { templateDataInSteps } from '../../src/io/connectors/notify/template-data.ts';
+import { webhookPayload } from '../../src/io/connectors/notify/webhook/payload.ts';
 import type { Steps } from '../../src/projections/state/store/steps.ts';
 import { alert, notification } from '../notify/notifications.ts';
 

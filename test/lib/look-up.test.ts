@@ -3,7 +3,7 @@
 import type { LookupAddress } from 'node:dns';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { sharedLookUp } from '../../src/io/lib/net/look-up.ts';
+import { sharedLookUp } from '../../src/io/base/lib/net/look-up.ts';
 
 function resolver() {
   let now = 0;

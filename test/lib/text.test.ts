@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeText, toUtf8Stream, utf8Problem } from '../../src/io/lib/text/text.ts';
+import { decodeText, toUtf8Stream, utf8Problem } from '../../src/io/base/lib/text/text.ts';
 
 const TEXT = 'site: 🔔\ncity: München\n';
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');

@@ -6,14 +6,14 @@
 import { expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { decide } from '../../src/projections/decisions/decide.ts';
 import { deliveriesInSteps } from '../../src/projections/alerting/notifications/deliveries.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { runToCompletion, type Steps } from '../../src/projections/state/store/steps.ts';
 import { entries } from '../../src/projections/state/store/table.ts';
 import { freezeStates } from '../../src/projections/state/transaction.ts';
-import { Turns } from '../../src/io/lib/turns.ts';
+import { Turns } from '../../src/io/base/lib/turns.ts';
 import { rowsVisited } from '../../src/projections/state/store/visited.ts';
 import { check, config, inhibit, route } from '../support/scenario-config.ts';
 import { configCommand, START, World } from '../node/world.ts';

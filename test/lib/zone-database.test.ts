@@ -3,11 +3,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { nextCronTime } from '../../src/io/lib/time/cron.ts';
-import { machineZone, machineZoneName } from '../../src/io/lib/time/machine-zone.ts';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { forgetZones } from '../../src/io/lib/time/zone-database.ts';
-import { localTimeIn, offsetAt, zoneNamed } from '../../src/io/lib/time/zone.ts';
+import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
+import { machineZone, machineZoneName } from '../../src/io/base/lib/time/machine-zone.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { forgetZones } from '../../src/io/base/lib/time/zone-database.ts';
+import { localTimeIn, offsetAt, zoneNamed } from '../../src/io/base/lib/time/zone.ts';
 import { firstInstantAtLocalTime } from '../../src/projections/alerting/on-call/schedules/schedules.ts';
 import { scratch } from '../blackbox/program.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../config/reading.ts';

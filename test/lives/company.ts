@@ -1,21 +1,21 @@
 /** Sets up the three teams of a life with `tocsin init`, and with the functions by which the guided setup saves. */
 
-import type { DefinitionItem } from '../../src/io/api/definitions.ts';
-import type { SetupProgress } from '../../src/io/api/forms.ts';
+import type { DefinitionItem } from '../../src/io/service/api/definitions.ts';
+import type { SetupProgress } from '../../src/io/service/api/forms.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { reachOf } from '../../src/io/daemon/reach.ts';
+import { reachOf } from '../../src/io/daemon/app/reach.ts';
 import {
   proposedQuietRoute,
   withQuietRoute,
-} from '../../src/io/ui/web/views/definitions/intakes/severities.ts';
-import { CHOICES, matcherLists, saveChoice } from '../../src/io/ui/web/views/setup/choices.ts';
-import type { Cluster } from '../../src/io/ui/web/views/setup/cluster.ts';
-import { named } from '../../src/io/ui/web/views/setup/names.ts';
-import { makeCatchAllsYield } from '../../src/io/ui/web/views/setup/new-team/first-team.ts';
-import { ownDefinitions, stepsOf } from '../../src/io/ui/web/views/setup/own.ts';
-import { newPerson } from '../../src/io/ui/web/views/setup/person-definition.ts';
-import { selectorFor } from '../../src/io/ui/web/views/setup/selector.ts';
-import { newTeam, saveTeam, scheduleNames } from '../../src/io/ui/web/views/setup/team.ts';
+} from '../../src/io/web/views/definitions/intakes/severities.ts';
+import { CHOICES, matcherLists, saveChoice } from '../../src/io/web/views/setup/choices.ts';
+import type { Cluster } from '../../src/io/web/views/setup/cluster.ts';
+import { named } from '../../src/io/web/views/setup/names.ts';
+import { makeCatchAllsYield } from '../../src/io/web/views/setup/new-team/first-team.ts';
+import { ownDefinitions, stepsOf } from '../../src/io/web/views/setup/own.ts';
+import { newPerson } from '../../src/io/web/views/setup/person-definition.ts';
+import { selectorFor } from '../../src/io/web/views/setup/selector.ts';
+import { newTeam, saveTeam, scheduleNames } from '../../src/io/web/views/setup/team.ts';
 import type { Desk } from '../http/harness.ts';
 import { KEY } from '../http/tocsin/intake-desk.ts';
 import { initialFile } from '../week/guided.ts';

@@ -1,8 +1,8 @@
 /** Compression of segments that are larger than the pieces in which it reads, packs and verifies them. */
 
 import { expect, it } from 'vitest';
-import { brotliCompressor } from '../../src/io/disk/compressor.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { createSimulatedDisk } from '../simulator/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
 import type { Log } from '../../src/log/log.ts';

@@ -7,7 +7,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { lockDataDirectory } from '../../src/io/snapshots/leveldb/lock.ts';
+import { lockDataDirectory } from '../../src/io/storage/snapshots/leveldb/lock.ts';
 
 const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-lock-'));
 const children: ChildProcess[] = [];

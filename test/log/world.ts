@@ -3,7 +3,7 @@
  * logs.
  */
 
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import type { SimulatedDiskOptions } from '../simulator/simulated-disk.ts';
 import type {
   Compressor,

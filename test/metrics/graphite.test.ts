@@ -3,11 +3,14 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { graphiteLines, pathNode } from '../../src/io/metrics/graphite-lines.ts';
-import { startGraphitePush } from '../../src/io/metrics/graphite-push.ts';
-import type { GraphitePush, GraphitePushOptions } from '../../src/io/metrics/graphite-push.ts';
-import { createMetrics } from '../../src/io/metrics/metrics.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
+import { graphiteLines, pathNode } from '../../src/io/daemon/metrics/graphite-lines.ts';
+import { startGraphitePush } from '../../src/io/daemon/metrics/graphite-push.ts';
+import type {
+  GraphitePush,
+  GraphitePushOptions,
+} from '../../src/io/daemon/metrics/graphite-push.ts';
+import { createMetrics } from '../../src/io/daemon/metrics/metrics.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 import { KeepingLogger, StandingClock } from '../monitors/world.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { freePort } from '../support/ports.ts';

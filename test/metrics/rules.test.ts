@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
+import { createMetrics, type Metrics } from '../../src/io/daemon/metrics/metrics.ts';
 import { StandingClock } from '../monitors/world.ts';
 import { configCommand, pushed, START } from '../node/world.ts';
 import { HandClock } from '../support/hand-clock.ts';

@@ -1,9 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CarbonLines, LINE_BYTES_MAX } from '../../src/io/monitors/carbon/carbon-lines.ts';
-import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
-import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
+import {
+  CarbonLines,
+  LINE_BYTES_MAX,
+} from '../../src/io/connectors/monitors/carbon/carbon-lines.ts';
+import { IngestCounters } from '../../src/io/connectors/monitors/ingest-counters.ts';
+import { ReadingBatch } from '../../src/io/connectors/monitors/reading-batch.ts';
+import { SeriesTable } from '../../src/io/connectors/monitors/carbon/series-table.ts';
 import { thorough } from '../support/thorough.ts';
 import { KeepingIngest, KeepingLogger, StandingClock } from './world.ts';
 

@@ -8,10 +8,10 @@ import {
   listenCarbon,
   type CarbonListener,
   type CarbonOptions,
-} from '../../src/io/monitors/carbon/carbon.ts';
-import { turnAwayInTrouble } from '../../src/io/monitors/carbon/turn-away.ts';
-import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { TROUBLE_KINDS, type TroubleKind } from '../../src/io/ports/troubles.ts';
+} from '../../src/io/connectors/monitors/carbon/carbon.ts';
+import { turnAwayInTrouble } from '../../src/io/connectors/monitors/carbon/turn-away.ts';
+import { IngestCounters } from '../../src/io/connectors/monitors/ingest-counters.ts';
+import { TROUBLE_KINDS, type TroubleKind } from '../../src/io/base/ports/troubles.ts';
 import { freePort } from '../support/ports.ts';
 import { frameOf, item } from './pickles.ts';
 import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.ts';

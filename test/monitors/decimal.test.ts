@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readDecimal, type Cursor } from '../../src/io/monitors/carbon/decimal.ts';
+import { readDecimal, type Cursor } from '../../src/io/connectors/monitors/carbon/decimal.ts';
 import { thorough } from '../support/thorough.ts';
 
 function read(text: string): { readonly value: number; readonly length: number } {

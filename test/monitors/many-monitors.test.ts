@@ -3,10 +3,10 @@
 import { Subject, VirtualTimeScheduler } from 'rxjs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Monitor } from '../../src/commands/config/config.ts';
-import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { Monitors } from '../../src/io/monitors/monitors.ts';
-import type { PollResult } from '../../src/io/monitors/polling.ts';
-import { MONITOR_TYPES } from '../../src/io/monitors/registry.ts';
+import { IngestCounters } from '../../src/io/connectors/monitors/ingest-counters.ts';
+import { Monitors } from '../../src/io/connectors/monitors/monitors.ts';
+import type { PollResult } from '../../src/io/connectors/monitors/polling.ts';
+import { MONITOR_TYPES } from '../../src/io/connectors/monitors/registry.ts';
 import { KeepingIngest, KeepingLogger, StandingClock, unconfiguredNode } from './world.ts';
 
 /** The test gives the results of the polls: `started` has one entry for each start of a task. */

@@ -7,12 +7,12 @@ import { expect, onTestFinished, test } from 'vitest';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
-import { CarbonLines } from '../../src/io/monitors/carbon/carbon-lines.ts';
-import { PrefixCutter } from '../../src/io/monitors/carbon/metric-prefix.ts';
-import { PickleFrames, PickleWork } from '../../src/io/monitors/carbon/pickle-frames.ts';
-import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
-import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
+import { CarbonLines } from '../../src/io/connectors/monitors/carbon/carbon-lines.ts';
+import { PrefixCutter } from '../../src/io/connectors/monitors/carbon/metric-prefix.ts';
+import { PickleFrames, PickleWork } from '../../src/io/connectors/monitors/carbon/pickle-frames.ts';
+import { SeriesTable } from '../../src/io/connectors/monitors/carbon/series-table.ts';
+import { IngestCounters } from '../../src/io/connectors/monitors/ingest-counters.ts';
+import { ReadingBatch } from '../../src/io/connectors/monitors/reading-batch.ts';
 import { BASE, configOf, problemsOf } from '../config/reading.ts';
 import { KeepingIngest, KeepingLogger, StandingClock } from './world.ts';
 

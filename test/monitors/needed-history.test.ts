@@ -1,7 +1,7 @@
 /** How far the first poll of a series goes back. */
 
 import { expect, it } from 'vitest';
-import { neededHistoryMs } from '../../src/io/monitors/graphite/graphite-monitor.ts';
+import { neededHistoryMs } from '../../src/io/connectors/monitors/graphite/graphite-monitor.ts';
 import { config, expressionCheck } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 

@@ -5,8 +5,8 @@ import type { Condition } from '../../src/commands/config/config.ts';
 import {
   NewestPoints,
   type NewestPointsOptions,
-} from '../../src/io/monitors/graphite/newest-points.ts';
-import { longestBucketMs } from '../../src/io/lib/time/graphite-spans.ts';
+} from '../../src/io/connectors/monitors/graphite/newest-points.ts';
+import { longestBucketMs } from '../../src/io/base/lib/time/graphite-spans.ts';
 
 const T = 1_700_000_000;
 const STEP = 15;

@@ -2,18 +2,18 @@ import { once } from 'node:events';
 import net from 'node:net';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { listenCarbon } from '../../src/io/monitors/carbon/carbon.ts';
-import { CarbonLines } from '../../src/io/monitors/carbon/carbon-lines.ts';
+import { listenCarbon } from '../../src/io/connectors/monitors/carbon/carbon.ts';
+import { CarbonLines } from '../../src/io/connectors/monitors/carbon/carbon-lines.ts';
 import {
   FRAME_BYTES_MAX,
   PickleFrames,
   PickleWork,
-} from '../../src/io/monitors/carbon/pickle-frames.ts';
-import { pickledInteger } from '../../src/io/monitors/carbon/pickle-values.ts';
-import { piecesOf } from '../../src/io/monitors/carbon/reading-turns.ts';
-import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
-import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
+} from '../../src/io/connectors/monitors/carbon/pickle-frames.ts';
+import { pickledInteger } from '../../src/io/connectors/monitors/carbon/pickle-values.ts';
+import { piecesOf } from '../../src/io/connectors/monitors/carbon/reading-turns.ts';
+import { SeriesTable } from '../../src/io/connectors/monitors/carbon/series-table.ts';
+import { IngestCounters } from '../../src/io/connectors/monitors/ingest-counters.ts';
+import { ReadingBatch } from '../../src/io/connectors/monitors/reading-batch.ts';
 import { thorough } from '../support/thorough.ts';
 import { frame, frameOf, item, PICKLED_READINGS, PICKLES } from './pickles.ts';
 import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.ts';

@@ -8,8 +8,8 @@ import {
   type SchedulerLike,
 } from 'rxjs';
 import { describe, expect, it } from 'vitest';
-import type { Random } from '../../src/io/ports/system.ts';
-import { polling, type PollResult } from '../../src/io/monitors/polling.ts';
+import type { Random } from '../../src/io/base/ports/system.ts';
+import { polling, type PollResult } from '../../src/io/connectors/monitors/polling.ts';
 
 /** Randomness that returns these numbers in turn, and then always the last one. */
 function chance(...numbers: readonly number[]): Random {

@@ -7,8 +7,8 @@ import {
   firstEvaluationAt,
   nextEvaluationAt,
   slotsOf,
-} from '../../src/io/monitors/prometheus/schedule.ts';
-import { TEMPLATE_LIMITS } from '../../src/io/template/limits.ts';
+} from '../../src/io/connectors/monitors/prometheus/schedule.ts';
+import { TEMPLATE_LIMITS } from '../../src/io/base/template/limits.ts';
 import {
   failure,
   marked,

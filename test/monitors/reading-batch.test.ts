@@ -1,8 +1,8 @@
 /** When the readings of a source are passed to the node. */
 
 import { describe, expect, it } from 'vitest';
-import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { ReadingBatch, READINGS_MAX } from '../../src/io/monitors/reading-batch.ts';
+import { IngestCounters } from '../../src/io/connectors/monitors/ingest-counters.ts';
+import { ReadingBatch, READINGS_MAX } from '../../src/io/connectors/monitors/reading-batch.ts';
 import { KeepingIngest, KeepingLogger, StandingClock } from './world.ts';
 
 /** A source whose values are the times at which it added them. */

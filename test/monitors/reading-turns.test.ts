@@ -6,7 +6,7 @@ import {
   CarbonStream,
   piecesOf,
   ReadingTurns,
-} from '../../src/io/monitors/carbon/reading-turns.ts';
+} from '../../src/io/connectors/monitors/carbon/reading-turns.ts';
 
 const LINE_BYTES = 32;
 const CHUNK_BYTES = 65_536;

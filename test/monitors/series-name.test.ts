@@ -3,7 +3,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { normalizeDots } from '../../src/commands/input/series-path.ts';
-import { monitorSeriesName, normalSeriesName } from '../../src/io/monitors/series-name.ts';
+import {
+  monitorSeriesName,
+  normalSeriesName,
+} from '../../src/io/connectors/monitors/series-name.ts';
 import { globMatches, parseGlob } from '../../src/projections/state/match/glob.ts';
 
 const part = fc.stringMatching(/^[a-c]{1,2}$/);

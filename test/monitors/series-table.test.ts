@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SeriesTable, bytesOf } from '../../src/io/monitors/carbon/series-table.ts';
+import { SeriesTable, bytesOf } from '../../src/io/connectors/monitors/carbon/series-table.ts';
 
 function find(table: SeriesTable, name: string): number {
   const text = bytesOf(Buffer.from(`${name} 1\n`));

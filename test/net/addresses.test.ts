@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseAddress, reachableAt, remoteHostOf } from '../../src/io/lib/net/addresses.ts';
+import { parseAddress, reachableAt, remoteHostOf } from '../../src/io/base/lib/net/addresses.ts';
 
 describe('an address', () => {
   it.each([

@@ -1,7 +1,12 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import { blockOf, HEADER_BYTES, TAG_BYTES } from '../../src/io/net/blocks.ts';
-import { encodeHello, framesLevelOf, frameTag, processNonce } from '../../src/io/net/hello.ts';
+import { blockOf, HEADER_BYTES, TAG_BYTES } from '../../src/io/daemon/net/blocks.ts';
+import {
+  encodeHello,
+  framesLevelOf,
+  frameTag,
+  processNonce,
+} from '../../src/io/daemon/net/hello.ts';
 import { decodeCanonical, encodeCanonical } from '../../src/log/codec.ts';
 import { StandingClock } from '../monitors/world.ts';
 import { thorough } from '../support/thorough.ts';

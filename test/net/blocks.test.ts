@@ -6,7 +6,7 @@ import {
   hasChecksum,
   TAG_BYTES,
   type BlockProblem,
-} from '../../src/io/net/blocks.ts';
+} from '../../src/io/daemon/net/blocks.ts';
 
 const TAG = Buffer.from('12345678');
 

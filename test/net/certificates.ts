@@ -3,7 +3,7 @@
  * until 2120. They are public, because they are in this file, and serve only tests.
  */
 
-import type { TlsOptions } from '../../src/io/net/certificates.ts';
+import type { TlsOptions } from '../../src/io/daemon/net/certificates.ts';
 
 const CA_OURS = `-----BEGIN CERTIFICATE-----
 MIIBUDCB96ADAgECAgEBMAoGCCqGSM49BAMCMA8xDTALBgNVBAMMBG91cnMwIBcN

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Clock } from '../../src/io/ports/system.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 import { StandingClock } from '../monitors/world.ts';
 import { ONE, TWO } from './certificates.ts';
 import {

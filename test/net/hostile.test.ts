@@ -1,8 +1,13 @@
 import { once } from 'node:events';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { blockOf, headerOf } from '../../src/io/net/blocks.ts';
-import { encodeAnswer, encodeHello, frameTag, type PeerHello } from '../../src/io/net/hello.ts';
+import { blockOf, headerOf } from '../../src/io/daemon/net/blocks.ts';
+import {
+  encodeAnswer,
+  encodeHello,
+  frameTag,
+  type PeerHello,
+} from '../../src/io/daemon/net/hello.ts';
 import { encodeCanonical } from '../../src/log/codec.ts';
 import { thorough } from '../support/thorough.ts';
 import {

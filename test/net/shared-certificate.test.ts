@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { TlsOptions } from '../../src/io/net/certificates.ts';
+import type { TlsOptions } from '../../src/io/daemon/net/certificates.ts';
 import { signedCertificate } from '../support/signed-certificates.ts';
 import { hasOpenssl, webCertificate, type WebCertificate } from '../support/web-certificates.ts';
 import { connectAll, endWorld, member, until } from './world.ts';

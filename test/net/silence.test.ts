@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
-import { BlockReader, hasChecksum } from '../../src/io/net/blocks.ts';
-import type { Hello } from '../../src/io/net/hello.ts';
-import { frameTag } from '../../src/io/net/hello.ts';
+import { BlockReader, hasChecksum } from '../../src/io/daemon/net/blocks.ts';
+import type { Hello } from '../../src/io/daemon/net/hello.ts';
+import { frameTag } from '../../src/io/daemon/net/hello.ts';
 import { StandingClock } from '../monitors/world.ts';
 import { call, endWorld, greet, helloOf, member, pretender, until, welcome } from './world.ts';
 

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import tls from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
-import { namesIn, type TlsOptions } from '../../src/io/net/certificates.ts';
-import { encodeHello } from '../../src/io/net/hello.ts';
+import { namesIn, type TlsOptions } from '../../src/io/daemon/net/certificates.ts';
+import { encodeHello } from '../../src/io/daemon/net/hello.ts';
 import { StandingClock } from '../monitors/world.ts';
 import { socketEvents } from '../support/socket-events.ts';
 import { EXPIRED, ONE, STRANGER, TWO } from './certificates.ts';

@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
-import { BlockReader, hasChecksum } from '../../src/io/net/blocks.ts';
+import { BlockReader, hasChecksum } from '../../src/io/daemon/net/blocks.ts';
 import {
   decodeAnswer,
   decodeHello,
@@ -15,15 +15,15 @@ import {
   type Answer,
   type Hello,
   type PeerHello,
-} from '../../src/io/net/hello.ts';
+} from '../../src/io/daemon/net/hello.ts';
 import {
   createTransport,
   type TcpTransport,
   type TransportOptions,
-} from '../../src/io/net/transport.ts';
-import type { JoinRequest, JoinAnswer } from '../../src/io/ports/membership.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
-import type { FrameProblem, PeerReceiver } from '../../src/io/ports/transport.ts';
+} from '../../src/io/daemon/net/transport.ts';
+import type { JoinRequest, JoinAnswer } from '../../src/io/base/ports/membership.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
+import type { FrameProblem, PeerReceiver } from '../../src/io/base/ports/transport.ts';
 import { KeepingLogger } from '../monitors/world.ts';
 import { patientClock } from '../support/patient-clock.ts';
 import { freePort } from '../support/ports.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Canceller } from '../../src/io/lib/cancellation.ts';
-import type { Cancellation } from '../../src/io/ports/cancellation.ts';
+import { Canceller } from '../../src/io/base/lib/cancellation.ts';
+import type { Cancellation } from '../../src/io/base/ports/cancellation.ts';
 
 type Step = readonly ['add' | 'remove', listener: number] | readonly ['abort', reason: string];
 

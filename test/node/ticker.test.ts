@@ -1,7 +1,7 @@
 /** An idle node processes several ticks at once, and misses none. */
 
 import { expect, it } from 'vitest';
-import { Ticker } from '../../src/io/node/ticker.ts';
+import { Ticker } from '../../src/io/daemon/node/ticker.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const TICK_MS = 100;

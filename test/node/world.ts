@@ -9,7 +9,7 @@
 import type { Command, CommandKind } from '../../src/commands/command.ts';
 import type { Config } from '../../src/commands/config/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import {
   createSimulatedDisk,
   type DiskFault,
@@ -17,10 +17,10 @@ import {
   type Loss,
   type SimulatedDisk,
 } from '../simulator/simulated-disk.ts';
-import { entryTypeOf } from '../../src/io/node/consensus/entries.ts';
-import type { Proposed } from '../../src/io/ports/ingest.ts';
-import type { NodeObserver } from '../../src/io/ports/node.ts';
-import type { SnapshotWritten } from '../../src/io/ports/snapshots.ts';
+import { entryTypeOf } from '../../src/io/daemon/node/consensus/entries.ts';
+import type { Proposed } from '../../src/io/base/ports/ingest.ts';
+import type { NodeObserver } from '../../src/io/base/ports/node.ts';
+import type { SnapshotWritten } from '../../src/io/base/ports/snapshots.ts';
 import {
   openSnapshots,
   startProcess,
@@ -29,7 +29,7 @@ import {
 } from '../simulator/process.ts';
 import { SimulatedNetwork } from '../simulator/network.ts';
 import { FOLLOWED_TYPE, Receivers, type ReceivedNotification } from '../simulator/receivers.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { SimulatedDatabase } from '../simulator/simulated-database.ts';
 import { VirtualClock } from '../simulator/virtual-clock.ts';
 import { VirtualTime } from '../simulator/virtual-time.ts';
@@ -38,10 +38,10 @@ import type { State } from '../../src/projections/state/state.ts';
 import type { Transition } from '../../src/projections/state/transitions.ts';
 import { decodeConfState } from '../../src/raft/confchange.ts';
 import type { EntryType } from '../../src/raft/types.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { config as defaultConfig, matchers, span } from '../support/scenario-config.ts';
 
-/** The time at which each world begins. */ import type { Notifier } from '../../src/io/ports/notifier.ts';
+/** The time at which each world begins. */ import type { Notifier } from '../../src/io/base/ports/notifier.ts';
 
 export const START = Date.parse('2026-01-05T00:00:00Z');
 

@@ -1,10 +1,10 @@
 /** The order of the alerts in a message, and the links of those that checks raise. */
 
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { previewMessage } from '../../src/io/notify/message-preview.ts';
-import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import { withSortedAlerts } from '../../src/io/notify/template-data.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { previewMessage } from '../../src/io/connectors/notify/message-preview.ts';
+import { createNotifiers } from '../../src/io/connectors/notify/notifiers.ts';
+import { withSortedAlerts } from '../../src/io/connectors/notify/template-data.ts';
 import type { NotifiedAlert } from '../../src/projections/state/state.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { entries } from '../../src/projections/state/store/table.ts';

@@ -2,7 +2,7 @@
 
 import { createVerify, generateKeyPairSync } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import type { ResultKind } from '../../src/io/notify/http-integration.ts';
+import type { ResultKind } from '../../src/io/connectors/notify/http-integration.ts';
 import { sendThrough } from './send-through.ts';
 import { startSink } from './sink.ts';
 

@@ -3,12 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import { UNREADABLE_STATUS } from '../../src/commands/notifications/delivery.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { Canceller } from '../../src/io/lib/cancellation.ts';
-import { classifyCutOff } from '../../src/io/notify/cut-off-answer.ts';
-import type { AttemptContext, Integration } from '../../src/io/notify/integration.ts';
-import { withPacing } from '../../src/io/notify/pushover/pace.ts';
-import { pushover } from '../../src/io/notify/pushover/pushover.ts';
-import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';
+import { Canceller } from '../../src/io/base/lib/cancellation.ts';
+import { classifyCutOff } from '../../src/io/connectors/notify/cut-off-answer.ts';
+import type { AttemptContext, Integration } from '../../src/io/connectors/notify/integration.ts';
+import { withPacing } from '../../src/io/connectors/notify/pushover/pace.ts';
+import { pushover } from '../../src/io/connectors/notify/pushover/pushover.ts';
+import type { Delivery, DeliveryResult } from '../../src/io/base/ports/notifier.ts';
 import { warningsOf } from '../config/reading.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';

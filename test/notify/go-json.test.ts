@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { goJson, goMap, goTime, unlessEmpty } from '../../src/io/notify/go-json.ts';
-import { incidentKey, markedText } from '../../src/io/notify/incident.ts';
+import { goJson, goMap, goTime, unlessEmpty } from '../../src/io/connectors/notify/go-json.ts';
+import { incidentKey, markedText } from '../../src/io/connectors/notify/incident.ts';
 
 test('JSON has the escapes of Go, raw letters, and one line break at its end', () => {
   expect(goJson({ text: 'a<b>&"ü\u2028\n\u0001\ud800' })).toBe(

@@ -1,7 +1,7 @@
 /** What SNS, PagerDuty, Opsgenie, VictorOps, incident.io and a webhook get is within their limits. */
 
 import { describe, expect, test } from 'vitest';
-import type { Delivery } from '../../src/io/ports/notifier.ts';
+import type { Delivery } from '../../src/io/base/ports/notifier.ts';
 import type { NotifiedAlert } from '../../src/projections/state/state.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { exclusive, maybe, text, textTrees, url } from '../../src/io/schema/fields.ts';
-import type { GlobalSettings } from '../../src/io/schema/global.ts';
-import { bad, good } from '../../src/io/lib/parsed.ts';
+import { exclusive, maybe, text, textTrees, url } from '../../src/io/base/schema/fields.ts';
+import type { GlobalSettings } from '../../src/io/base/schema/global.ts';
+import { bad, good } from '../../src/io/base/lib/parsed.ts';
 import { parseYaml } from '../../src/io/config/files/yaml.ts';
-import { integrationSchema } from '../../src/io/notify/integration-schema.ts';
+import { integrationSchema } from '../../src/io/connectors/notify/integration-schema.ts';
 
 const schema = integrationSchema({
   type: 'pigeon',

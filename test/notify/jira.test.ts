@@ -1,7 +1,7 @@
 /** Jira gets fields that it takes, and one issue for a group although its search lags. */
 
 import { describe, expect, test } from 'vitest';
-import type { Delivery } from '../../src/io/ports/notifier.ts';
+import type { Delivery } from '../../src/io/base/ports/notifier.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 import type { Answer } from './sink.ts';

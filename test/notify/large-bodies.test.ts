@@ -1,9 +1,9 @@
 /** Bodies that take long to make, or much memory. */
 
 import { expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import type { Delivery } from '../../src/io/ports/notifier.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { createNotifiers } from '../../src/io/connectors/notify/notifiers.ts';
+import type { Delivery } from '../../src/io/base/ports/notifier.ts';
 import type { NotifiedAlert } from '../../src/projections/state/state.ts';
 import { Receiver } from '../blackbox/program.ts';
 import { HandClock } from '../support/hand-clock.ts';

@@ -1,9 +1,9 @@
 /** The preview of a message: what the receiver gets, without secrets. */
 
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { previewMessage } from '../../src/io/notify/message-preview.ts';
-import { createNotifiers } from '../../src/io/notify/notifiers.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { previewMessage } from '../../src/io/connectors/notify/message-preview.ts';
+import { createNotifiers } from '../../src/io/connectors/notify/notifiers.ts';
 import { configOf } from '../config/reading.ts';
 import { Desk } from '../support/scenario.ts';
 import { patientClock as clock } from '../support/patient-clock.ts';

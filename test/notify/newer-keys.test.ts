@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../src/io/config/read.ts';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
-import { renderedTree } from '../../src/io/notify/template-tree.ts';
-import type { Delivery } from '../../src/io/ports/notifier.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { notificationTexts } from '../../src/io/connectors/notify/notification-texts.ts';
+import { renderedTree } from '../../src/io/connectors/notify/template-tree.ts';
+import type { Delivery } from '../../src/io/base/ports/notifier.ts';
 import {
   callsAddDuration,
   hasNewerIntegrationKey,

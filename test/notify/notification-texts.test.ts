@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import type { TemplateFile } from '../../src/commands/config/config.ts';
-import type { AttemptContext, Integration } from '../../src/io/notify/integration.ts';
-import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
-import { notifierOf } from '../../src/io/notify/notifiers.ts';
-import { webhook } from '../../src/io/notify/webhook/webhook.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
-import { TemplateError } from '../../src/io/template/errors.ts';
+import type { AttemptContext, Integration } from '../../src/io/connectors/notify/integration.ts';
+import { notificationTexts } from '../../src/io/connectors/notify/notification-texts.ts';
+import { notifierOf } from '../../src/io/connectors/notify/notifiers.ts';
+import { webhook } from '../../src/io/connectors/notify/webhook/webhook.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
+import { TemplateError } from '../../src/io/base/template/errors.ts';
 import { CONTEXT } from '../template/sample.ts';
 import { alert, notification, STARTED } from './notifications.ts';
 

@@ -2,15 +2,15 @@
 
 import { describe, expect, test } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { composeMail } from '../../src/io/notify/email/mail.ts';
-import { emailSchema } from '../../src/io/notify/email/schema.ts';
-import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
-import { inRunes } from '../../src/io/lib/text/truncate.ts';
-import { cutMessage, cutText } from '../../src/io/notify/text-limits.ts';
-import type { Delivery } from '../../src/io/ports/notifier.ts';
-import { dataFromJson } from '../../src/io/template/data-json.ts';
-import { Templates } from '../../src/io/template/templates.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { composeMail } from '../../src/io/connectors/notify/email/mail.ts';
+import { emailSchema } from '../../src/io/connectors/notify/email/schema.ts';
+import { notificationTexts } from '../../src/io/connectors/notify/notification-texts.ts';
+import { inRunes } from '../../src/io/base/lib/text/truncate.ts';
+import { cutMessage, cutText } from '../../src/io/connectors/notify/text-limits.ts';
+import type { Delivery } from '../../src/io/base/ports/notifier.ts';
+import { dataFromJson } from '../../src/io/base/template/data-json.ts';
+import { Templates } from '../../src/io/base/template/templates.ts';
 import { sendsMessages } from '../../src/projections/alerting/notifications/notices.ts';
 import type { Notification } from '../../src/projections/state/state.ts';
 import { CONTEXT } from '../template/sample.ts';

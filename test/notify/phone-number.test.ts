@@ -1,7 +1,7 @@
 /** What is stripped from a phone number does not change whom it reaches. */
 
 import { expect, test } from 'vitest';
-import { lengthProblem, pastedNumber } from '../../src/io/lib/text/pasted-number.ts';
+import { lengthProblem, pastedNumber } from '../../src/io/base/lib/text/pasted-number.ts';
 import { phoneNumber } from '../../src/projections/alerting/reload/phone-number.ts';
 
 test.each([

@@ -7,7 +7,7 @@ import { labelsFrom } from '../../src/commands/labels.ts';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
-import type { Delivery } from '../../src/io/ports/notifier.ts';
+import type { Delivery } from '../../src/io/base/ports/notifier.ts';
 import { RULES } from '../../src/projections/state/rules.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';

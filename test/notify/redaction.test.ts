@@ -4,8 +4,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { blankOut, blankOutCut } from '../../src/io/http-client/redaction.ts';
-import { secretsOfUrl } from '../../src/io/http-client/url-secrets.ts';
+import { blankOut, blankOutCut } from '../../src/io/base/http-client/redaction.ts';
+import { secretsOfUrl } from '../../src/io/base/http-client/url-secrets.ts';
 
 const SECRET = 'pa"ss w/ö+rd=&<7>';
 

@@ -1,9 +1,9 @@
 /** The channels whose default text is no summary carry the newest note too, and who has reassigned the alert. */
 
 import { expect, onTestFinished, test } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/zone.ts';
-import { integrationAt } from '../../src/io/node/delivery/integrations.ts';
-import { createNotifiers } from '../../src/io/notify/notifiers.ts';
+import { timeZones } from '../../src/io/base/lib/time/zone.ts';
+import { integrationAt } from '../../src/io/daemon/node/delivery/integrations.ts';
+import { createNotifiers } from '../../src/io/connectors/notify/notifiers.ts';
 import { entries } from '../../src/projections/state/store/table.ts';
 import { configOf } from '../config/reading.ts';
 import { openDesk } from '../http/harness.ts';

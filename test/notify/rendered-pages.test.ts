@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { annotationsFrom } from '../../src/commands/labels.ts';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
-import { summaryOf } from '../../src/io/notify/summary/summary.ts';
-import { filtersOf } from '../../src/io/ui/web/core/filters.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { notificationTexts } from '../../src/io/connectors/notify/notification-texts.ts';
+import { summaryOf } from '../../src/io/connectors/notify/summary/summary.ts';
+import { filtersOf } from '../../src/io/web/core/filters.ts';
 import type { Notification } from '../../src/projections/state/state.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { patientClock } from '../support/patient-clock.ts';

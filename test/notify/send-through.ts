@@ -3,10 +3,10 @@
  * the provider.
  */
 
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import type { Delivery, DeliveryResult, MessageStatus } from '../../src/io/ports/notifier.ts';
+import { createNotifiers } from '../../src/io/connectors/notify/notifiers.ts';
+import type { Delivery, DeliveryResult, MessageStatus } from '../../src/io/base/ports/notifier.ts';
 import { patientClock } from '../support/patient-clock.ts';
 import { notification } from './notifications.ts';
 import { startSink, type Answer, type SunkRequest } from './sink.ts';

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { readConfig } from '../../src/io/config/read.ts';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { createNotifiers } from '../../src/io/notify/notifiers.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { createNotifiers } from '../../src/io/connectors/notify/notifiers.ts';
 import { patientClock } from '../support/patient-clock.ts';
 import { notification } from './notifications.ts';
 

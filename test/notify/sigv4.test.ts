@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { signed } from '../../src/io/notify/sns/sigv4.ts';
+import { signed } from '../../src/io/connectors/notify/sns/sigv4.ts';
 import type { RecordedNotification } from './alertmanager-recording.ts';
 import type { SunkRequest } from './sink.ts';
 

@@ -1,7 +1,7 @@
 /** Rendered texts hold annotations of senders, so the work of reading them as YAML is limited. */
 
 import { describe, expect, it } from 'vitest';
-import { renderedTree } from '../../src/io/notify/template-tree.ts';
+import { renderedTree } from '../../src/io/connectors/notify/template-tree.ts';
 
 const read = (text: string): unknown => renderedTree(text, (same) => same);
 

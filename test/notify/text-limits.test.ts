@@ -1,15 +1,15 @@
 /** Texts that are cut to the limit of a service. */
 
 import { describe, expect, test } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
-import { inBytes, inRunes } from '../../src/io/lib/text/truncate.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { notificationTexts } from '../../src/io/connectors/notify/notification-texts.ts';
+import { inBytes, inRunes } from '../../src/io/base/lib/text/truncate.ts';
 import {
   cutAsAlertmanager,
   cutMessage,
   cutText,
   inJsonBytes,
-} from '../../src/io/notify/text-limits.ts';
+} from '../../src/io/connectors/notify/text-limits.ts';
 import type { NotifiedAlert } from '../../src/projections/state/state.ts';
 import { patientClock } from '../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';

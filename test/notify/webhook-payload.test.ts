@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { withSender, withVia } from '../../src/commands/input/senders.ts';
-import { alertLink } from '../../src/io/lib/alert-link.ts';
-import { templateData } from '../../src/io/notify/template-data.ts';
-import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
+import { alertLink } from '../../src/io/base/lib/alert-link.ts';
+import { templateData } from '../../src/io/connectors/notify/template-data.ts';
+import { webhookPayload } from '../../src/io/connectors/notify/webhook/payload.ts';
 import type { Notification } from '../../src/projections/state/state.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { alert, notification, STARTED } from './notifications.ts';

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { firstNotifications } from '../../src/io/pipeline-test/alerts-at-once.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { firstNotifications } from '../../src/io/tools/pipeline-test/alerts-at-once.ts';
 
 test('one notification for each group, none for muted alerts', async () => {
   const read = await readConfigFile({ file: 'test/pipeline-test/tocsin.yml' });

@@ -3,9 +3,9 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { readTests } from '../../src/io/pipeline-test/read-tests.ts';
-import { runTest } from '../../src/io/pipeline-test/run-test.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { readTests } from '../../src/io/tools/pipeline-test/read-tests.ts';
+import { runTest } from '../../src/io/tools/pipeline-test/run-test.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 
 const TEN_HOURS = { limits: 'series_expiry: 1h', times: 'interval: 5m, end: 10h' };

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseSamples, samplesText } from '../../src/io/pipeline-test/series-notation.ts';
+import { parseSamples, samplesText } from '../../src/io/tools/pipeline-test/series-notation.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { hasTool } from '../support/tools.ts';
 

@@ -5,7 +5,7 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { decide } from '../../src/projections/decisions/decide.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';

@@ -6,8 +6,8 @@ import {
   nextWakeAt,
   SENDS_PER_INTEGRATION,
 } from '../../src/projections/decisions/next-commands.ts';
-import { nextCronTime } from '../../src/io/lib/time/cron.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { critical, FILE, Site } from './reload/site.ts';
 import { Desk } from '../support/scenario.ts';
 

@@ -1,7 +1,7 @@
 /** What the API and the status page show: status of alerts, pending checks, and rendered texts. */
 
 import { describe, expect, it } from 'vitest';
-import { alertTexts } from '../../src/io/template/alert-texts.ts';
+import { alertTexts } from '../../src/io/base/template/alert-texts.ts';
 import { pendingAlerts } from '../../src/projections/views/views.ts';
 import { check, config, inhibit, interval, receiver, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse, parseDocument, stringify } from 'yaml';
 import { z } from 'zod';
-import type { JsonSchema } from '../../src/io/schema/json-schema.ts';
+import type { JsonSchema } from '../../src/io/base/schema/json-schema.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { ALERTMANAGER_SECTIONS } from '../../src/io/config/sections.ts';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { toolNamed } from '../../src/io/ui/web/views/definitions/intakes/tools.ts';
+import { toolNamed } from '../../src/io/web/views/definitions/intakes/tools.ts';
 import { freePort } from '../support/ports.ts';
 import { hasTool } from '../support/tools.ts';
 

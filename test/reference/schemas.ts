@@ -3,9 +3,9 @@
  * the tables of docs/reference/configuration.md, docs/reference/monitors.md, the pages on on-call and docs/reference/web-configuration.md.
  */
 
-import { duration, fields, flag, goDuration, maybe } from '../../src/io/schema/fields.ts';
-import { httpConfig, tlsConfig } from '../../src/io/schema/http-config.ts';
-import { jsonSchemaOf, type JsonSchema } from '../../src/io/schema/json-schema.ts';
+import { duration, fields, flag, goDuration, maybe } from '../../src/io/base/schema/fields.ts';
+import { httpConfig, tlsConfig } from '../../src/io/base/schema/http-config.ts';
+import { jsonSchemaOf, type JsonSchema } from '../../src/io/base/schema/json-schema.ts';
 import { SECTIONS } from '../../src/io/config/sections.ts';
 import { webFile } from '../../src/io/config/web.ts';
 import { readPage } from './markdown.ts';

@@ -1,7 +1,7 @@
 /** A backup with its journal is restored by the other build: a release and today's build, in both directions. */
 
 import { expect, it } from 'vitest';
-import type { Stories } from '../../src/io/api/stories.ts';
+import type { Stories } from '../../src/io/service/api/stories.ts';
 import {
   command,
   configFile,

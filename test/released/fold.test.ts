@@ -3,8 +3,8 @@
 import path from 'node:path';
 import fc from 'fast-check';
 import { expect, it, type TestContext } from 'vitest';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { FIRST_ACTIONS } from '../simulator/schedule.ts';
 import { simulate } from '../simulator/simulation.ts';

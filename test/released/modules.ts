@@ -6,6 +6,10 @@ import { pathToFileURL } from 'node:url';
 
 /** For today's path of a module, its paths in releases. All paths are below `dist`, and have no extension. */
 const RELEASED_PATHS: Readonly<Record<string, readonly string[]>> = {
+  'io/daemon/node/node': ['io/node/node'],
+  'io/daemon/node/storage/open': ['io/node/storage/open'],
+  'io/storage/snapshots/root': ['io/snapshots/root'],
+  'io/storage/snapshots/store': ['io/snapshots/store'],
   'projections/state/initial': ['projections/initial'],
   'projections/state/reducers': ['projections/reducers'],
   'projections/state/tables/snapshot-pages': [

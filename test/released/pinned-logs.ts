@@ -8,7 +8,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { pack, unpack } from 'msgpackr/pack';
-import { PageHashes, rootOf } from '../../src/io/snapshots/root.ts';
+import { PageHashes, rootOf } from '../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
@@ -24,7 +24,7 @@ export type Fold = typeof TODAY;
 
 /** The modules that export the names of a `Fold`, as paths below `dist` without their extension. */
 export const FOLD_MODULES = [
-  'io/snapshots/root',
+  'io/storage/snapshots/root',
   'log/codec',
   'projections/state/initial',
   'projections/projection',

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, expect, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
+import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';

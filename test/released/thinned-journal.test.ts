@@ -2,9 +2,9 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { rewrite } from '../../src/io/daemon/journal/folder.ts';
-import { applyRetention, bytesOf } from '../../src/io/daemon/journal/retention.ts';
-import { DAY_MS } from '../../src/io/lib/time/durations.ts';
+import { rewrite } from '../../src/io/daemon/app/journal/folder.ts';
+import { applyRetention, bytesOf } from '../../src/io/daemon/app/journal/retention.ts';
+import { DAY_MS } from '../../src/io/base/lib/time/durations.ts';
 import { listJournal } from '../../src/io/replay/journal/files.ts';
 import { inProcess } from '../blackbox/in-process.ts';
 import { command, configFile, scratch, start, together } from '../blackbox/program.ts';

@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { whatIfSchema } from '../../src/io/api/what-if.ts';
+import { whatIfSchema } from '../../src/io/service/api/what-if.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../src/io/cli/history/export.ts';

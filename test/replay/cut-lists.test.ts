@@ -1,7 +1,7 @@
 /** Counts do not come from lists that are cut, and what is cut says so. */
 
 import { describe, expect, it } from 'vitest';
-import { reportSchema } from '../../src/io/api/report.ts';
+import { reportSchema } from '../../src/io/service/api/report.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';

@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { reportSchema } from '../../src/io/api/report.ts';
-import { whatIfSchema } from '../../src/io/api/what-if.ts';
+import { reportSchema } from '../../src/io/service/api/report.ts';
+import { whatIfSchema } from '../../src/io/service/api/what-if.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { exportTo } from '../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';

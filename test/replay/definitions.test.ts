@@ -15,7 +15,7 @@ import { bisectCommand } from '../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { readDefinition } from '../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { configurations } from '../../src/io/http/tocsin/configurations.ts';
+import { configurations } from '../../src/io/daemon/http/tocsin/configurations.ts';
 import { configOf } from '../../src/projections/state/match/routing.ts';
 import { entries, get } from '../../src/projections/state/store/table.ts';
 import { temporaryFolder } from '../cli/recording.ts';

@@ -12,7 +12,7 @@ import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { keyHashOf } from '../../src/io/lib/key-hash.ts';
+import { keyHashOf } from '../../src/io/base/lib/key-hash.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 import { ask, recorded } from './incident.ts';

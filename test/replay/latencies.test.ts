@@ -1,7 +1,7 @@
 /** Each part of the delay of a first notification has its true name, in `explain` and in `report`. */
 
 import { expect, test } from 'vitest';
-import { storiesSchema } from '../../src/io/api/stories.ts';
+import { storiesSchema } from '../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
 import { roundedParts } from '../../src/io/replay/story/latency-parts.ts';

@@ -3,8 +3,8 @@
  * nothing else.
  */
 
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { Fold } from '../../src/io/replay/recording/fold.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { NO_CHANGE } from '../../src/io/replay/what-if/change.ts';

@@ -1,7 +1,7 @@
 /** Where both sides of a comparison notify, the output says which alerts only one of them has. */
 
 import { expect, test } from 'vitest';
-import { whatIfSchema } from '../../src/io/api/what-if.ts';
+import { whatIfSchema } from '../../src/io/service/api/what-if.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { ask, deskWith, recorded } from './incident.ts';
 

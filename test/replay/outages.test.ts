@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { actorOf } from '../../src/commands/actor.ts';
 import type { AdminAction } from '../../src/commands/cluster/admin.ts';
-import { storiesSchema } from '../../src/io/api/stories.ts';
+import { storiesSchema } from '../../src/io/service/api/stories.ts';
 import { Outages, outageNotes } from '../../src/io/replay/reader/outages.ts';
 import { BelievedClock } from '../../src/io/replay/recording/believed-clock.ts';
 import { inProcess } from '../blackbox/in-process.ts';

@@ -1,7 +1,7 @@
 /** `explain`, `report` and `review` do not leave out what a reader needs in order to believe their answer. */
 
 import { expect, it } from 'vitest';
-import { parseTime } from '../../src/io/lib/time/written-time.ts';
+import { parseTime } from '../../src/io/base/lib/time/written-time.ts';
 import { inProcess } from '../blackbox/in-process.ts';
 import { configOf, deskWith, FILE, recorded } from './incident.ts';
 

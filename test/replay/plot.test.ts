@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { RollupFiles } from '../../src/io/daemon/history/rollup-files.ts';
+import { RollupFiles } from '../../src/io/daemon/app/history/rollup-files.ts';
 import { readingsOf, type ReadingsOptions } from '../../src/io/replay/readings/readings.ts';
 import { minutesIn } from '../../src/io/replay/readings/segment-readings.ts';
 import { identityOf } from '../../src/io/replay/readings/series-identity.ts';

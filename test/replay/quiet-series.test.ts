@@ -6,7 +6,7 @@ import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { parseSettings } from '../../src/io/cli/what-if/what-if-edits.ts';
 import { whatIfOver } from '../../src/io/cli/what-if/what-if-run.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import type { RequestedChange } from '../../src/io/replay/what-if/changes.ts';
 import { QuietSeriesFinder } from '../../src/io/replay/what-if/quiet-series/quiet-series.ts';

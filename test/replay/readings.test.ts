@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { RollupFiles } from '../../src/io/daemon/history/rollup-files.ts';
+import { RollupFiles } from '../../src/io/daemon/app/history/rollup-files.ts';
 import { MINUTE_MS, MinuteColumns } from '../../src/io/replay/readings/columns.ts';
 import { encodeRollup, Rollup } from '../../src/io/replay/readings/rollup.ts';
 import { RecentReader } from '../../src/io/replay/readings/recent.ts';

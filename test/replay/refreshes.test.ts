@@ -19,7 +19,7 @@ import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../src/io/replay/recording/state-at.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { EPOCH_MS } from '../simulator/cluster.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { entries } from '../../src/projections/state/store/table.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';

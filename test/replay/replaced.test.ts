@@ -1,8 +1,8 @@
 /** What the tools say of an alert that an edit has replaced. */
 
 import { expect, it } from 'vitest';
-import { reportSchema } from '../../src/io/api/report.ts';
-import { storiesSchema } from '../../src/io/api/stories.ts';
+import { reportSchema } from '../../src/io/service/api/report.ts';
+import { storiesSchema } from '../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';

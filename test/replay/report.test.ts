@@ -5,7 +5,7 @@ import { lstat, readdir, readFile, stat, symlink, writeFile } from 'node:fs/prom
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { reportSchema } from '../../src/io/api/report.ts';
+import { reportSchema } from '../../src/io/service/api/report.ts';
 import { report, type ReportArgs } from '../../src/io/cli/history/report.ts';
 import { entries } from '../../src/projections/state/store/table.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';

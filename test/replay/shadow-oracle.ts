@@ -6,9 +6,9 @@
 import type { Command } from '../../src/commands/command.ts';
 import type { ApplyConfig, Config, Route } from '../../src/commands/config/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { brotliCompressor } from '../../src/io/disk/compressor.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { Fold } from '../../src/io/replay/recording/fold.ts';
 import type { Recording } from '../../src/io/replay/recording/recording.ts';
 import {
@@ -22,7 +22,7 @@ import { WhatIf } from '../../src/io/replay/what-if/what-if.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { EPOCH_MS, SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host } from '../simulator/host.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { loadEntries, readLog } from '../../src/log/read-log.ts';
 import { witness } from '../sim/cluster-by-hand.ts';
 import { check, config, inhibit, matchers, receiver, route } from '../support/scenario-config.ts';

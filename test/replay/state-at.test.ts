@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { COMMANDS, Fold } from '../../src/io/replay/recording/fold.ts';
-import { PageHashes, rootOf } from '../../src/io/snapshots/root.ts';
+import { PageHashes, rootOf } from '../../src/io/storage/snapshots/root.ts';
 import type { State } from '../../src/projections/state/state.ts';
 import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { deskWith, FILE } from './incident.ts';

@@ -3,7 +3,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { storiesSchema, type Stories } from '../../src/io/api/stories.ts';
+import { storiesSchema, type Stories } from '../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, inhibit, receiver, route } from '../support/scenario-config.ts';

@@ -1,7 +1,7 @@
 /** The default table of `tocsin replay`: its order, its sentences, and its width on a terminal. */
 
 import { expect, test } from 'vitest';
-import { toolLineSchema } from '../../src/io/api/history.ts';
+import { toolLineSchema } from '../../src/io/service/api/history.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
 import { configOf } from '../../src/projections/state/match/routing.ts';

@@ -7,9 +7,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Batch, Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import type { AppliedEntry } from '../../src/io/base/ports/node.ts';
 import {
   delivering,
   downDuring,

@@ -1,9 +1,9 @@
 /** A what-if without a change reproduces what happened, over logs that simulated clusters under faults leave. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
 import { simulate } from '../simulator/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { freezeStates, notificationId } from '../../src/projections/state/transaction.ts';

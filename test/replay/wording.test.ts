@@ -6,7 +6,7 @@ import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
-import { evaluationLines, numberText } from '../../src/io/lib/text/evaluation-text.ts';
+import { evaluationLines, numberText } from '../../src/io/base/lib/text/evaluation-text.ts';
 import type { Desk } from '../support/scenario.ts';
 import { ask, deskWith, recorded } from './incident.ts';
 

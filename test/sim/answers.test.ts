@@ -5,8 +5,8 @@
 
 import { expect, test } from 'vitest';
 import { labelValue } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { SimulatedCluster } from '../simulator/cluster.ts';
 import { type Host, type Witness } from '../simulator/host.ts';
 import { alert, witness } from './cluster-by-hand.ts';

@@ -4,8 +4,8 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { canRead, FINALIZE_AFTER_MS, NEWEST_BUILD } from '../simulator/builds.ts';
 import { SimulatedCluster } from '../simulator/cluster.ts';
 import { type Host, type Witness } from '../simulator/host.ts';

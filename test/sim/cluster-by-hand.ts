@@ -2,8 +2,8 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { SimulatedCluster, type ClusterOptions } from '../simulator/cluster.ts';
 import { type Host, type Witness } from '../simulator/host.ts';
 

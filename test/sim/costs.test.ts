@@ -1,7 +1,7 @@
 /** What a cluster spends on notifications and on readings, counted in messages and entries. */
 
 import { expect, test } from 'vitest';
-import { decodeFrame } from '../../src/io/node/consensus/wire.ts';
+import { decodeFrame } from '../../src/io/daemon/node/consensus/wire.ts';
 import type { Message } from '../../src/raft/types.ts';
 import { observed } from '../node/world.ts';
 import { check, config, route } from '../support/scenario-config.ts';

@@ -1,8 +1,8 @@
 /** Expression checks in clusters under random faults: members agree on every row, and no alert comes from a gap. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { simulate } from '../simulator/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';

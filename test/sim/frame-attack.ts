@@ -6,9 +6,9 @@
 
 import fc from 'fast-check';
 import type { Wire } from '../../src/commands/schema.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { StateDiffers } from '../../src/io/node/storage/roots.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { StateDiffers } from '../../src/io/daemon/node/storage/roots.ts';
 import { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host } from '../simulator/host.ts';
 import { decodeCanonical } from '../../src/log/codec.ts';

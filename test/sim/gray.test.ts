@@ -4,7 +4,10 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { FAILED_TRANSFER_PAUSE_MS, TRANSFER_PAUSE_MS } from '../../src/io/node/cluster/fitness.ts';
+import {
+  FAILED_TRANSFER_PAUSE_MS,
+  TRANSFER_PAUSE_MS,
+} from '../../src/io/daemon/node/cluster/fitness.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host } from '../simulator/host.ts';

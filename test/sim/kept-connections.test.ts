@@ -1,7 +1,7 @@
 /** A simulated receiver closes a connection that waits, just as the next notification leaves. */
 
 import { expect, test } from 'vitest';
-import type { Delivery } from '../../src/io/ports/notifier.ts';
+import type { Delivery } from '../../src/io/base/ports/notifier.ts';
 import { Receivers } from '../simulator/receivers.ts';
 import { VirtualClock } from '../simulator/virtual-clock.ts';
 import { VirtualTime } from '../simulator/virtual-time.ts';

@@ -3,8 +3,8 @@
 import type { Config, Receiver } from '../../src/commands/config/config.ts';
 import { routeOfSubscription } from '../../src/commands/config/route-inheritance.ts';
 import { URGENCIES } from '../../src/commands/on-call/escalations.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { FOLLOWED_TYPE } from '../simulator/receivers.ts';
 import { ACTIONS, RECEIVER_ACTIONS } from '../simulator/schedule.ts';

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest';
 import type { Monitor } from '../../src/commands/config/config.ts';
-import { PollReports } from '../../src/io/monitors/poll-reports.ts';
-import { monitorStatus } from '../../src/io/queries/sources/monitors.ts';
+import { PollReports } from '../../src/io/connectors/monitors/poll-reports.ts';
+import { monitorStatus } from '../../src/io/service/queries/sources/monitors.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host } from '../simulator/host.ts';
 import { simulate } from '../simulator/simulation.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { thorough } from '../support/thorough.ts';
 import { CONFIG } from './runs.ts';
 import { config } from '../support/scenario-config.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import type { Proposed } from '../../src/io/ports/ingest.ts';
+import type { Proposed } from '../../src/io/base/ports/ingest.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { Host } from '../simulator/host.ts';
 import { get } from '../../src/projections/state/store/table.ts';

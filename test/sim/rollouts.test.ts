@@ -1,8 +1,8 @@
 /** What an operator of Kubernetes does to a cluster, on simulated pods; and bugs that the laws catch. */
 
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { Departures } from '../../src/io/node/cluster/departures.ts';
-import { PeerList } from '../../src/io/node/peer-list/peer-list.ts';
+import { Departures } from '../../src/io/daemon/node/cluster/departures.ts';
+import { PeerList } from '../../src/io/daemon/node/peer-list/peer-list.ts';
 import { RolloutLaws } from '../simulator/rollouts/laws.ts';
 import type { Pod } from '../simulator/rollouts/pod.ts';
 import type { Rollout } from '../simulator/rollouts/rollout.ts';

@@ -1,7 +1,7 @@
 /** The rollouts of these tests: their configuration, and which sequence a seed runs. */
 
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { Rollout, type RolloutResult } from '../simulator/rollouts/rollout.ts';
 import { SEQUENCES, type SequenceName } from '../simulator/rollouts/sequences.ts';
 import { config, route } from '../support/scenario-config.ts';

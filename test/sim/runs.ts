@@ -1,7 +1,7 @@
 /** The simulated cluster of these tests: its configuration, and the usual options of a run. */
 
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import {
   simulate,
   type SimulationOptions,

@@ -8,12 +8,12 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import type { Config } from '../../src/commands/config/config.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host, Witness } from '../simulator/host.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { SENDS_PER_INTEGRATION } from '../../src/projections/decisions/next-commands.ts';
 import type { Effect } from '../../src/raft/types.ts';
 import { check, config, inhibit, receiver, route } from '../support/scenario-config.ts';

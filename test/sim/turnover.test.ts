@@ -29,7 +29,11 @@ test.for(SCENARIO_NAMES.filter((name) => thorough(true, !SLOW.includes(name))))(
 /** The node of 0.5.0 itself, on the simulated disk and network. */
 async function releasedProgram(skip: TestContext['skip']): Promise<Program> {
   const dist = path.resolve(await releasedBuild('044f716f', skip), '../../..');
-  return importFromBuild(dist, ['io/node/node', 'io/node/storage/open', 'io/snapshots/store']);
+  return importFromBuild(dist, [
+    'io/daemon/node/node',
+    'io/daemon/node/storage/open',
+    'io/storage/snapshots/store',
+  ]);
 }
 
 describe('beside members of 0.5.0', () => {

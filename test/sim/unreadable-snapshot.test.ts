@@ -1,8 +1,8 @@
 /** A machine joins, and the snapshot that it needs has rotted on the leader, which does not know. */
 
 import { expect, test } from 'vitest';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { SimulatedCluster } from '../simulator/cluster.ts';
 import { type Witness } from '../simulator/host.ts';
 import { chunksOfSnapshot, rotChunk, snapshotIndexes } from '../simulator/stored-snapshots.ts';

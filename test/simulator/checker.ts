@@ -9,8 +9,8 @@ import type { Command } from '../../src/commands/command.ts';
 import { labelValue } from '../../src/commands/labels.ts';
 import type { Digest } from '../../src/log/disk.ts';
 import type { Effect, Entry } from '../../src/raft/types.ts';
-import type { Proposed } from '../../src/io/ports/ingest.ts';
-import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import type { Proposed } from '../../src/io/base/ports/ingest.ts';
+import type { AppliedEntry } from '../../src/io/base/ports/node.ts';
 import type { Host } from './host.ts';
 import type { ReceivedNotification } from './receivers.ts';
 

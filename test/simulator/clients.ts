@@ -4,10 +4,10 @@ import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { NO_TIME, timesField } from '../../src/commands/input/observe.ts';
 import { hasRule } from '../../src/projections/state/rules.ts';
-import type { Proposed } from '../../src/io/ports/ingest.ts';
+import type { Proposed } from '../../src/io/base/ports/ingest.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 
 interface ClientsModules {
   readonly cluster: SimulatedCluster;

@@ -12,13 +12,13 @@ import { encodeBatch } from '../../src/log/codec.ts';
 import { VOTE_RECORD_FILE } from '../../src/log/vote-record.ts';
 import type { Digest } from '../../src/log/disk.ts';
 import type { LocalTimeIn } from '../../src/projections/alerting/suppressors/muting.ts';
-import type { Notifier } from '../../src/io/ports/notifier.ts';
-import type { JoinRequest } from '../../src/io/ports/membership.ts';
-import type { Logger } from '../../src/io/ports/system.ts';
+import type { Notifier } from '../../src/io/base/ports/notifier.ts';
+import type { JoinRequest } from '../../src/io/base/ports/membership.ts';
+import type { Logger } from '../../src/io/base/ports/system.ts';
 import { buildAt, FINALIZE_AFTER_MS, isBeforeFinalizing, NEWEST_BUILD } from './builds.ts';
 import type { SimulatedHeap } from './heap.ts';
-import { SYNC_MS_MAX } from '../../src/io/node/cluster/fitness.ts';
-import { isEarlierStart } from '../../src/io/node/storage/latest-start.ts';
+import { SYNC_MS_MAX } from '../../src/io/daemon/node/cluster/fitness.ts';
+import { isEarlierStart } from '../../src/io/daemon/node/storage/latest-start.ts';
 import { SimulatedNetwork } from './network.ts';
 import { openSnapshots, startProcess, type Process } from './process.ts';
 import {
@@ -28,7 +28,7 @@ import {
   type Answer,
   type ReceiversOptions,
 } from './receivers.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { SimulatedDatabase } from './simulated-database.ts';
 import {
   createSimulatedDisk,

@@ -24,10 +24,10 @@ import { wasDefined } from '../../src/projections/admin/definitions/define.ts';
 import { hasRule } from '../../src/projections/state/rules.ts';
 import type { State } from '../../src/projections/state/state.ts';
 import { get } from '../../src/projections/state/store/table.ts';
-import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../src/io/base/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 
 const PAUSE_MS_MAX = 2_000;
 const CHECKS = ['Own1', 'Own2', 'Own3'];

@@ -22,7 +22,7 @@ import { entries, get } from '../../src/projections/state/store/table.ts';
 import type { LocalTimeIn } from '../../src/projections/alerting/suppressors/muting.ts';
 import type { Escalation } from '../../src/projections/state/tables/groups.ts';
 import type { Transition } from '../../src/projections/state/transitions.ts';
-import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../src/io/base/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { BundleLaws } from './on-call/bundle-laws.ts';

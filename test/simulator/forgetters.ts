@@ -3,7 +3,7 @@
  * reports. The laws of alerts and the invariants of the state must hold all the same.
  */
 
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { hasRule } from '../../src/projections/state/rules.ts';
 import type { SimulatedCluster } from './cluster.ts';
 

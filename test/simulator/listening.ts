@@ -7,7 +7,7 @@
  */
 
 import { fingerprint, labelValue, type Labels } from '../../src/commands/labels.ts';
-import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../src/io/base/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import { expressionChecksOf } from '../../src/projections/sources/conditions/compiled-checks.ts';
 import { hasRule } from '../../src/projections/state/rules.ts';

@@ -6,14 +6,14 @@
  * sends give the same arrivals.
  */
 
-import { FITNESS_LEVEL, numberIn } from '../../src/io/node/consensus/wire.ts';
+import { FITNESS_LEVEL, numberIn } from '../../src/io/daemon/node/consensus/wire.ts';
 import type {
   Channel,
   PeerAddress,
   PeerReceiver,
   Transport,
-} from '../../src/io/ports/transport.ts';
-import type { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+} from '../../src/io/base/ports/transport.ts';
+import type { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 /** How the network treats every frame. */

@@ -16,12 +16,12 @@ import { logTimeOf } from '../../src/projections/state/time/client-time.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import type { Alert, State } from '../../src/projections/state/state.ts';
 import { get } from '../../src/projections/state/store/table.ts';
-import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../src/io/base/ports/node.ts';
 import { expandRefresh } from '../projections/alerts/expand-refresh.ts';
 import { LawBroken, RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 
 const ALERTS = 6;
 const PERIOD_MS = 2_000;

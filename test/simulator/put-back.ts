@@ -16,7 +16,7 @@ import { FOLDER_PARTS, type FolderCopy, type FolderPart } from './host.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
 import { buildAt } from './builds.ts';
-import { numberIn } from '../../src/io/node/consensus/wire.ts';
+import { numberIn } from '../../src/io/daemon/node/consensus/wire.ts';
 import { FAIR_WEATHER } from './network.ts';
 import type { Coverage } from './coverage.ts';
 

@@ -5,8 +5,11 @@
  * The process detects the close only after a delay. A request that it sends meanwhile is neither read nor answered.
  */
 
-import { KeptConnections, type KeptConnection } from '../../src/io/http-client/kept-connections.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
+import {
+  KeptConnections,
+  type KeptConnection,
+} from '../../src/io/base/http-client/kept-connections.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /**

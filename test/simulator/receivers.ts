@@ -8,14 +8,14 @@
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../src/commands/notifications/delivery.ts';
 import { labelPairs } from '../../src/commands/labels.ts';
 import { hashOf } from '../../src/projections/state/store/table.ts';
-import type { Cancellation } from '../../src/io/ports/cancellation.ts';
+import type { Cancellation } from '../../src/io/base/ports/cancellation.ts';
 import type {
   Delivery,
   DeliveryResult,
   MessageStatus,
   Notifier,
-} from '../../src/io/ports/notifier.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
+} from '../../src/io/base/ports/notifier.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 import { ReceiverConnections } from './receiver-connections.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

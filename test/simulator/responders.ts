@@ -17,7 +17,7 @@ import {
 import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { Disturbances } from './on-call/disturbances.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { interactiveIntegrations } from '../../src/projections/alerting/answers/interactive.ts';
 import { Answers } from './on-call/answers.ts';
 

@@ -27,11 +27,11 @@ import {
   evaluationCommands,
   type RuleOutcome,
 } from '../../src/projections/views/prometheus/changes.ts';
-import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../src/io/base/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Listening } from './listening.ts';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 
 /**
  * The label sets of each rule. `stays` is always in the result, `ends` until the faults end, and `flaps` comes and

@@ -5,7 +5,7 @@
  * reduced to the actions that cause it. Whether an action can apply is decided when its time comes.
  */
 
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 
 /** The basic kinds of actions. Never change this list, or known seeds will give different runs. */
 export const FIRST_ACTIONS = [

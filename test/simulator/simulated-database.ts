@@ -7,7 +7,11 @@
  * The same calls with the same options give the same bytes. The database guarantees no more than the port does.
  */
 
-import type { KeyRange, KeyValues, KeyValueWrite } from '../../src/io/snapshots/key-value.ts';
+import type {
+  KeyRange,
+  KeyValues,
+  KeyValueWrite,
+} from '../../src/io/storage/snapshots/key-value.ts';
 import type { DiskOperation, Loss, SimulatedDiskOptions } from './simulated-disk.ts';
 
 /** One change of the database: a batch of writes, or a new note. */

@@ -6,7 +6,7 @@ import {
   MANIFEST_KEYS,
   manifestIndexOf,
   manifestKey,
-} from '../../src/io/snapshots/format.ts';
+} from '../../src/io/storage/snapshots/format.ts';
 import type { SimulatedDatabase } from './simulated-database.ts';
 
 /** Returns the log indexes of the snapshots, newest first. */

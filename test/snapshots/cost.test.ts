@@ -1,10 +1,10 @@
 /** A snapshot costs what changed since the last one: in chunks, in bytes, and in pauses. */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
+import { openLevel } from '../../src/io/storage/snapshots/leveldb/open.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
-import { CHUNK_KEYS } from '../../src/io/snapshots/format.ts';
-import type { Manifest } from '../../src/io/ports/snapshots.ts';
+import { CHUNK_KEYS } from '../../src/io/storage/snapshots/format.ts';
+import type { Manifest } from '../../src/io/base/ports/snapshots.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config } from '../support/scenario-config.ts';
 import {

@@ -6,11 +6,11 @@
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { rootOf } from '../../src/io/snapshots/root.ts';
+import { rootOf } from '../../src/io/storage/snapshots/root.ts';
 import { SimulatedDatabase } from '../simulator/simulated-database.ts';
 import type { SimulatedDiskOptions } from '../simulator/simulated-disk.ts';
-import type { SnapshotStore } from '../../src/io/ports/snapshots.ts';
-import { openStoreIn, SnapshotWriteFailed } from '../../src/io/snapshots/store.ts';
+import type { SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
+import { openStoreIn, SnapshotWriteFailed } from '../../src/io/storage/snapshots/store.ts';
 import {
   busyDesk,
   crashImage,

@@ -5,17 +5,17 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
-import { damageIn, rebuild } from '../../src/io/snapshots/leveldb/rebuild.ts';
+import type { LevelFolder } from '../../src/io/storage/snapshots/leveldb/open.ts';
+import { damageIn, rebuild } from '../../src/io/storage/snapshots/leveldb/rebuild.ts';
 import {
   chunkList,
   encodeManifest,
   manifestKey,
   rootOfList,
   SNAPSHOT_FORMAT,
-} from '../../src/io/snapshots/format.ts';
-import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
-import type { LoadedSnapshot, Manifest } from '../../src/io/ports/snapshots.ts';
+} from '../../src/io/storage/snapshots/format.ts';
+import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
+import type { LoadedSnapshot, Manifest } from '../../src/io/base/ports/snapshots.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import type { State } from '../../src/projections/state/state.ts';

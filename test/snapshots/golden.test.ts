@@ -18,12 +18,12 @@ import {
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
-import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
-import { rootOf } from '../../src/io/snapshots/root.ts';
-import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
+import { openLevel } from '../../src/io/storage/snapshots/leveldb/open.ts';
+import { rootOf } from '../../src/io/storage/snapshots/root.ts';
+import { SNAPSHOT_FORMAT } from '../../src/io/storage/snapshots/format.ts';
 import type { Config } from '../../src/commands/config/config.ts';
 import type { SetMember } from '../../src/commands/cluster/membership.ts';
-import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
+import type { SnapshotMeta } from '../../src/io/base/ports/snapshots.ts';
 import { ABSENCES } from '../../src/commands/on-call/overrides.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/alerting/notifications/label-hash.ts';

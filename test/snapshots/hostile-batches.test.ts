@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Batch, Command } from '../../src/commands/command.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
-import { requireFoldable } from '../../src/io/node/proposals/foldable.ts';
+import { requireFoldable } from '../../src/io/daemon/node/proposals/foldable.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../src/projections/state/reducers.ts';

@@ -6,8 +6,8 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
-import { openSnapshotsReadOnly } from '../../src/io/snapshots/read-only.ts';
+import { openLevel } from '../../src/io/storage/snapshots/leveldb/open.ts';
+import { openSnapshotsReadOnly } from '../../src/io/storage/snapshots/read-only.ts';
 import { busyDesk, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
 import { thorough } from '../support/thorough.ts';
 

@@ -2,12 +2,12 @@
 
 import { Readable } from 'node:stream';
 import { afterEach, describe, expect, it } from 'vitest';
-import { backupOf, readBackup } from '../../src/io/disk/backup-format.ts';
-import { chunkKey } from '../../src/io/snapshots/format.ts';
-import type { LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
-import { encodePartCount, PART_BYTES, PART_KEYS } from '../../src/io/snapshots/parts.ts';
-import { openSnapshotsReadOnly } from '../../src/io/snapshots/read-only.ts';
-import { rootOf } from '../../src/io/snapshots/root.ts';
+import { backupOf, readBackup } from '../../src/io/storage/disk/backup-format.ts';
+import { chunkKey } from '../../src/io/storage/snapshots/format.ts';
+import type { LevelFolder } from '../../src/io/storage/snapshots/leveldb/open.ts';
+import { encodePartCount, PART_BYTES, PART_KEYS } from '../../src/io/storage/snapshots/parts.ts';
+import { openSnapshotsReadOnly } from '../../src/io/storage/snapshots/read-only.ts';
+import { rootOf } from '../../src/io/storage/snapshots/root.ts';
 import { stateFrom, type StatePage } from '../../src/projections/state/tables/snapshot-pages.ts';
 import type { State } from '../../src/projections/state/state.ts';
 import { changedTable, entries } from '../../src/projections/state/store/table.ts';

@@ -6,8 +6,8 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { Level } from 'level';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { LevelDamage } from '../../src/io/snapshots/leveldb/bytes.ts';
-import { readLevel, type LevelReader } from '../../src/io/snapshots/leveldb/reader.ts';
+import { LevelDamage } from '../../src/io/storage/snapshots/leveldb/bytes.ts';
+import { readLevel, type LevelReader } from '../../src/io/storage/snapshots/leveldb/reader.ts';
 import { flipped, removeTemporaryFolders, temporaryFolder } from './store.ts';
 import { thorough } from '../support/thorough.ts';
 

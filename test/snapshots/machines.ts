@@ -5,18 +5,22 @@
  */
 
 import path from 'node:path';
-import type { LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
+import type { LevelFolder } from '../../src/io/storage/snapshots/leveldb/open.ts';
 import {
   chunkKey,
   chunkList,
   encodeManifest,
   manifestKey,
   rootOfList,
-} from '../../src/io/snapshots/format.ts';
-import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../src/io/ports/snapshots.ts';
+} from '../../src/io/storage/snapshots/format.ts';
+import type {
+  IncomingSnapshot,
+  Manifest,
+  SnapshotStore,
+} from '../../src/io/base/ports/snapshots.ts';
 import { SimulatedDatabase } from '../simulator/simulated-database.ts';
 import { rotChunk, rotManifest } from '../simulator/stored-snapshots.ts';
-import { openStoreIn } from '../../src/io/snapshots/store.ts';
+import { openStoreIn } from '../../src/io/storage/snapshots/store.ts';
 import { flipped, inDatabase, openStore, temporaryFolder } from './store.ts';
 
 export interface Machine {

@@ -1,7 +1,7 @@
 /** The fold keeps a reading of minus zero, and a snapshot stores it as zero. */
 
 import { expect, test } from 'vitest';
-import { alertTexts } from '../../src/io/template/alert-texts.ts';
+import { alertTexts } from '../../src/io/base/template/alert-texts.ts';
 import { decodeCanonical, encodeCanonical } from '../../src/log/codec.ts';
 
 test('an alert has the same texts before and after a snapshot', () => {

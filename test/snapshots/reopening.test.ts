@@ -3,8 +3,11 @@
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { LevelKeyValues, LONG_LISTING_KEYS } from '../../src/io/snapshots/leveldb/key-values.ts';
-import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
+import {
+  LevelKeyValues,
+  LONG_LISTING_KEYS,
+} from '../../src/io/storage/snapshots/leveldb/key-values.ts';
+import { openLevel } from '../../src/io/storage/snapshots/leveldb/open.ts';
 import { removeTemporaryFolders, temporaryFolder } from './store.ts';
 
 afterEach(removeTemporaryFolders);

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { rootOf } from '../../src/io/snapshots/root.ts';
+import { rootOf } from '../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';

@@ -3,12 +3,12 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { openLevel, type LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
-import { chunkKey } from '../../src/io/snapshots/format.ts';
-import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
-import { realPace, type Pace } from '../../src/io/lib/event-loop-yield.ts';
-import { droppedFrom } from '../../src/io/node/storage/thinning.ts';
-import type { SnapshotMeta, SnapshotStore } from '../../src/io/ports/snapshots.ts';
+import { openLevel, type LevelFolder } from '../../src/io/storage/snapshots/leveldb/open.ts';
+import { chunkKey } from '../../src/io/storage/snapshots/format.ts';
+import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
+import { realPace, type Pace } from '../../src/io/base/lib/event-loop-yield.ts';
+import { droppedFrom } from '../../src/io/daemon/node/storage/thinning.ts';
+import type { SnapshotMeta, SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
 import { reducerVersionOf } from '../../src/projections/state/reducers.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { Desk } from '../support/scenario.ts';

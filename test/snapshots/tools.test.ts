@@ -7,9 +7,9 @@ import { Command } from 'commander';
 import { afterEach, describe, expect, it } from 'vitest';
 import { DamageReport } from '../../src/io/cli/snapshot/snapshot-damage.ts';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
-import { chunkKey, manifestKey } from '../../src/io/snapshots/format.ts';
-import type { Manifest } from '../../src/io/ports/snapshots.ts';
-import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
+import { chunkKey, manifestKey } from '../../src/io/storage/snapshots/format.ts';
+import type { Manifest } from '../../src/io/base/ports/snapshots.ts';
+import { openLevel } from '../../src/io/storage/snapshots/leveldb/open.ts';
 import { config } from '../support/scenario-config.ts';
 import type { Desk } from '../support/scenario.ts';
 import {

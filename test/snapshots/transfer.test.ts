@@ -4,8 +4,8 @@
 
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { manifestKey } from '../../src/io/snapshots/format.ts';
-import type { Manifest } from '../../src/io/ports/snapshots.ts';
+import { manifestKey } from '../../src/io/storage/snapshots/format.ts';
+import type { Manifest } from '../../src/io/base/ports/snapshots.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import type { Desk } from '../support/scenario.ts';
 import { pageBytes } from '../support/scenario-fold.ts';

@@ -1,6 +1,6 @@
 /** Reads server-sent events as a web page does. */
 
-import { appliedEventSchema, type AppliedEvent } from '../../src/io/api/events.ts';
+import { appliedEventSchema, type AppliedEvent } from '../../src/io/service/api/events.ts';
 
 export interface ServerSentEvent {
   readonly id: string;

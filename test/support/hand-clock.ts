@@ -1,6 +1,6 @@
 /** A clock that moves only when a test moves it; timers fire on the way, in their order. */
 
-import type { Clock } from '../../src/io/ports/system.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 
 interface Task {
   readonly at: number;

@@ -2,7 +2,7 @@
 
 import type { Intake, IntakeEvent, IntakeRequest } from '../../src/commands/input/intakes.ts';
 import { annotationsFrom, labelsFrom } from '../../src/commands/labels.ts';
-import { keyHashOf } from '../../src/io/lib/key-hash.ts';
+import { keyHashOf } from '../../src/io/base/lib/key-hash.ts';
 import { span } from './scenario-config.ts';
 
 export function intake(name: string, more: Partial<Intake> = {}): Intake {

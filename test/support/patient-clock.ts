@@ -1,6 +1,6 @@
 /** The clock for tests with real sockets that are not about time limits. */
 
-import type { Clock } from '../../src/io/ports/system.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
 
 /**
  * The time of this machine, but a timer of whole seconds never fires. Those are the time limits and heartbeats, which a

@@ -39,8 +39,8 @@ import {
   openAttempts,
   type AlertView,
 } from '../../src/projections/views/views.ts';
-import { nextCronTime } from '../../src/io/lib/time/cron.ts';
-import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
 import { reloaded } from './scenario-fold.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { alertTexts, annotationErrorOf } from '../../src/io/template/alert-texts.ts';
+import { alertTexts, annotationErrorOf } from '../../src/io/base/template/alert-texts.ts';
 import { BASE, configOf, warningsOf } from '../config/reading.ts';
 import { hasTool } from '../support/tools.ts';
 

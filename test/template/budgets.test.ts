@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import type { AlertingRule } from '../../src/commands/config/rule-groups.ts';
-import { RuleAlerts } from '../../src/io/lib/rule-alerts.ts';
-import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
-import { alertTexts } from '../../src/io/template/alert-texts.ts';
-import { TEMPLATE_LIMITS } from '../../src/io/template/limits.ts';
+import { RuleAlerts } from '../../src/io/base/lib/rule-alerts.ts';
+import { notificationTexts } from '../../src/io/connectors/notify/notification-texts.ts';
+import type { Clock } from '../../src/io/base/ports/system.ts';
+import { alertTexts } from '../../src/io/base/template/alert-texts.ts';
+import { TEMPLATE_LIMITS } from '../../src/io/base/template/limits.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import { BASE, warningsOf } from '../config/reading.ts';
 import { alert, notification, STARTED } from '../notify/notifications.ts';

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { TemplateError } from '../../src/io/template/errors.ts';
-import { Templates } from '../../src/io/template/templates.ts';
+import { TemplateError } from '../../src/io/base/template/errors.ts';
+import { Templates } from '../../src/io/base/template/templates.ts';
 import { amtoolRenderings, type Rendering } from './amtool.ts';
 import { HTML_CASES } from './html-cases.ts';
 import { CONTEXT, DATA, SAMPLE } from './sample.ts';

@@ -1,8 +1,8 @@
 /** The parser: which templates are none, and what the message says of each. */
 
 import { describe, expect, it } from 'vitest';
-import { positionOf } from '../../src/io/template/parse/ast.ts';
-import { parseSource } from '../../src/io/template/parse/parser.ts';
+import { positionOf } from '../../src/io/base/template/parse/ast.ts';
+import { parseSource } from '../../src/io/base/template/parse/parser.ts';
 
 const options = {
   hasFunction: (name: string) => ['len', 'print', 'eq'].includes(name),

@@ -3,10 +3,10 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { TemplateError } from '../../src/io/template/errors.ts';
-import { Templates } from '../../src/io/template/templates.ts';
-import type { RenderContext } from '../../src/io/template/values.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { TemplateError } from '../../src/io/base/template/errors.ts';
+import { Templates } from '../../src/io/base/template/templates.ts';
+import type { RenderContext } from '../../src/io/base/template/values.ts';
 import { amtoolRenderings, type AmtoolOptions, type Rendering } from './amtool.ts';
 import { CASES } from './cases.ts';
 import { generatedTemplates } from './generated.ts';

@@ -1,7 +1,7 @@
 /** Data that templates are tried with: two alerts that fire and one that is resolved. */
 
-import { dataFromJson } from '../../src/io/template/data-json.ts';
-import type { RenderContext } from '../../src/io/template/values.ts';
+import { dataFromJson } from '../../src/io/base/template/data-json.ts';
+import type { RenderContext } from '../../src/io/base/template/values.ts';
 
 export const SAMPLE = JSON.stringify({
   receiver: 'team-x',

@@ -1,10 +1,10 @@
 /** A set of templates: what its files define, and texts rendered with it over a notification. */
 
 import { describe, expect, it } from 'vitest';
-import { dataValue, type TemplateData } from '../../src/io/template/data.ts';
-import { TemplateError } from '../../src/io/template/errors.ts';
-import { TEMPLATE_LIMITS } from '../../src/io/template/limits.ts';
-import { Templates } from '../../src/io/template/templates.ts';
+import { dataValue, type TemplateData } from '../../src/io/base/template/data.ts';
+import { TemplateError } from '../../src/io/base/template/errors.ts';
+import { TEMPLATE_LIMITS } from '../../src/io/base/template/limits.ts';
+import { Templates } from '../../src/io/base/template/templates.ts';
 import { CONTEXT } from './sample.ts';
 
 const NOTIFICATION: TemplateData = {

@@ -108,35 +108,43 @@ describe('arrows: who may import whom', () => {
       ['commands-imports-nothing', 'src/commands', '../log/b.ts'],
       ['log-imports-commands', 'src/log', '../raft/b.ts'],
       ['projections-imports-commands', 'src/projections', '../log/b.ts'],
-      ['raft-imports-nothing', 'src/raft', '../io/ports/b.ts'],
+      ['raft-imports-nothing', 'src/raft', '../io/base/ports/b.ts'],
+      ['order of state/', 'src/projections/state', '../alerting/b.ts'],
+      ['order of alerting/', 'src/projections/alerting', '../sources/b.ts'],
+      ['order of sources/', 'src/projections/sources', '../admin/b.ts'],
+      ['order of admin/', 'src/projections/admin', '../decisions/b.ts'],
+      ['order of decisions/', 'src/projections/decisions', '../views/b.ts'],
+      ['every-folder-is-listed', 'src/projections/extra', '../state/b.ts'],
+      ['io-daemon', 'src/io/daemon/app', '../../web/b.ts'],
+      ['web-runs-in-a-browser', 'src/io/web', '../base/lib/b.ts'],
       ['raft-packages', 'src/raft', 'immer'],
-      ['home-of-immer', 'src/io/node', 'immer'],
-      ['home-of-level', 'src/io/net', 'level'],
-      ['home-of-msgpackr', 'src/io/http', 'msgpackr/pack'],
+      ['home-of-immer', 'src/io/daemon/node', 'immer'],
+      ['home-of-level', 'src/io/daemon/net', 'level'],
+      ['home-of-msgpackr', 'src/io/daemon/http', 'msgpackr/pack'],
       ['pure-folders-know-no-node', 'src/log', 'node:fs'],
-      ['metrics-count-by-queries', 'src/io/metrics', '../net/b.ts'],
-      ['metrics-count-by-queries', 'src/io/metrics', '../replay/b.ts'],
-      ['libraries-for-http-and-ui', 'src/io/http', '../net/b.ts'],
-      ['libraries-for-http-and-ui', 'src/io/ui', '../http/b.ts'],
-      ['replay-reads-recordings', 'src/io/replay', '../http/b.ts'],
-      ['replay-reads-recordings', 'src/io/replay', '../snapshots/store.ts'],
-      ['io-layer-1', 'src/io/schema', '../config/b.ts'],
-      ['io-layer-1', 'src/io/http-client', '../node/b.ts'],
-      ['io-layer-4', 'src/io/notify', '../config/b.ts'],
-      ['io-layer-7', 'src/io/http', '../cli/b.ts'],
-      ['adapters-stand-alone', 'src/io/net', '../disk/b.ts'],
-      ['one-http-client', 'src/io/notify', '../config/b.ts'],
-      ['queries-read-a-state', 'src/io/queries', '../http/b.ts'],
-      ['api-is-schemas', 'src/io/api', '../http/b.ts'],
-      ['node-knows-ports', 'src/io/node', '../disk/b.ts'],
-      ['cli-opens-the-daemon-or-a-store', 'src/io/cli', '../notify/b.ts'],
-      ['daemon-knows-no-cli', 'src/io/daemon', '../cli/b.ts'],
-      ['ports-know-the-inner-folders', 'src/io/ports', '../net/b.ts'],
-      ['every-io-folder-has-a-layer', 'src/io/extra', '../ports/b.ts'],
-      ['imported-io-folder-has-a-layer', 'src/io/daemon', '../extra/b.ts'],
-      ['src-never-imports-test', 'src/io/net', '../../../test/b.ts'],
-      ['no-dev-dependency-at-run-time', 'src/io/net', 'typescript'],
-      ['no-unresolved', 'src/io/net', './missing.ts'],
+      ['metrics-count-by-queries', 'src/io/daemon/metrics', '../net/b.ts'],
+      ['metrics-count-by-queries', 'src/io/daemon/metrics', '../../replay/b.ts'],
+      ['libraries-for-http-and-ui', 'src/io/daemon/http', '../net/b.ts'],
+      ['libraries-for-http-and-ui', 'src/io/daemon/ui', '../http/b.ts'],
+      ['replay-reads-recordings', 'src/io/replay', '../daemon/http/b.ts'],
+      ['replay-reads-recordings', 'src/io/replay', '../storage/snapshots/store.ts'],
+      ['io-base', 'src/io/base/schema', '../../config/b.ts'],
+      ['io-base', 'src/io/base/http-client', '../../daemon/node/b.ts'],
+      ['io-connectors', 'src/io/connectors/notify', '../../config/b.ts'],
+      ['io-daemon', 'src/io/daemon/http', '../../cli/b.ts'],
+      ['adapters-stand-alone', 'src/io/daemon/net', '../../storage/disk/b.ts'],
+      ['connectors-stand-alone', 'src/io/connectors/notify', '../../config/b.ts'],
+      ['queries-read-a-state', 'src/io/service/queries', '../../daemon/http/b.ts'],
+      ['api-is-schemas', 'src/io/service/api', '../../daemon/http/b.ts'],
+      ['node-knows-ports', 'src/io/daemon/node', '../../storage/disk/b.ts'],
+      ['cli-opens-the-daemon-or-a-store', 'src/io/cli', '../connectors/notify/b.ts'],
+      ['io-daemon', 'src/io/daemon/app', '../../cli/b.ts'],
+      ['ports-know-no-lib', 'src/io/base/ports', '../../daemon/net/b.ts'],
+      ['every-folder-is-listed', 'src/io/extra', '../base/ports/b.ts'],
+      ['imported-folder-is-listed', 'src/io/daemon/app', '../../extra/b.ts'],
+      ['src-never-imports-test', 'src/io/daemon/net', '../../../../test/b.ts'],
+      ['no-dev-dependency-at-run-time', 'src/io/daemon/net', 'typescript'],
+      ['no-unresolved', 'src/io/daemon/net', './missing.ts'],
     ];
     const importers = planted.map(([rule, folder, to], i) => {
       const from = `${folder}/planted-${i}.ts`;
@@ -157,6 +165,13 @@ describe('arrows: who may import whom', () => {
     );
     expect(missed).toEqual([]);
     expect(status).toBe(1);
+  });
+
+  it('neither the top of the fold nor a file with an exception may import a view', () => {
+    plant('src/projections/views/b.ts', 'export const b = 1;');
+    plant('src/projections/projection.ts', "export { b } from './views/b.ts';");
+    plant('src/projections/alerting/on-call/pages.ts', "export { b } from '../../views/b.ts';");
+    expect(checkArrows(scratch).output).toContain(' 2 forbidden imports');
   });
 
   it('a cycle is reported', () => {

@@ -61,7 +61,7 @@ describe('purity: the bare world refuses what can differ between two runs', () =
   });
 });
 
-describe.each(['commands', 'io/template', 'log', 'projections', 'raft'])(
+describe.each(['commands', 'io/base/template', 'log', 'projections', 'raft'])(
   'purity: src/%s',
   (folder) => {
     const files = readdirSync(path.join(root, 'src', folder), {

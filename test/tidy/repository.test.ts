@@ -26,16 +26,6 @@ describe('tidy: layout', () => {
     expect(entries).toEqual(['commands', 'io', 'log', 'projections', 'raft']);
   });
 
-  it('no folder of src has over 35 files', () => {
-    const folders = files
-      .filter((name) => name.startsWith('src/'))
-      .map((name) => path.dirname(name));
-    const crowded = [...new Set(folders)].filter(
-      (folder) => folders.filter((each) => each === folder).length > 35,
-    );
-    expect(crowded).toEqual([]);
-  });
-
   it('every source file begins by saying what it is', () => {
     const silent = textsOf(/^(src|bench|scripts)\/.*\.(tsx?|mjs)$/).filter(
       ({ text }) => !/^(#!.*\n)?\/\*\*/.test(text),

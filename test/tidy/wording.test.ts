@@ -47,10 +47,7 @@ function labelsIn(file: string, source: string): readonly string[] {
 }
 
 it('the labels of the web interface and of its forms use no retired word', () => {
-  const faults = [
-    ...filesIn('src/io/ui/web', /\.tsx?$/),
-    ...filesIn('src/io/config/forms', /\.ts$/),
-  ]
+  const faults = [...filesIn('src/io/web', /\.tsx?$/), ...filesIn('src/io/config/forms', /\.ts$/)]
     // The palette's synonyms are the words of other products on purpose, and are never shown.
     .filter(([file]) => !file.endsWith('palette/synonyms.ts'))
     .filter(([, source]) => RETIRED.some(([pattern]) => pattern.test(source)))

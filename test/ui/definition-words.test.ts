@@ -7,8 +7,8 @@ import {
   periodsOf,
   policyRemarks,
   turnsText,
-} from '../../src/io/ui/web/views/definitions/sentences.ts';
-import { conditionText, yamlText } from '../../src/io/ui/web/views/definitions/words.ts';
+} from '../../src/io/web/views/definitions/sentences.ts';
+import { conditionText, yamlText } from '../../src/io/web/views/definitions/words.ts';
 
 describe('the words of a definition', () => {
   it.each([

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { diffLines } from '../../src/io/ui/web/core/diff.ts';
+import { diffLines } from '../../src/io/web/core/diff.ts';
 
 const text = fc
   .array(fc.constantFrom('a', 'b', 'c', ''), { maxLength: 12 })

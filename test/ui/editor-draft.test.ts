@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { plainOf } from '../../src/io/config/files/json.ts';
 import { parseYaml } from '../../src/io/config/files/yaml.ts';
-import { completionsOf } from '../../src/io/ui/web/views/definitions/editor/completions.ts';
+import { completionsOf } from '../../src/io/web/views/definitions/editor/completions.ts';
 import {
   boundsOf,
   suggestedName,
@@ -16,10 +16,10 @@ import {
   withoutRoute,
   withNotified,
   withSummary,
-} from '../../src/io/ui/web/views/definitions/editor/draft.ts';
-import { problemsOf } from '../../src/io/ui/web/views/definitions/editor/problems.ts';
-import { readYaml } from '../../src/io/ui/web/views/definitions/editor/read-yaml.ts';
-import { keysText, sectionText } from '../../src/io/ui/web/views/definitions/words.ts';
+} from '../../src/io/web/views/definitions/editor/draft.ts';
+import { problemsOf } from '../../src/io/web/views/definitions/editor/problems.ts';
+import { readYaml } from '../../src/io/web/views/definitions/editor/read-yaml.ts';
+import { keysText, sectionText } from '../../src/io/web/views/definitions/words.ts';
 
 describe('a draft', () => {
   it('changes one bound of one level, and nothing else', () => {

@@ -7,7 +7,7 @@ import {
   parseFilters,
   selects,
   type Operator,
-} from '../../src/io/ui/web/core/filters.ts';
+} from '../../src/io/web/core/filters.ts';
 
 const OPERATORS: readonly Operator[] = ['=', '!=', '=~', '!~'];
 

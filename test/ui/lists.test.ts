@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { difference, mostFrequent } from '../../src/io/ui/web/core/lists.ts';
+import { difference, mostFrequent } from '../../src/io/web/core/lists.ts';
 
 it('finds what was added and removed, in any order of the two lists', () => {
   const list = fc.uniqueArray(fc.nat(12));

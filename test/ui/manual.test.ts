@@ -4,12 +4,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import type { Block, Page, Piece, Section, Topic } from '../../src/io/ui/web/views/manual/data.ts';
-import { indexSections } from '../../src/io/ui/web/views/manual/search.ts';
+import type { Block, Page, Piece, Section, Topic } from '../../src/io/web/views/manual/data.ts';
+import { indexSections } from '../../src/io/web/views/manual/search.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const BUILT = path.join(ROOT, 'dist/ui/manual');
-const WEB = path.join(ROOT, 'src/io/ui/web');
+const WEB = path.join(ROOT, 'src/io/web');
 
 function built<T>(name: string): T {
   return JSON.parse(String(gunzipSync(readFileSync(path.join(BUILT, `${name}.json.gz`))))) as T;

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { AckAnswer, EscalationAnswer } from '../../src/io/api/acks.ts';
+import type { AckAnswer, EscalationAnswer } from '../../src/io/service/api/acks.ts';
 import { CHROMIUM, openBrowser, openPage, show, visit } from './browser.ts';
 import { expectMessage, expectUsable } from './expectations.ts';
 import { startNode, type Night } from './night.ts';

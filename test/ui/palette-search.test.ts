@@ -1,7 +1,7 @@
 /** How the palette finds and ranks its entries. */
 
 import { expect, it } from 'vitest';
-import { search, type Group } from '../../src/io/ui/web/views/palette/search.ts';
+import { search, type Group } from '../../src/io/web/views/palette/search.ts';
 
 function group(title: string, titles: readonly string[], verb?: string): Group {
   const entries = titles.map((each) => ({ title: each, icon: 'dot', does: '' }) as const);

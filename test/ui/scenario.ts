@@ -7,7 +7,7 @@
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { PostedAlert } from '../../src/io/api/alertmanager.ts';
+import type { PostedAlert } from '../../src/io/service/api/alertmanager.ts';
 
 /** The check of that night; everything else is pushed. */
 const CHECK = 'CheckoutLatencyHigh';

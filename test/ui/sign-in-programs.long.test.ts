@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
-import { ROUTES } from '../../src/io/http/route-table.ts';
+import { ROUTES } from '../../src/io/daemon/http/route-table.ts';
 import { configFile, scratch, start, until } from '../blackbox/program.ts';
 import { freePort } from '../support/ports.ts';
 import { CLIENT_SECRET, startProvider } from '../support/provider.ts';

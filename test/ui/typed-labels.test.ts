@@ -1,7 +1,7 @@
 /** The labels that a person types into the Routing view. */
 
 import { expect, it } from 'vitest';
-import { parseLabels } from '../../src/io/ui/web/views/routing/typed-labels.ts';
+import { parseLabels } from '../../src/io/web/views/routing/typed-labels.ts';
 
 it.for<[string, Record<string, string>]>([
   ['', {}],

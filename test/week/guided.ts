@@ -8,19 +8,19 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect } from 'vitest';
-import type { DefinitionItem } from '../../src/io/api/definitions.ts';
-import type { SetupProgress } from '../../src/io/api/forms.ts';
+import type { DefinitionItem } from '../../src/io/service/api/definitions.ts';
+import type { SetupProgress } from '../../src/io/service/api/forms.ts';
 import { initCommand } from '../../src/io/cli/run/init.ts';
-import { reachOf } from '../../src/io/daemon/reach.ts';
+import { reachOf } from '../../src/io/daemon/app/reach.ts';
 import {
   proposedQuietRoute,
   withQuietRoute,
-} from '../../src/io/ui/web/views/definitions/intakes/severities.ts';
-import { CHOICES, matcherLists, saveChoice } from '../../src/io/ui/web/views/setup/choices.ts';
-import type { Cluster } from '../../src/io/ui/web/views/setup/cluster.ts';
-import { ownDefinitions } from '../../src/io/ui/web/views/setup/own.ts';
-import { newPerson } from '../../src/io/ui/web/views/setup/person-definition.ts';
-import { newTeam, saveTeam, scheduleNames } from '../../src/io/ui/web/views/setup/team.ts';
+} from '../../src/io/web/views/definitions/intakes/severities.ts';
+import { CHOICES, matcherLists, saveChoice } from '../../src/io/web/views/setup/choices.ts';
+import type { Cluster } from '../../src/io/web/views/setup/cluster.ts';
+import { ownDefinitions } from '../../src/io/web/views/setup/own.ts';
+import { newPerson } from '../../src/io/web/views/setup/person-definition.ts';
+import { newTeam, saveTeam, scheduleNames } from '../../src/io/web/views/setup/team.ts';
 import type { Desk } from '../http/harness.ts';
 import { KEY } from '../http/tocsin/intake-desk.ts';
 import { EXTERNAL_URL, numberOf, PEOPLE, type Setup, type Team } from './team.ts';

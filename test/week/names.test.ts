@@ -10,8 +10,8 @@ import {
   textsOfEvent,
   type TimelineEvent,
 } from '../../src/io/replay/timeline/timeline-event.ts';
-import { alertName } from '../../src/io/ui/web/components/notifications/alert-names.ts';
-import { titleOf } from '../../src/io/ui/web/components/notifications/alert-title.ts';
+import { alertName } from '../../src/io/web/components/notifications/alert-names.ts';
+import { titleOf } from '../../src/io/web/components/notifications/alert-title.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';

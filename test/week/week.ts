@@ -11,15 +11,15 @@
 
 import { expect, onTestFinished } from 'vitest';
 import type { IntakeEvent } from '../../src/commands/input/intakes.ts';
-import { takePress } from '../../src/io/answers/press.ts';
-import { takeSms } from '../../src/io/answers/sms.ts';
+import { takePress } from '../../src/io/daemon/answers/press.ts';
+import { takeSms } from '../../src/io/daemon/answers/sms.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import type { Delivery, Notifier } from '../../src/io/ports/notifier.ts';
-import { lostPolicyWarnings } from '../../src/io/queries/on-call/lost-policies.ts';
-import { movedShiftWarnings } from '../../src/io/queries/on-call/moved-shifts.ts';
-import { movedStepWarnings } from '../../src/io/queries/on-call/moved-steps.ts';
+import { timeZones } from '../../src/io/base/lib/time/template-zones.ts';
+import { createNotifiers } from '../../src/io/connectors/notify/notifiers.ts';
+import type { Delivery, Notifier } from '../../src/io/base/ports/notifier.ts';
+import { lostPolicyWarnings } from '../../src/io/service/queries/on-call/lost-policies.ts';
+import { movedShiftWarnings } from '../../src/io/service/queries/on-call/moved-shifts.ts';
+import { movedStepWarnings } from '../../src/io/service/queries/on-call/moved-steps.ts';
 import { rowsOf } from '../../src/projections/state/store/pages.ts';
 import { runToCompletion } from '../../src/projections/state/store/steps.ts';
 import type { SlackMessage } from '../answers/chat/slack-mock.ts';

@@ -1,5 +1,5 @@
 /**
- * Describes each type of channel, for all code outside `src/io/notify`. The browser loads this file too.
+ * Describes each type of channel, for all code outside `src/io/connectors/notify`. The browser loads this file too.
  *
  * The fold reads `isBundled`, `keepsIncidents`, `destinationKeys` and `loginKeys`. For a released type, any change of these traits
  * needs a fold rule, even a change of the order of the keys.

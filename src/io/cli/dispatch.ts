@@ -3,9 +3,9 @@
 import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { freezeStates } from '../../projections/state/transaction.ts';
-import { EXIT } from '../daemon/process/exit.ts';
-import { FULL_VERSION } from '../daemon/version.ts';
-import { PRIVATE_UMASK } from '../disk/private-files.ts';
+import { EXIT } from '../base/exit.ts';
+import { FULL_VERSION } from '../base/version.ts';
+import { PRIVATE_UMASK } from '../storage/disk/private-files.ts';
 import { forgetEmptyVariables } from './shared/environment.ts';
 import { withAges } from './shared/ages.ts';
 import { commandList, COMMANDS, GROUPS, helpSection } from './command-list.ts';

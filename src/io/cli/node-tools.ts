@@ -6,8 +6,8 @@
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError } from 'commander';
 import { tableOf } from '../../projections/state/tables/snapshot-pages.ts';
-import type { ToolLine } from '../api/history.ts';
-import { EXIT, type ExitCode } from '../daemon/process/exit.ts';
+import type { ToolLine } from '../service/api/history.ts';
+import { EXIT, type ExitCode } from '../base/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';
 import { COMMANDS, type ListedCommand } from './command-list.ts';
 import { NODE_FLAGS } from './history/node-flags.ts';

@@ -7,8 +7,8 @@
  */
 
 import { channelTraits } from '../../commands/config/channel-traits.ts';
-import { PROVIDER_FIELDS } from '../schema/providers.ts';
-import { isFields, Scalar, scalarText, type Fields, type Value } from '../schema/tree.ts';
+import { PROVIDER_FIELDS } from '../base/schema/providers.ts';
+import { isFields, Scalar, scalarText, type Fields, type Value } from '../base/schema/tree.ts';
 import { SecretMasker } from './secret-masker.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
 import { DELIVERY_KEYS } from './sections/receivers.ts';

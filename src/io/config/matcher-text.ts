@@ -10,7 +10,7 @@ import type { Matcher } from '../../commands/matchers.ts';
 import { regexpFault, listFault } from '../../projections/state/match/regexps.ts';
 import { matches } from '../../projections/state/match/matching.ts';
 import { compareStrings } from '../../projections/state/store/compare-strings.ts';
-import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { bad, good, type Parsed } from '../base/lib/parsed.ts';
 
 /** Parses a list of matchers. With `classicNames`, only the classic parser is used. */
 export function parseMatchers(text: string, classicNames: boolean): Parsed<readonly Matcher[]> {

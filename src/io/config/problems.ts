@@ -4,8 +4,8 @@
  * position.
  */
 
-import { printable } from '../lib/text/characters.ts';
-import type { Path } from '../schema/tree.ts';
+import { printable } from '../base/lib/text/characters.ts';
+import type { Path } from '../base/schema/tree.ts';
 
 export interface Problem {
   /** The path of the file as the user wrote it. */

@@ -12,11 +12,11 @@ import { withoutPeople, type ApplyConfig, type Config } from '../../commands/con
 import { LIMITS } from '../../commands/limits.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
-import { counted } from '../lib/text/counted.ts';
+import { counted } from '../base/lib/text/counted.ts';
 import { warnOfMasks, type MaskedSecret } from './definitions/masks.ts';
 import { readChecks } from './sections/checks.ts';
 import { withDeliveryFailures } from './sections/delivery-failures.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../base/schema/tree.ts';
 import { readGlobal, type GlobalConfig } from './sections/global.ts';
 import { readHeartbeats } from './sections/heartbeats.ts';
 import { readHostedGraphite, readPrefixFile } from './sections/hosted-graphite.ts';

@@ -10,7 +10,7 @@ import { hintOfDialect } from './dialects.ts';
 import { labelFields, type LabelFields } from './label-fields.ts';
 import { didYouMean } from './nearest.ts';
 import { byPosition, pathText, type Problem } from './problems.ts';
-import { isFields, type Fields, type Path, type Value } from '../schema/tree.ts';
+import { isFields, type Fields, type Path, type Value } from '../base/schema/tree.ts';
 import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
 
 /** The maximum number of problems that are reported. A broken file often has the same problem many times. */

@@ -23,8 +23,8 @@ import {
   shiftNumber,
 } from '../../projections/alerting/on-call/schedules/schedules.ts';
 import type { LocalTime, LocalTimeIn } from '../../projections/alerting/suppressors/muting.ts';
-import { DAY_MS, MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
-import { localTimeIn } from '../lib/time/zone.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS } from '../base/lib/time/durations.ts';
+import { localTimeIn } from '../base/lib/time/zone.ts';
 import type { Problem } from './problems.ts';
 
 /**

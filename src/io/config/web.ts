@@ -21,19 +21,19 @@ import {
   refuse,
   text,
   whole,
-} from '../schema/fields.ts';
-import { withFilesIn } from '../schema/http-config.ts';
+} from '../base/schema/fields.ts';
+import { withFilesIn } from '../base/schema/http-config.ts';
 import {
   SCOPES,
   type OidcSettings,
   type PasswordUser,
   type ProxyAuthSettings,
   type Scope,
-} from '../ports/sign-in.ts';
+} from '../base/ports/sign-in.ts';
 import { didYouMean } from './nearest.ts';
-import { bad, good } from '../lib/parsed.ts';
+import { bad, good } from '../base/lib/parsed.ts';
 import { pathText, type Problem } from './problems.ts';
-import type { Path } from '../schema/tree.ts';
+import type { Path } from '../base/schema/tree.ts';
 import { Reader } from './reader.ts';
 import { parseYaml } from './files/yaml.ts';
 import {

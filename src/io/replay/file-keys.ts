@@ -10,7 +10,7 @@ import { matcherText } from '../../commands/matchers.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import type { OnCallSchedule, Rotation } from '../../commands/on-call/schedules.ts';
 import type { NoFields } from '../../commands/schema.ts';
-import { durationText } from '../lib/time/durations.ts';
+import { durationText } from '../base/lib/time/durations.ts';
 
 export function optionalDuration(ms: number | null | undefined): string | undefined {
   return ms === undefined || ms === null ? undefined : durationText(ms);

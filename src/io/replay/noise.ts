@@ -13,7 +13,7 @@ import { routesOfLabels, routingOf } from '../../projections/state/match/routing
 import type { AlertingState } from '../../projections/state/state.ts';
 import { compareStrings } from '../../projections/state/store/compare-strings.ts';
 import { entries, get } from '../../projections/state/store/table.ts';
-import { HOUR_MS } from '../lib/time/durations.ts';
+import { HOUR_MS } from '../base/lib/time/durations.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
 import { checkOfAlert, isPlain } from '../../projections/views/conditions/check-of-alert.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
@@ -21,9 +21,9 @@ import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';
 import type { HistoryReader } from './reader/reader.ts';
 import type { IsOfTeam } from './review/past-owners.ts';
-import { receiverOf } from '../queries/wording/names.ts';
+import { receiverOf } from '../service/queries/wording/names.ts';
 import type { EventOf, TimelineEvent } from './timeline/timeline-event.ts';
-import { offsetAt } from '../lib/time/zone.ts';
+import { offsetAt } from '../base/lib/time/zone.ts';
 
 /** What the rows are grouped by: `check`, `receiver`, `person`, `hour`, or the name of any label. */
 export type Dimension = string;

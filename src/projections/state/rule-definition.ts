@@ -17,7 +17,7 @@ export interface RuleDefinition {
   readonly setting?: string;
   /**
    * Whether a configuration uses `setting`. The default is to check whether the command has one of `fields`. A setting
-   * that only the file shows is listed in `io/daemon/config/file-settings.ts` instead.
+   * that only the file shows is listed in `io/daemon/app/config/file-settings.ts` instead.
    */
   readonly usedBy?: (command: ApplyConfig) => boolean;
   /**

@@ -2,7 +2,6 @@
 
 import type { StateLimits } from '../../commands/config/config.ts';
 import type { State } from './state.ts';
-import { seriesExpiryMs } from '../decisions/series-expiry.ts';
 
 export const DEFAULT_STATE_LIMITS: StateLimits = {
   maxSeries: 2_000_000,

@@ -2,10 +2,10 @@
 
 import { onTestFinished } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { timeZones } from '../../../src/io/lib/time/template-zones.ts';
-import { createNotifiers } from '../../../src/io/notify/notifiers.ts';
-import type { Interaction, Interactive, Press, Reply } from '../../../src/io/ports/answers.ts';
-import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
+import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
+import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
+import type { Interaction, Interactive, Press, Reply } from '../../../src/io/base/ports/answers.ts';
+import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/base/ports/notifier.ts';
 import { notification } from '../../notify/notifications.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import type { MockService } from './mock-service.ts';

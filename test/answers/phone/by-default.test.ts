@@ -2,8 +2,8 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { globalIn, readConfig } from '../../../src/io/config/read.ts';
-import { startDefinitions } from '../../../src/io/daemon/config/follow-global.ts';
-import { realClock, realRandom } from '../../../src/io/daemon/process/system-ports.ts';
+import { startDefinitions } from '../../../src/io/daemon/app/config/follow-global.ts';
+import { realClock, realRandom } from '../../../src/io/daemon/app/process/system-ports.ts';
 import { interactiveIntegrations } from '../../../src/projections/alerting/answers/interactive.ts';
 import { twilioProvider } from '../../http/me/rig.ts';
 import { ANA, BEN, EXTERNAL, PhoneDesk, settled } from './phone-desk.ts';

@@ -1,8 +1,8 @@
 /** A person acknowledges or escalates by pressing a key during a call. */
 
 import { describe, expect, test } from 'vitest';
-import { StatusPoller } from '../../../src/io/node/delivery/status-poller.ts';
-import { notifiedAndTried } from '../../../src/io/queries/on-call/acks.ts';
+import { StatusPoller } from '../../../src/io/daemon/node/delivery/status-poller.ts';
+import { notifiedAndTried } from '../../../src/io/service/queries/on-call/acks.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { ANA, BEN, EXTERNAL, PhoneDesk, settled } from './phone-desk.ts';
 import type { Call } from './twilio-mock.ts';

@@ -1,7 +1,7 @@
 /** Pushover's siren stops once it needs no answer, and Acknowledge in Pushover's app is an answer. */
 
 import { describe, expect, it } from 'vitest';
-import { HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import { HOUR_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
 import { NOON } from '../../http/harness.ts';
 import { settled } from './phone-desk.ts';
 import { APP_TOKEN } from './pushover-mock.ts';

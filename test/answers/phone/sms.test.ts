@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { smsCodeOf } from '../../../src/io/lib/ack-links.ts';
+import { smsCodeOf } from '../../../src/io/base/lib/ack-links.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { NOON } from '../../http/harness.ts';
 import { ANA, BEN, PhoneDesk, settled, STRANGER } from './phone-desk.ts';

@@ -5,7 +5,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import type { NotificationAnswer } from '../../../src/io/api/notifications.ts';
+import type { NotificationAnswer } from '../../../src/io/service/api/notifications.ts';
 import {
   configFile,
   leaderOf,

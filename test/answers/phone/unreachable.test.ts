@@ -1,11 +1,11 @@
 /** A person who cannot be reached is known before the next page: after STOP, a blocked bot or a revoked token. */
 
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { reportTest } from '../../../src/io/answers/obstacle-reports.ts';
-import { runAnswers } from '../../../src/io/answers/run-answers.ts';
-import type { Unreachable } from '../../../src/io/api/unreachable.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { sendTest } from '../../../src/io/notify/test-notification.ts';
+import { reportTest } from '../../../src/io/daemon/answers/obstacle-reports.ts';
+import { runAnswers } from '../../../src/io/daemon/answers/run-answers.ts';
+import type { Unreachable } from '../../../src/io/service/api/unreachable.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { sendTest } from '../../../src/io/connectors/notify/test-notification.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { started } from '../chat/adapter.ts';
 import { SlackMock } from '../chat/slack-mock.ts';

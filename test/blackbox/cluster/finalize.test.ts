@@ -1,7 +1,7 @@
 /** A single node between an upgrade and its end: what it shows, refuses and holds back. */
 
 import { expect, it } from 'vitest';
-import type { NodeStatusAnswer } from '../../../src/io/api/status.ts';
+import type { NodeStatusAnswer } from '../../../src/io/service/api/status.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { buildWith, configFile, scratch, start, tocsin, until } from '../program.ts';
 

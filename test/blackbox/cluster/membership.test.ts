@@ -3,7 +3,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Etcd, hasEtcd } from '../../discovery/etcd.ts';
-import type { TlsOptions } from '../../../src/io/net/certificates.ts';
+import type { TlsOptions } from '../../../src/io/daemon/net/certificates.ts';
 import { ONE, STRANGER, TWO } from '../../net/certificates.ts';
 import { members, refused, tocsin, together, until, type Member } from '../program.ts';
 import { alertNames, betweenPushes, PATIENCE_MS, push, Site, statusOf } from './site.ts';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import type { RulesAnswer } from '../../../src/io/api/rules.ts';
+import type { RulesAnswer } from '../../../src/io/service/api/rules.ts';
 import {
   configFile,
   leaderOf,

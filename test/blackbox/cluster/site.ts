@@ -1,7 +1,7 @@
 /** Clusters of real processes for tests, and their clients. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeStatusAnswer } from '../../../src/io/api/status.ts';
+import type { NodeStatusAnswer } from '../../../src/io/service/api/status.ts';
 import { lasting } from '../../support/ports.ts';
 import { configFile, Receiver, scratch, start, together, until, type Daemon } from '../program.ts';
 

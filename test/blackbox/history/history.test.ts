@@ -3,8 +3,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { readingsSchema, timelineLineSchema } from '../../../src/io/api/history.ts';
-import { storiesSchema } from '../../../src/io/api/stories.ts';
+import { readingsSchema, timelineLineSchema } from '../../../src/io/service/api/history.ts';
+import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { inProcess } from '../in-process.ts';
 import {
   configFile,

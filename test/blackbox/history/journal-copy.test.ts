@@ -2,7 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { DAY_MS } from '../../../src/io/lib/time/durations.ts';
+import { DAY_MS } from '../../../src/io/base/lib/time/durations.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, scratch, start, together, until } from '../program.ts';
 import { thorough } from '../../support/thorough.ts';

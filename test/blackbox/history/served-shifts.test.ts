@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import type { ListedShift, OnCallAnswer } from '../../../src/io/api/schedules.ts';
+import type { ListedShift, OnCallAnswer } from '../../../src/io/service/api/schedules.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, isReady, scratch, start, until } from '../program.ts';
 

@@ -1,7 +1,7 @@
 /** Every answer about the past, in every order and format, says which time its member does not know. */
 
 import { describe, expect, it } from 'vitest';
-import { HOUR_MS } from '../../../src/io/lib/time/durations.ts';
+import { HOUR_MS } from '../../../src/io/base/lib/time/durations.ts';
 import { Leaping } from '../../support/leaping-clock.ts';
 import { hasTool } from '../../support/tools.ts';
 import { inProcess } from '../in-process.ts';

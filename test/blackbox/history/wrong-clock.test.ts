@@ -1,8 +1,8 @@
 /** A real node starts with its clock nine hours ahead. After the correction, the history has the right times. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { ReadingsAnswer } from '../../../src/io/api/history.ts';
-import { HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import type { ReadingsAnswer } from '../../../src/io/service/api/history.ts';
+import { HOUR_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
 import { isJournalWhole } from '../../support/journal-files.ts';
 import { Leaping } from '../../support/leaping-clock.ts';
 import { thorough } from '../../support/thorough.ts';

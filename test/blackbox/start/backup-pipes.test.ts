@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { backupCommand } from '../../../src/io/cli/client/backup.ts';
-import { backupOf } from '../../../src/io/disk/backup-format.ts';
+import { backupOf } from '../../../src/io/storage/disk/backup-format.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Captured, Leaving } from '../../cli/recording.ts';
 import { command, PROGRAM, scratch } from '../program.ts';

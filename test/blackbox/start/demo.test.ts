@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { writeSample } from '../../../src/io/sample/sample.ts';
+import { writeSample } from '../../../src/io/tools/sample/sample.ts';
 import { Page } from '../manual-page.ts';
 import { command, PROGRAM, scratch, until } from '../program.ts';
 

@@ -6,7 +6,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import type { NodeStatusAnswer } from '../../../src/io/api/status.ts';
+import type { NodeStatusAnswer } from '../../../src/io/service/api/status.ts';
 import { HIDDEN_HOST, PeerProxies } from '../../../src/io/cli/chaos/peer-proxies.ts';
 import { Etcd } from '../../discovery/etcd.ts';
 import { freePort, freePorts } from '../../support/ports.ts';

@@ -4,23 +4,23 @@
  */
 
 import { onTestFinished } from 'vitest';
-import type { OlderLogReach } from '../../../src/io/api/status.ts';
-import { OlderLog } from '../../../src/io/daemon/older-log/older-log.ts';
-import { storeSegment } from '../../../src/io/daemon/older-log/segment.ts';
-import { brotliCompressor } from '../../../src/io/disk/compressor.ts';
-import { nodeDigest } from '../../../src/io/disk/digest.ts';
-import { createRealDisk } from '../../../src/io/disk/real-disk.ts';
-import { DAY_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
-import { hex } from '../../../src/io/node/storage/restore.ts';
-import { Retention } from '../../../src/io/node/storage/retention.ts';
-import type { OlderLogPeers } from '../../../src/io/ports/older-log.ts';
-import type { SnapshotStore } from '../../../src/io/ports/snapshots.ts';
-import type { Clock } from '../../../src/io/ports/system.ts';
+import type { OlderLogReach } from '../../../src/io/service/api/status.ts';
+import { OlderLog } from '../../../src/io/daemon/app/older-log/older-log.ts';
+import { storeSegment } from '../../../src/io/daemon/app/older-log/segment.ts';
+import { brotliCompressor } from '../../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { createRealDisk } from '../../../src/io/storage/disk/real-disk.ts';
+import { DAY_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
+import { hex } from '../../../src/io/daemon/node/storage/restore.ts';
+import { Retention } from '../../../src/io/daemon/node/storage/retention.ts';
+import type { OlderLogPeers } from '../../../src/io/base/ports/older-log.ts';
+import type { SnapshotStore } from '../../../src/io/base/ports/snapshots.ts';
+import type { Clock } from '../../../src/io/base/ports/system.ts';
 import { COMMANDS } from '../../../src/io/replay/recording/fold.ts';
 import { copiesIn } from '../../../src/io/replay/recording/older-log.ts';
 import { openRecording, recordedState } from '../../../src/io/replay/recording/recording.ts';
-import { openSnapshotStore } from '../../../src/io/snapshots/open.ts';
-import { PageHashes } from '../../../src/io/snapshots/root.ts';
+import { openSnapshotStore } from '../../../src/io/storage/snapshots/open.ts';
+import { PageHashes } from '../../../src/io/storage/snapshots/root.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import type { LogEntry, LogPoint } from '../../../src/log/entry.ts';
 import type { Log } from '../../../src/log/log.ts';

@@ -2,7 +2,7 @@
 
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
+import { HTTP_LIMITS } from '../../../src/io/daemon/http/limits.ts';
 import { check, matchers, receiver, route } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 

@@ -1,7 +1,7 @@
 /** Duplicates in one body, and bodies of which only a part was committed. */
 
 import { expect, it } from 'vitest';
-import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
+import { HTTP_LIMITS } from '../../../src/io/daemon/http/limits.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { openDesk } from '../harness.ts';
 

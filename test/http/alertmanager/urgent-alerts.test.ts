@@ -4,10 +4,10 @@
  */
 
 import { expect, it } from 'vitest';
-import type { AlertAnswer } from '../../../src/io/api/alertmanager.ts';
-import { urgentList } from '../../../src/io/http/alertmanager/alert-rows.ts';
-import { explain } from '../../../src/io/queries/explain/explain.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import type { AlertAnswer } from '../../../src/io/service/api/alertmanager.ts';
+import { urgentList } from '../../../src/io/daemon/http/alertmanager/alert-rows.ts';
+import { explain } from '../../../src/io/service/queries/explain/explain.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { check, config, matcher } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { NOON, openDesk } from '../harness.ts';

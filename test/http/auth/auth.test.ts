@@ -5,10 +5,14 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { schemeAndCredentials } from '../../../src/io/http/auth/auth.ts';
-import { INTAKE_ROUTES, ROUTES } from '../../../src/io/http/route-table.ts';
-import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
-import { OPEN, type Scope, type WebSettings } from '../../../src/io/http/auth/web-settings.ts';
+import { schemeAndCredentials } from '../../../src/io/daemon/http/auth/auth.ts';
+import { INTAKE_ROUTES, ROUTES } from '../../../src/io/daemon/http/route-table.ts';
+import { HTTP_LIMITS } from '../../../src/io/daemon/http/limits.ts';
+import {
+  OPEN,
+  type Scope,
+  type WebSettings,
+} from '../../../src/io/daemon/http/auth/web-settings.ts';
 import { openDesk, type Answer, type Desk, WITH_BACKUP_KEY } from '../harness.ts';
 import { EventReader } from '../../support/event-reader.ts';
 import { thorough } from '../../support/thorough.ts';

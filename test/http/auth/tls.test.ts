@@ -12,7 +12,7 @@ import {
   OPEN,
   type TlsSettings,
   type WebSettings,
-} from '../../../src/io/http/auth/web-settings.ts';
+} from '../../../src/io/daemon/http/auth/web-settings.ts';
 import { hasOpenssl, webCertificate, type WebCertificate } from '../../support/web-certificates.ts';
 import { openDesk, type Desk } from '../harness.ts';
 

@@ -2,10 +2,10 @@
 
 import { Hono } from 'hono';
 import { expect, it } from 'vitest';
-import { jsonList } from '../../../src/io/http/body/answers.ts';
-import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
-import type { HttpEnv } from '../../../src/io/http/env.ts';
-import { RequestWork } from '../../../src/io/http/server/request-work.ts';
+import { jsonList } from '../../../src/io/daemon/http/body/answers.ts';
+import { HTTP_LIMITS } from '../../../src/io/daemon/http/limits.ts';
+import type { HttpEnv } from '../../../src/io/daemon/http/env.ts';
+import { RequestWork } from '../../../src/io/daemon/http/server/request-work.ts';
 
 it('a list of long rows is made and written in small parts, and is complete in the end', async () => {
   const row = { text: 'x'.repeat(60_000) };

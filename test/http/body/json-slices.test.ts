@@ -4,9 +4,9 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { BodyFault, jsonSlices, Oversized } from '../../../src/io/http/body/json-slices.ts';
-import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
-import { smallList } from '../../../src/io/http/body/small-list.ts';
+import { BodyFault, jsonSlices, Oversized } from '../../../src/io/daemon/http/body/json-slices.ts';
+import { HTTP_LIMITS } from '../../../src/io/daemon/http/limits.ts';
+import { smallList } from '../../../src/io/daemon/http/body/small-list.ts';
 import { thorough } from '../../support/thorough.ts';
 
 interface Found {

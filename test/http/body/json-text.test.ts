@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { alertList } from '../../../src/io/http/alertmanager/alert-rows.ts';
-import { ByFingerprint } from '../../../src/io/http/alertmanager/by-fingerprint.ts';
-import { labelsJson, textJson, textsJson } from '../../../src/io/http/body/json-text.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { alertList } from '../../../src/io/daemon/http/alertmanager/alert-rows.ts';
+import { ByFingerprint } from '../../../src/io/daemon/http/alertmanager/by-fingerprint.ts';
+import { labelsJson, textJson, textsJson } from '../../../src/io/daemon/http/body/json-text.ts';
 import { World } from '../../node/world.ts';
 import { collectGarbage } from '../../support/garbage.ts';
 

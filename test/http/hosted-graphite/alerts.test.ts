@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { OPEN } from '../../../src/io/http/auth/web-settings.ts';
+import { OPEN } from '../../../src/io/daemon/http/auth/web-settings.ts';
 import { FILE, HOOK, LOAD, openClient } from './client.ts';
 
 const above = (value: number, more = {}) => ({ type: 'above', above_value: value, ...more });

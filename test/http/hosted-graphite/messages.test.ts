@@ -1,9 +1,9 @@
 /** What the channels of Hosted Graphite's API are told. */
 
 import { describe, expect, test } from 'vitest';
-import { RELEASED_MESSAGE_TEXT, WEBHOOK_PAYLOAD } from '../../../src/io/lib/channel-texts.ts';
-import { keyHashOf } from '../../../src/io/lib/key-hash.ts';
-import { INTEGRATIONS } from '../../../src/io/notify/registry.ts';
+import { RELEASED_MESSAGE_TEXT, WEBHOOK_PAYLOAD } from '../../../src/io/base/lib/channel-texts.ts';
+import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
+import { INTEGRATIONS } from '../../../src/io/connectors/notify/registry.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { alert, notification } from '../../notify/notifications.ts';
 import { sendThrough } from '../../notify/send-through.ts';

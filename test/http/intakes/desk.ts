@@ -1,7 +1,7 @@
 /** A server with one intake, and the requests of each vendor's API. */
 
 import type { Intake } from '../../../src/commands/input/intakes.ts';
-import type { HttpOptions } from '../../../src/io/http/modules.ts';
+import type { HttpOptions } from '../../../src/io/daemon/http/modules.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { intake, KEY, objectOf } from '../../intakes/fixtures.ts';
 import { heartbeat } from '../../support/scenario-config.ts';

@@ -1,8 +1,8 @@
 /** The last body of an intake, and the preview of what an intake reads from a body. */
 
 import { describe, expect, it } from 'vitest';
-import type { IntakePreview, LastBodyAnswer } from '../../../src/io/api/intakes.ts';
-import { LAST_BODY_LIMITS, LastBodies } from '../../../src/io/http/intakes/last-bodies.ts';
+import type { IntakePreview, LastBodyAnswer } from '../../../src/io/service/api/intakes.ts';
+import { LAST_BODY_LIMITS, LastBodies } from '../../../src/io/daemon/http/intakes/last-bodies.ts';
 import { KEY } from '../../intakes/fixtures.ts';
 import type { Desk } from '../harness.ts';
 import { ENQUEUE, open, openIds, pagerDutyEvent, WEBHOOK } from './desk.ts';

@@ -2,7 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { ME_OPERATIONS } from '../../../src/io/api/people/me.ts';
+import { ME_OPERATIONS } from '../../../src/io/service/api/people/me.ts';
 import { inProcess } from '../../blackbox/in-process.ts';
 import { scratch } from '../../blackbox/program.ts';
 import { BENS, codeIn, NEW, OLD, openRig, otherThan } from './rig.ts';

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { hashSync } from 'bcryptjs';
 import { expect, it } from 'vitest';
-import { OPEN } from '../../../src/io/http/auth/web-settings.ts';
+import { OPEN } from '../../../src/io/daemon/http/auth/web-settings.ts';
 import { PEOPLE, rotation } from '../../support/schedules.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { NOON, openDesk } from '../harness.ts';

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { hashSync } from 'bcryptjs';
 import { onTestFinished } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { OPEN } from '../../../src/io/http/auth/web-settings.ts';
+import { OPEN } from '../../../src/io/daemon/http/auth/web-settings.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock } from '../../answers/phone/twilio-mock.ts';
 import { listenOnNewPort } from '../../support/listen.ts';

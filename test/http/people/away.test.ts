@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overrides.ts';
-import type { OnCallPreview } from '../../../src/io/api/forms.ts';
-import type { PageList } from '../../../src/io/api/pages.ts';
-import type { AwayAnswer, LeaveAnswer } from '../../../src/io/api/people/absences.ts';
-import type { OnCallAnswer } from '../../../src/io/api/schedules.ts';
+import type { OnCallPreview } from '../../../src/io/service/api/forms.ts';
+import type { PageList } from '../../../src/io/service/api/pages.ts';
+import type { AwayAnswer, LeaveAnswer } from '../../../src/io/service/api/people/absences.ts';
+import type { OnCallAnswer } from '../../../src/io/service/api/schedules.ts';
 import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { override } from '../../support/schedules.ts';
 import { NOON } from '../harness.ts';

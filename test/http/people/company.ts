@@ -1,7 +1,7 @@
 /** A company whose people, schedules and policy the API owns, behind the HTTP routes of one node. */
 
 import { expect } from 'vitest';
-import type { ListedShift } from '../../../src/io/api/schedules.ts';
+import type { ListedShift } from '../../../src/io/service/api/schedules.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 

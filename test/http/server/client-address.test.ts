@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseNetwork } from '../../../src/io/config/networks.ts';
-import { networkOf, TrustedProxies } from '../../../src/io/http/server/client-address.ts';
+import { networkOf, TrustedProxies } from '../../../src/io/daemon/http/server/client-address.ts';
 
 const trusted = (...texts: readonly string[]): TrustedProxies =>
   new TrustedProxies(texts.flatMap((text) => parseNetwork(text) ?? []));

@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
-import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
+import { HTTP_LIMITS } from '../../../src/io/daemon/http/limits.ts';
 import { openDesk, type Desk } from '../harness.ts';
 import { thorough } from '../../support/thorough.ts';
 

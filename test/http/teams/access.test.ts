@@ -5,9 +5,9 @@
 
 import { expect, it } from 'vitest';
 import { isOwnable, type DefinitionKind } from '../../../src/commands/config/kinds.ts';
-import { KIND_OPERATIONS, REFERENCE_OPERATIONS } from '../../../src/io/api/definitions.ts';
-import { ROUTES } from '../../../src/io/http/route-table.ts';
-import { keyHashOf } from '../../../src/io/lib/key-hash.ts';
+import { KIND_OPERATIONS, REFERENCE_OPERATIONS } from '../../../src/io/service/api/definitions.ts';
+import { ROUTES } from '../../../src/io/daemon/http/route-table.ts';
+import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 import { NOON } from '../harness.ts';
 import { HOOK, openCompany, type Client, type Company } from './company.ts';
 

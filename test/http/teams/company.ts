@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { OPEN, type WebSettings } from '../../../src/io/http/auth/web-settings.ts';
-import { SESSION_COOKIE, sessionId } from '../../../src/io/http/sign-in/sessions.ts';
-import type { Scope } from '../../../src/io/ports/sign-in.ts';
+import { OPEN, type WebSettings } from '../../../src/io/daemon/http/auth/web-settings.ts';
+import { SESSION_COOKIE, sessionId } from '../../../src/io/daemon/http/sign-in/sessions.ts';
+import type { Scope } from '../../../src/io/base/ports/sign-in.ts';
 import { NOON, openDesk, type Answer } from '../harness.ts';
 
 const ISSUER = 'https://login.example.com';

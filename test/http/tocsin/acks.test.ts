@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { ackUrlOf, previewAckUrl, withoutToken } from '../../../src/io/lib/ack-links.ts';
-import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { ackUrlOf, previewAckUrl, withoutToken } from '../../../src/io/base/lib/ack-links.ts';
+import { stateChanges } from '../../../src/io/daemon/http/tocsin/state-changes.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { decide } from '../../../src/projections/decisions/decide.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import type { AlertDetails } from '../../../src/io/api/alert-details.ts';
-import type { CloseAnswer } from '../../../src/io/api/pages.ts';
-import { CLOSED_MAX } from '../../../src/io/actions/close.ts';
+import type { AlertDetails } from '../../../src/io/service/api/alert-details.ts';
+import type { CloseAnswer } from '../../../src/io/service/api/pages.ts';
+import { CLOSED_MAX } from '../../../src/io/service/actions/close.ts';
 import type { Desk } from '../harness.ts';
 import { deskWithIntakes, event, KEY } from './intake-desk.ts';
 

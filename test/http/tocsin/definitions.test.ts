@@ -1,18 +1,18 @@
 /** What is watched, over HTTP and on the command line: definitions, instances, series, pending alerts and their metrics. */
 
 import { describe, expect, it } from 'vitest';
-import type { DefinitionItem } from '../../../src/io/api/definitions.ts';
-import { explanationSchema } from '../../../src/io/api/notifications.ts';
+import type { DefinitionItem } from '../../../src/io/service/api/definitions.ts';
+import { explanationSchema } from '../../../src/io/service/api/notifications.ts';
 import {
   instancesSchema,
   pendingListSchema,
   seriesSearchSchema,
-} from '../../../src/io/api/watched.ts';
+} from '../../../src/io/service/api/watched.ts';
 import { definitionCommand } from '../../../src/io/cli/client/definition.ts';
 import { status } from '../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
-import { evaluationLines } from '../../../src/io/lib/text/evaluation-text.ts';
+import { stateChanges } from '../../../src/io/daemon/http/tocsin/state-changes.ts';
+import { evaluationLines } from '../../../src/io/base/lib/text/evaluation-text.ts';
 import { Captured } from '../../cli/recording.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 import { inProcess } from '../../blackbox/in-process.ts';

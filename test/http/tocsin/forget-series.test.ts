@@ -3,8 +3,8 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import type { AlertDetails } from '../../../src/io/api/alert-details.ts';
-import { forgottenSchema } from '../../../src/io/api/forgetting.ts';
+import type { AlertDetails } from '../../../src/io/service/api/alert-details.ts';
+import { forgottenSchema } from '../../../src/io/service/api/forgetting.ts';
 import { alertCommand } from '../../../src/io/cli/client/alert.ts';
 import { seriesCommand } from '../../../src/io/cli/client/series.ts';
 import { urgentAlertLines } from '../../../src/io/cli/client/urgent-alerts.ts';

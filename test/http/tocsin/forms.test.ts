@@ -5,11 +5,11 @@ import { formsOf } from '../../../src/io/config/definitions/tree.ts';
 import { formOf } from '../../../src/io/config/forms/form.ts';
 import { HINTS } from '../../../src/io/config/forms/hints.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { INTEGRATIONS } from '../../../src/io/notify/registry.ts';
-import { FORM_KINDS, type FormField, type Hint } from '../../../src/io/ports/forms.ts';
-import { problemsOf } from '../../../src/io/ui/web/views/definitions/editor/problems.ts';
-import { faultOf } from '../../../src/io/ui/web/views/definitions/forms/faults.ts';
-import { proposalOf, withValue } from '../../../src/io/ui/web/views/definitions/forms/values.ts';
+import { INTEGRATIONS } from '../../../src/io/connectors/notify/registry.ts';
+import { FORM_KINDS, type FormField, type Hint } from '../../../src/io/base/ports/forms.ts';
+import { problemsOf } from '../../../src/io/web/views/definitions/editor/problems.ts';
+import { faultOf } from '../../../src/io/web/views/definitions/forms/faults.ts';
+import { proposalOf, withValue } from '../../../src/io/web/views/definitions/forms/values.ts';
 import { override } from '../../support/schedules.ts';
 import { NOON, openDesk, type Answer } from '../harness.ts';
 

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { ackUrlOf } from '../../../src/io/lib/ack-links.ts';
+import { ackUrlOf } from '../../../src/io/base/lib/ack-links.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { onCall } from '../../projections/on-call/desk.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';

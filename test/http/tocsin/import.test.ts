@@ -1,7 +1,7 @@
 /** `POST /tocsin/v1/import` accepts the parts that the command line sends. */
 
 import { describe, expect, it } from 'vitest';
-import type { ImportRequest } from '../../../src/io/api/import.ts';
+import type { ImportRequest } from '../../../src/io/service/api/import.ts';
 import { partsOf } from '../../../src/io/cli/client/import-parts.ts';
 import { NOON, openDesk } from '../harness.ts';
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
+import { stateChanges } from '../../../src/io/daemon/http/tocsin/state-changes.ts';
 import { openDesk, type Desk } from '../harness.ts';
 import { deskWithIntakes, event, KEY } from './intake-desk.ts';
 

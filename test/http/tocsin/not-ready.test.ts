@@ -1,8 +1,8 @@
 /** Which operations answer while a node replays its log or has no leader, and which never wait behind long reads. */
 
 import { expect, test } from 'vitest';
-import { TOCSIN_API } from '../../../src/io/api/operation.ts';
-import { OPERATIONS } from '../../../src/io/api/operations.ts';
+import { TOCSIN_API } from '../../../src/io/service/api/operation.ts';
+import { OPERATIONS } from '../../../src/io/service/api/operations.ts';
 import { openDesk, type Desk } from '../harness.ts';
 
 const NEED_NOTHING = [

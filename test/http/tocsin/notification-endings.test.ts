@@ -1,7 +1,7 @@
 /** How the list of notifications says that alerts have ended without a recovery. */
 
 import { expect, it } from 'vitest';
-import type { NotificationAnswer } from '../../../src/io/api/notifications.ts';
+import type { NotificationAnswer } from '../../../src/io/service/api/notifications.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { openDesk } from '../harness.ts';

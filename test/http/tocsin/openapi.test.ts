@@ -9,12 +9,12 @@ import {
   clusterStatusSchema,
   silenceIdSchema,
   silenceSchema,
-} from '../../../src/io/api/alertmanager.ts';
-import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
-import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
+} from '../../../src/io/service/api/alertmanager.ts';
+import { HISTORY_PATHS } from '../../../src/io/service/api/history.ts';
+import { TOCSIN_API, type Operation } from '../../../src/io/service/api/operation.ts';
 import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
-import { API, OPERATIONS } from '../../../src/io/api/operations.ts';
-import { PREVIEW_PATH } from '../../../src/io/api/preview.ts';
+import { API, OPERATIONS } from '../../../src/io/service/api/operations.ts';
+import { PREVIEW_PATH } from '../../../src/io/service/api/preview.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
 import { calendarLink, override, PEOPLE, rotation } from '../../support/schedules.ts';

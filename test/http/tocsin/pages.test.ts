@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { PAGES_MAX, type OpenedPage, type PageList } from '../../../src/io/api/pages.ts';
+import { PAGES_MAX, type OpenedPage, type PageList } from '../../../src/io/service/api/pages.ts';
 import { onCall } from '../../projections/on-call/desk.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';

@@ -1,7 +1,7 @@
 /** `POST /preview` up to the history thread. */
 
 import { describe, expect, it, vi } from 'vitest';
-import type { HistoryQuery } from '../../../src/io/http/history-port.ts';
+import type { HistoryQuery } from '../../../src/io/daemon/http/history-port.ts';
 import { openDesk } from '../harness.ts';
 
 const PATH = '/tocsin/v1/preview';

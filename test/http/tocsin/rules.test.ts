@@ -1,7 +1,7 @@
 /** `GET /tocsin/v1/rules` answers as `/api/v1/rules` of Prometheus does. */
 
 import { expect, it } from 'vitest';
-import type { RulesAnswer } from '../../../src/io/api/rules.ts';
+import type { RulesAnswer } from '../../../src/io/service/api/rules.ts';
 import { alertCommand } from '../../../src/io/cli/client/alert.ts';
 import { Captured } from '../../cli/recording.ts';
 import { evaluationOf, ruleMonitors } from '../../support/rule-groups.ts';

@@ -5,8 +5,8 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import {
   carriedDefinition,
   definitionsToCarry,
-} from '../../../src/io/daemon/merge/carried-changes.ts';
-import { keyHashOf, storedKeyOf } from '../../../src/io/lib/key-hash.ts';
+} from '../../../src/io/daemon/app/merge/carried-changes.ts';
+import { keyHashOf, storedKeyOf } from '../../../src/io/base/lib/key-hash.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { NOON, openDesk } from '../harness.ts';
 

@@ -5,7 +5,7 @@ import type {
   ListedSilence,
   SilenceDetails,
   SilencePreview,
-} from '../../../src/io/api/silences.ts';
+} from '../../../src/io/service/api/silences.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 
 const at = (minutes: number): string => new Date(NOON + minutes * 60_000).toISOString();

@@ -1,7 +1,7 @@
 /** Runs the reader of OnCall against its mock. */
 
-import type { Account } from '../../../src/io/importer/account.ts';
-import { ONCALL } from '../../../src/io/importer/oncall/oncall.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
+import { ONCALL } from '../../../src/io/tools/importer/oncall/oncall.ts';
 import { readFrom } from '../support/read-from.ts';
 import { serveVendor, type MockAnswer, type MockRequest } from '../support/vendor-server.ts';
 import { EXAMPLE, NOW } from './example.ts';

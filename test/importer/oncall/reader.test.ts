@@ -1,7 +1,7 @@
 /** Tests how OnCall's users, escalation chains, integrations and routes are read. */
 
 import { describe, expect, it } from 'vitest';
-import type { Account, Intake } from '../../../src/io/importer/account.ts';
+import type { Account, Intake } from '../../../src/io/tools/importer/account.ts';
 import { EXAMPLE } from './example.ts';
 import type { MockChain, MockIntegration } from './mock.ts';
 import { changing, notesOf, readOnCall, refusing } from './read.ts';

@@ -2,11 +2,11 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Account } from '../../../src/io/importer/account.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
 import {
   writeSchedule,
   type WrittenSchedule,
-} from '../../../src/io/importer/schedules/schedules.ts';
+} from '../../../src/io/tools/importer/schedules/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
 import { EXAMPLE, NOW } from './example.ts';
 import { onCallAt } from './mock.ts';

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { testCommand } from '../../../src/io/cli/check/test.ts';
-import { convert } from '../../../src/io/importer/write/convert.ts';
+import { convert } from '../../../src/io/tools/importer/write/convert.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { ask } from '../../replay/incident.ts';
 import type { MockAccount } from './description.ts';

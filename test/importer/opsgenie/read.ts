@@ -1,9 +1,9 @@
 /** Runs the reader against the mock without a socket or a file, so that a test of one rule takes only milliseconds. */
 
-import type { Account } from '../../../src/io/importer/account.ts';
-import { OPSGENIE } from '../../../src/io/importer/opsgenie/opsgenie.ts';
-import { Gaps } from '../../../src/io/importer/source/gaps.ts';
-import type { Source } from '../../../src/io/importer/vendor.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
+import { OPSGENIE } from '../../../src/io/tools/importer/opsgenie/opsgenie.ts';
+import { Gaps } from '../../../src/io/tools/importer/source/gaps.ts';
+import type { Source } from '../../../src/io/tools/importer/vendor.ts';
 import type { Mock } from '../support/vendor-server.ts';
 import type { MockAccount } from './description.ts';
 import { exampleAccount } from './example.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Account, Route } from '../../../src/io/importer/account.ts';
+import type { Account, Route } from '../../../src/io/tools/importer/account.ts';
 import type { MockAccount } from './description.ts';
 import {
   condition,

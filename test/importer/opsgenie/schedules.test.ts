@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Account, Schedule } from '../../../src/io/importer/account.ts';
-import { OPSGENIE } from '../../../src/io/importer/opsgenie/opsgenie.ts';
+import type { Account, Schedule } from '../../../src/io/tools/importer/account.ts';
+import { OPSGENIE } from '../../../src/io/tools/importer/opsgenie/opsgenie.ts';
 import {
   writeSchedule,
   type WrittenSchedule,
-} from '../../../src/io/importer/schedules/schedules.ts';
+} from '../../../src/io/tools/importer/schedules/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
 import { readFrom } from '../support/read-from.ts';
 import { serveVendor, type Mock } from '../support/vendor-server.ts';

@@ -1,7 +1,7 @@
 /** Tests how people, policies and services are read from PagerDuty. */
 
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Account } from '../../../src/io/importer/account.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
 import { converted } from '../write/accounts.ts';
 import { EXAMPLE, KEYS } from './example.ts';
 import type { MockService } from './mock.ts';

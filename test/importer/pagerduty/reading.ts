@@ -1,7 +1,7 @@
 /** Runs the reader against the mock, optionally with changed answers. */
 
-import type { Account } from '../../../src/io/importer/account.ts';
-import { PAGERDUTY } from '../../../src/io/importer/pagerduty/pagerduty.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
+import { PAGERDUTY } from '../../../src/io/tools/importer/pagerduty/pagerduty.ts';
 import { readFrom } from '../support/read-from.ts';
 import { serveVendor, type MockAnswer, type MockRequest } from '../support/vendor-server.ts';
 import { EXAMPLE, NOW } from './example.ts';

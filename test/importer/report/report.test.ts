@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Conversion } from '../../../src/io/importer/conversion.ts';
-import { reportText } from '../../../src/io/importer/report/report.ts';
+import type { Conversion } from '../../../src/io/tools/importer/conversion.ts';
+import { reportText } from '../../../src/io/tools/importer/report/report.ts';
 
 const range = { from: Date.parse('2027-03-01T00:00Z'), to: Date.parse('2028-02-29T00:00Z') };
 const verdict = { zone: 'Europe/Berlin', range, shifts: 53, difference: null };

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Shift } from '../../../src/io/importer/account.ts';
-import { SCHEDULE_NOTES } from '../../../src/io/importer/schedules/notes.ts';
+import type { Shift } from '../../../src/io/tools/importer/account.ts';
+import { SCHEDULE_NOTES } from '../../../src/io/tools/importer/schedules/notes.ts';
 import { thorough } from '../../support/thorough.ts';
 import {
   computed,

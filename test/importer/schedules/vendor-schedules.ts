@@ -4,12 +4,12 @@
  */
 
 import { readConfig } from '../../../src/io/config/read.ts';
-import type { Member, Rotation, Schedule, Shift } from '../../../src/io/importer/account.ts';
+import type { Member, Rotation, Schedule, Shift } from '../../../src/io/tools/importer/account.ts';
 import {
   writeSchedule,
   type WrittenSchedule,
-} from '../../../src/io/importer/schedules/schedules.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+} from '../../../src/io/tools/importer/schedules/schedules.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { partsOf } from '../../../src/projections/alerting/on-call/schedules/shifts.ts';
 
 export const HOUR = 3_600_000;

@@ -1,7 +1,7 @@
 /** Fetching over HTTPS, as from every real vendor. The mock of OnCall has a certificate that it has signed itself. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ONCALL } from '../../../src/io/importer/oncall/oncall.ts';
+import { ONCALL } from '../../../src/io/tools/importer/oncall/oncall.ts';
 import { scratch } from '../../blackbox/program.ts';
 import { hasOpenssl, webCertificate } from '../../support/web-certificates.ts';
 import { EXAMPLE, NOW } from '../oncall/example.ts';

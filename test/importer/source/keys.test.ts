@@ -3,8 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import type { Account } from '../../../src/io/importer/account.ts';
-import { KeysFile } from '../../../src/io/importer/source/keys.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
+import { KeysFile } from '../../../src/io/tools/importer/source/keys.ts';
 import { scratch } from '../../blackbox/program.ts';
 
 const OLD_KEY = '11111111-1111-4111-8111-111111111111';

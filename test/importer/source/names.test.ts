@@ -3,9 +3,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import type { Account } from '../../../src/io/importer/account.ts';
-import { NamesFile } from '../../../src/io/importer/source/names.ts';
-import { convert } from '../../../src/io/importer/write/convert.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
+import { NamesFile } from '../../../src/io/tools/importer/source/names.ts';
+import { convert } from '../../../src/io/tools/importer/write/convert.ts';
 import { scratch } from '../../blackbox/program.ts';
 import {
   accountOf,

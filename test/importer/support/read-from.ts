@@ -4,12 +4,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { Account } from '../../../src/io/importer/account.ts';
-import { fetchAnswers } from '../../../src/io/importer/source/live.ts';
-import { readSaved } from '../../../src/io/importer/source/saved.ts';
-import { apiUrlOf } from '../../../src/io/importer/source/source.ts';
-import type { VendorAccess } from '../../../src/io/importer/source/vendor-client.ts';
-import type { Vendor } from '../../../src/io/importer/vendor.ts';
+import type { Account } from '../../../src/io/tools/importer/account.ts';
+import { fetchAnswers } from '../../../src/io/tools/importer/source/live.ts';
+import { readSaved } from '../../../src/io/tools/importer/source/saved.ts';
+import { apiUrlOf } from '../../../src/io/tools/importer/source/source.ts';
+import type { VendorAccess } from '../../../src/io/tools/importer/source/vendor-client.ts';
+import type { Vendor } from '../../../src/io/tools/importer/vendor.ts';
 import { patientClock } from '../../support/patient-clock.ts';
 
 /** Fetches from the mock at `url` as if the time were `now`, and returns the account that the saved answers give. */

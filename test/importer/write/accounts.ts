@@ -13,14 +13,14 @@ import type {
   Schedule,
   Step,
   Target,
-} from '../../../src/io/importer/account.ts';
-import type { Conversion } from '../../../src/io/importer/conversion.ts';
-import type { NoteLevel } from '../../../src/io/importer/notes.ts';
-import { convert } from '../../../src/io/importer/write/convert.ts';
+} from '../../../src/io/tools/importer/account.ts';
+import type { Conversion } from '../../../src/io/tools/importer/conversion.ts';
+import type { NoteLevel } from '../../../src/io/tools/importer/notes.ts';
+import { convert } from '../../../src/io/tools/importer/write/convert.ts';
 import {
   readPersonTemplate,
   type PersonTemplate,
-} from '../../../src/io/importer/write/person-template.ts';
+} from '../../../src/io/tools/importer/write/person-template.ts';
 
 export const MINUTE = 60_000;
 const WEEK = 7 * 24 * 60 * MINUTE;

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
-import type { Account, Condition } from '../../../src/io/importer/account.ts';
-import { convert } from '../../../src/io/importer/write/convert.ts';
-import { alertTexts } from '../../../src/io/template/alert-texts.ts';
+import type { Account, Condition } from '../../../src/io/tools/importer/account.ts';
+import { convert } from '../../../src/io/tools/importer/write/convert.ts';
+import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
 import {
   accountOf,
   converted,

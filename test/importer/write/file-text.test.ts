@@ -1,7 +1,7 @@
 /** The file of definitions, as a person reads it. test/importer/write/odd-accounts.test.ts shows that a node reads it. */
 
 import { expect, it } from 'vitest';
-import { definitionsText } from '../../../src/io/importer/write/file-text.ts';
+import { definitionsText } from '../../../src/io/tools/importer/write/file-text.ts';
 import {
   converted,
   FETCHED_AT,

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { convert } from '../../../src/io/importer/write/convert.ts';
-import { definitionsText } from '../../../src/io/importer/write/file-text.ts';
+import { convert } from '../../../src/io/tools/importer/write/convert.ts';
+import { definitionsText } from '../../../src/io/tools/importer/write/file-text.ts';
 import { accountOf, FETCHED_AT, person, PHONE, rule, secretFor, templateOf } from './accounts.ts';
 
 it('the template of the guide gives a push message, an SMS and a call, with the keys of global that the starter file has as comments', () => {

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { STARTER_RECEIVERS } from '../../../src/io/importer/write/names.ts';
+import { STARTER_RECEIVERS } from '../../../src/io/tools/importer/write/names.ts';
 import { converted, noted, person, policy, schedule, step } from './accounts.ts';
 
 const byId = (names: ReadonlyMap<string, string>) => Object.fromEntries(names);

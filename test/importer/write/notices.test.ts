@@ -1,7 +1,7 @@
 /** How people get shift notices and resolutions. */
 
 import { expect, it } from 'vitest';
-import type { Method, Person } from '../../../src/io/importer/account.ts';
+import type { Method, Person } from '../../../src/io/tools/importer/account.ts';
 import { converted, MINUTE, noted, person, policy, rule, step, TWILIO } from './accounts.ts';
 
 const EMAIL = { email: { email_configs: [{}] } };

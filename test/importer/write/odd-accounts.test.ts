@@ -10,8 +10,8 @@ import { readDefinitionFile } from '../../../src/io/cli/client/definition-file.t
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { problemText } from '../../../src/io/config/problems.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { convert } from '../../../src/io/importer/write/convert.ts';
-import { definitionsText } from '../../../src/io/importer/write/file-text.ts';
+import { convert } from '../../../src/io/tools/importer/write/convert.ts';
+import { definitionsText } from '../../../src/io/tools/importer/write/file-text.ts';
 import { thorough } from '../../support/thorough.ts';
 import { FETCHED_AT, secretFor, templateOf, TWILIO } from './accounts.ts';
 import { oddAccount, reversed } from './odd-accounts.ts';

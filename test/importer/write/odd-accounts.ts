@@ -1,7 +1,7 @@
 /** Generates accounts whose names collide, whose texts look like syntax, and whose references and numbers are odd. */
 
 import fc from 'fast-check';
-import { METHODS, type Account, type Target } from '../../../src/io/importer/account.ts';
+import { METHODS, type Account, type Target } from '../../../src/io/tools/importer/account.ts';
 import { intake, MINUTE, PHONE, schedule } from './accounts.ts';
 
 const oneOf = fc.constantFrom;

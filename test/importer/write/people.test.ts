@@ -1,7 +1,7 @@
 /** How people get their identities and channels. */
 
 import { expect, it } from 'vitest';
-import type { NotificationRule } from '../../../src/io/importer/account.ts';
+import type { NotificationRule } from '../../../src/io/tools/importer/account.ts';
 import {
   converted,
   noted,

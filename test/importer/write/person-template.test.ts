@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { problemText } from '../../../src/io/config/problems.ts';
-import { readPersonTemplate } from '../../../src/io/importer/write/person-template.ts';
+import { readPersonTemplate } from '../../../src/io/tools/importer/write/person-template.ts';
 import { templateOf, TWILIO } from './accounts.ts';
 
 const twilio = `account_sid: ${TWILIO.account_sid}, auth_token: token, from: '${TWILIO.from}'`;

@@ -1,7 +1,7 @@
 /** How the steps of a vendor's policy become steps in Tocsin. */
 
 import { expect, it } from 'vitest';
-import type { Policy, Step } from '../../../src/io/importer/account.ts';
+import type { Policy, Step } from '../../../src/io/tools/importer/account.ts';
 import { converted, intake, MINUTE, noted, person, policy, schedule, step } from './accounts.ts';
 
 const crowd = Array.from({ length: 130 }, (_, i) => `p${100 + i}`);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { problemText } from '../../../src/io/config/problems.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { toolNamed } from '../../../src/io/ui/web/views/definitions/intakes/tools.ts';
+import { toolNamed } from '../../../src/io/web/views/definitions/intakes/tools.ts';
 import { blocksOf, intakeOf, sectionOf } from './manual-blocks.ts';
 
 const guide = blocksOf('guides/intakes.md', 'yaml');

@@ -1,7 +1,7 @@
 /** Zabbix's own scripts for Opsgenie and PagerDuty report the life of a problem to a real node. */
 
 import { describe, expect, it } from 'vitest';
-import { toolNamed } from '../../../src/io/ui/web/views/definitions/intakes/tools.ts';
+import { toolNamed } from '../../../src/io/web/views/definitions/intakes/tools.ts';
 import { intakeOf, sectionOf } from './manual-blocks.ts';
 import { acknowledgers, firingAlerts, KEYS, teamWithNode } from './team.ts';
 import { hasZabbix, sendFromZabbix, ZABBIX_URL } from './zabbix.ts';

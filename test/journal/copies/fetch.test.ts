@@ -2,12 +2,15 @@
 
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { storeCopy } from '../../../src/io/daemon/journal/copies.ts';
-import { fetchHole } from '../../../src/io/daemon/journal/fetch.ts';
-import { shareJournal } from '../../../src/io/daemon/journal/members.ts';
-import { JournalServer } from '../../../src/io/daemon/journal/serve.ts';
-import { DAY_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
-import { JOURNAL_PIECE_BYTES, type JournalPeers } from '../../../src/io/ports/journal-copies.ts';
+import { storeCopy } from '../../../src/io/daemon/app/journal/copies.ts';
+import { fetchHole } from '../../../src/io/daemon/app/journal/fetch.ts';
+import { shareJournal } from '../../../src/io/daemon/app/journal/members.ts';
+import { JournalServer } from '../../../src/io/daemon/app/journal/serve.ts';
+import { DAY_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
+import {
+  JOURNAL_PIECE_BYTES,
+  type JournalPeers,
+} from '../../../src/io/base/ports/journal-copies.ts';
 import { decodeHead, encodeHead } from '../../../src/io/replay/journal/files.ts';
 import { scratch } from '../../blackbox/program.ts';
 import { KeepingLogger } from '../../monitors/world.ts';

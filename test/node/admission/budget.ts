@@ -1,10 +1,10 @@
 /** A memory budget outside a node. */
 
-import { BreachCounter } from '../../../src/io/node/admission/breach-counter.ts';
+import { BreachCounter } from '../../../src/io/daemon/node/admission/breach-counter.ts';
 import {
   MemoryBudget,
   type MemoryBudgetModules,
-} from '../../../src/io/node/admission/memory-budget.ts';
+} from '../../../src/io/daemon/node/admission/memory-budget.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import {
   NO_BREACHES,

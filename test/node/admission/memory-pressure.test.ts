@@ -1,7 +1,7 @@
 /** Memory runs short, here or at another voter. */
 
 import { expect, it } from 'vitest';
-import type { MemberHeap } from '../../../src/io/node/admission/memory-pressure.ts';
+import type { MemberHeap } from '../../../src/io/daemon/node/admission/memory-pressure.ts';
 import { budgetWith } from './budget.ts';
 
 class World {

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { IntakeEvent, IntakeRequest } from '../../../src/commands/input/intakes.ts';
-import { Admission } from '../../../src/io/node/admission/admission.ts';
-import type { MemoryPressure } from '../../../src/io/node/admission/memory-pressure.ts';
+import { Admission } from '../../../src/io/daemon/node/admission/admission.ts';
+import type { MemoryPressure } from '../../../src/io/daemon/node/admission/memory-pressure.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { intake } from '../../intakes/fixtures.ts';
 import { HandClock } from '../../support/hand-clock.ts';

@@ -4,10 +4,13 @@ import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Define, DefinitionChange } from '../../../src/commands/config/definitions.ts';
 import type { ApplyConfig, Config, StateLimits } from '../../../src/commands/config/config.ts';
-import { Admission, type AdmissionModules } from '../../../src/io/node/admission/admission.ts';
-import type { MemoryBudget } from '../../../src/io/node/admission/memory-budget.ts';
-import { requireFoldable } from '../../../src/io/node/proposals/foldable.ts';
-import type { Proposed } from '../../../src/io/ports/ingest.ts';
+import {
+  Admission,
+  type AdmissionModules,
+} from '../../../src/io/daemon/node/admission/admission.ts';
+import type { MemoryBudget } from '../../../src/io/daemon/node/admission/memory-budget.ts';
+import { requireFoldable } from '../../../src/io/daemon/node/proposals/foldable.ts';
+import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
 import { NO_BREACHES } from '../../../src/projections/views/memory/breach-bytes.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import { SeriesExpiry } from '../../../src/io/node/admission/series-expiry.ts';
+import { SeriesExpiry } from '../../../src/io/daemon/node/admission/series-expiry.ts';
 import { rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

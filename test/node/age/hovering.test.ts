@@ -6,20 +6,24 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { timesField } from '../../../src/commands/input/observe.ts';
-import { applyRetention, bytesOf, expiredAtOf } from '../../../src/io/daemon/journal/retention.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
-import { timeText } from '../../../src/io/lib/time/time-text.ts';
+import {
+  applyRetention,
+  bytesOf,
+  expiredAtOf,
+} from '../../../src/io/daemon/app/journal/retention.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
+import { timeText } from '../../../src/io/base/lib/time/time-text.ts';
 import { readIncidents } from '../../../src/io/replay/incidents/read.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import { pendingEntryOf, type PendingEntry } from '../../../src/io/replay/journal/recorder.ts';
 import { JournalWriter } from '../../../src/io/replay/journal/writer.ts';
 import { COMMANDS, Fold } from '../../../src/io/replay/recording/fold.ts';
 import { readReview } from '../../../src/io/replay/review/review.ts';
-import { setUp } from '../../../src/io/sample/story/changes.ts';
-import { ordinaryIncidents } from '../../../src/io/sample/story/incidents.ts';
-import type { Firing } from '../../../src/io/sample/story/ledger.ts';
-import { cronJob, queueReadings } from '../../../src/io/sample/story/senders.ts';
-import { Stage, type Script, type StoryLog } from '../../../src/io/sample/story/stage.ts';
+import { setUp } from '../../../src/io/tools/sample/story/changes.ts';
+import { ordinaryIncidents } from '../../../src/io/tools/sample/story/incidents.ts';
+import type { Firing } from '../../../src/io/tools/sample/story/ledger.ts';
+import { cronJob, queueReadings } from '../../../src/io/tools/sample/story/senders.ts';
+import { Stage, type Script, type StoryLog } from '../../../src/io/tools/sample/story/stage.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';

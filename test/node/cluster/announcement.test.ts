@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import { Announcement } from '../../../src/io/node/cluster/announcement.ts';
+import { Announcement } from '../../../src/io/daemon/node/cluster/announcement.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';

@@ -11,8 +11,8 @@ import {
   fitnessProblems,
   type Candidate,
   type TransferDecision,
-} from '../../../src/io/node/cluster/fitness.ts';
-import type { Fitness } from '../../../src/io/ports/status.ts';
+} from '../../../src/io/daemon/node/cluster/fitness.ts';
+import type { Fitness } from '../../../src/io/base/ports/status.ts';
 
 const FIT: Fitness = {
   syncMs: 2,

@@ -1,8 +1,12 @@
 /** What each member says of the others: the view of the leader, or that it does not know. */
 
 import { expect, it } from 'vitest';
-import { MemberHealth } from '../../../src/io/node/cluster/member-health.ts';
-import { decodeFrame, encodeFrame, FRAMES_LEVEL } from '../../../src/io/node/consensus/wire.ts';
+import { MemberHealth } from '../../../src/io/daemon/node/cluster/member-health.ts';
+import {
+  decodeFrame,
+  encodeFrame,
+  FRAMES_LEVEL,
+} from '../../../src/io/daemon/node/consensus/wire.ts';
 import type { PeerStatus } from '../../../src/raft/types.ts';
 
 const TICK_MS = 100;

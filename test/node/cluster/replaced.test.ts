@@ -1,7 +1,7 @@
 /** Which silent member is replaced. test/sim/turnover.ts plays the rules on whole clusters. */
 
 import { expect, test } from 'vitest';
-import { findReplaced, type Roster } from '../../../src/io/node/cluster/replaced.ts';
+import { findReplaced, type Roster } from '../../../src/io/daemon/node/cluster/replaced.ts';
 import type { Member } from '../../../src/projections/state/state.ts';
 import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
 

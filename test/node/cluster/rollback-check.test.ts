@@ -9,9 +9,9 @@ import {
   PeerDurablePositions,
   positionShownBy,
   type DurablePosition,
-} from '../../../src/io/node/cluster/durable-positions.ts';
-import { RollbackCheck } from '../../../src/io/node/cluster/rollback-check.ts';
-import { encodeFrame, type Frame } from '../../../src/io/node/consensus/wire.ts';
+} from '../../../src/io/daemon/node/cluster/durable-positions.ts';
+import { RollbackCheck } from '../../../src/io/daemon/node/cluster/rollback-check.ts';
+import { encodeFrame, type Frame } from '../../../src/io/daemon/node/consensus/wire.ts';
 import { TERM_LIMIT } from '../../../src/raft/guard.ts';
 import type { Message } from '../../../src/raft/types.ts';
 

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { createSimulatedDisk, type SimulatedDisk } from '../../simulator/simulated-disk.ts';
-import { SyncTimes, timedDisk } from '../../../src/io/node/cluster/sync-times.ts';
+import { SyncTimes, timedDisk } from '../../../src/io/daemon/node/cluster/sync-times.ts';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 import type { DiskFile } from '../../../src/log/disk.ts';

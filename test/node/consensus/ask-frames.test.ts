@@ -12,7 +12,7 @@ import {
   encodeFrame,
   type Frame,
   type MembershipRequest,
-} from '../../../src/io/node/consensus/wire.ts';
+} from '../../../src/io/daemon/node/consensus/wire.ts';
 import { decodeCanonical, encodeWire } from '../../../src/log/codec.ts';
 
 const SENDER = { clusterId: 'c', nodeId: 'n-1', incarnation: 7 };

@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import { nextCronTime } from '../../../src/io/lib/time/cron.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { Decider } from '../../../src/io/node/delivery/decider.ts';
-import { Dispatcher } from '../../../src/io/node/delivery/dispatcher.ts';
+import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { Decider } from '../../../src/io/daemon/node/delivery/decider.ts';
+import { Dispatcher } from '../../../src/io/daemon/node/delivery/dispatcher.ts';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 import { sendLimits } from '../../../src/projections/decisions/next-commands.ts';

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
-import { Dispatcher } from '../../../src/io/node/delivery/dispatcher.ts';
-import type { DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
+import { Dispatcher } from '../../../src/io/daemon/node/delivery/dispatcher.ts';
+import type { DeliveryResult, Notifier } from '../../../src/io/base/ports/notifier.ts';
 import { OWN_FAULT_STATUS, type Outcome } from '../../../src/commands/notifications/delivery.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';

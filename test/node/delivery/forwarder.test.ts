@@ -2,7 +2,11 @@
 
 import { expect, test } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import type { DeliveryResult, ForwardedAlert, Notifier } from '../../../src/io/ports/notifier.ts';
+import type {
+  DeliveryResult,
+  ForwardedAlert,
+  Notifier,
+} from '../../../src/io/base/ports/notifier.ts';
 import { World } from '../world.ts';
 
 const CPU = "{name: Cpu, series: 'servers.*.cpu', above: 90}";

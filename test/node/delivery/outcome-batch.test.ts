@@ -5,7 +5,7 @@
 
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../../src/commands/notifications/delivery.ts';
-import { OutcomeBatch } from '../../../src/io/node/delivery/outcome-batch.ts';
+import { OutcomeBatch } from '../../../src/io/daemon/node/delivery/outcome-batch.ts';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 

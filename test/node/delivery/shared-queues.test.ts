@@ -1,7 +1,7 @@
 /** Receivers on one ntfy server share its rate limit: steps go first, and retries do not race. */
 
 import { expect, test } from 'vitest';
-import type { Notifier } from '../../../src/io/ports/notifier.ts';
+import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
 import { config, route, span } from '../../support/scenario-config.ts';
 import { World } from '../world.ts';
 

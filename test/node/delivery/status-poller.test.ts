@@ -3,9 +3,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import type { MessageStatus } from '../../../src/io/ports/notifier.ts';
+import type { MessageStatus } from '../../../src/io/base/ports/notifier.ts';
 import { FOLLOWED_TYPE } from '../../simulator/receivers.ts';
-import { notifiedAndTried } from '../../../src/io/queries/on-call/acks.ts';
+import { notifiedAndTried } from '../../../src/io/service/queries/on-call/acks.ts';
 import { checkState } from '../../invariants/state.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { config, receiver, route, span } from '../../support/scenario-config.ts';

@@ -7,8 +7,8 @@ import {
   NO_VOTE,
   voteOn,
   type BootstrapRecord,
-} from '../../../src/io/node/peer-list/bootstrap.ts';
-import type { BootstrapRequest, BootstrapVote } from '../../../src/io/ports/membership.ts';
+} from '../../../src/io/daemon/node/peer-list/bootstrap.ts';
+import type { BootstrapRequest, BootstrapVote } from '../../../src/io/base/ports/membership.ts';
 
 /** Nodes that keep their votes; `arrives` decides which messages between them are lost. */
 function nodes(ids: readonly string[], arrives: () => boolean) {

@@ -1,7 +1,7 @@
 /** What nodes conclude from their list of peers, on virtual time: who creates, joins, merges or recovers. */
 
 import { describe, expect, it } from 'vitest';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { World, type Setup } from './world.ts';
 
 describe('nodes without data', () => {

@@ -1,9 +1,12 @@
 /** Nodes with a list of peers and without a log, on virtual time. */
 
-import type { PeerListFacts, PeerListOptions } from '../../../src/io/node/peer-list/options.ts';
-import { PeerList } from '../../../src/io/node/peer-list/peer-list.ts';
-import type { PeerListNetwork, Verdict } from '../../../src/io/ports/peer-list.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import type {
+  PeerListFacts,
+  PeerListOptions,
+} from '../../../src/io/daemon/node/peer-list/options.ts';
+import { PeerList } from '../../../src/io/daemon/node/peer-list/peer-list.ts';
+import type { PeerListNetwork, Verdict } from '../../../src/io/base/ports/peer-list.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 

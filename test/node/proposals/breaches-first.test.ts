@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Observe } from '../../../src/commands/input/observe.ts';
-import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
+import { ProposalQueue } from '../../../src/io/daemon/node/proposals/proposals.ts';
 import { namesInBreach } from '../../../src/projections/views/conditions/first-readings.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { alert, threeMembers } from '../../sim/cluster-by-hand.ts';

@@ -7,14 +7,14 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Observe } from '../../../src/commands/input/observe.ts';
-import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
+import { ProposalQueue } from '../../../src/io/daemon/node/proposals/proposals.ts';
 import {
   inParts,
   namesAfter,
   namesIn,
   NAMES_PER_PART,
-} from '../../../src/io/node/proposals/reading-parts.ts';
-import { Requests } from '../../../src/io/node/proposals/requests.ts';
+} from '../../../src/io/daemon/node/proposals/reading-parts.ts';
+import { Requests } from '../../../src/io/daemon/node/proposals/requests.ts';
 
 function observe(names: number, ids: readonly number[]): Observe {
   return {

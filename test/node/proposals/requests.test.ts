@@ -1,8 +1,8 @@
 /** Requests of a member to the leader, and when it repeats them. */
 
 import { expect, it } from 'vitest';
-import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
-import { Requests } from '../../../src/io/node/proposals/requests.ts';
+import { ProposalQueue } from '../../../src/io/daemon/node/proposals/proposals.ts';
+import { Requests } from '../../../src/io/daemon/node/proposals/requests.ts';
 
 function asked() {
   const queue = new ProposalQueue();

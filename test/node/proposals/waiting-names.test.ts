@@ -3,8 +3,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Observe } from '../../../src/commands/input/observe.ts';
-import { inParts } from '../../../src/io/node/proposals/reading-parts.ts';
-import { LATER_READINGS_MAX, WaitingNames } from '../../../src/io/node/proposals/waiting-names.ts';
+import { inParts } from '../../../src/io/daemon/node/proposals/reading-parts.ts';
+import {
+  LATER_READINGS_MAX,
+  WaitingNames,
+} from '../../../src/io/daemon/node/proposals/waiting-names.ts';
 
 class Queues {
   readonly series: string[] = [];

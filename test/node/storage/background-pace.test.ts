@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { BackgroundPace } from '../../../src/io/node/storage/background-pace.ts';
+import { BackgroundPace } from '../../../src/io/daemon/node/storage/background-pace.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 
 const SLICE_MS = 5;

@@ -2,8 +2,8 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { CatchUp } from '../../../src/io/node/storage/catch-up.ts';
-import type { IncomingSnapshot, SnapshotStore } from '../../../src/io/ports/snapshots.ts';
+import { CatchUp } from '../../../src/io/daemon/node/storage/catch-up.ts';
+import type { IncomingSnapshot, SnapshotStore } from '../../../src/io/base/ports/snapshots.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { KeepingLogger } from '../../monitors/world.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import type { Observe } from '../../../src/commands/input/observe.ts';
-import type { Proposed } from '../../../src/io/ports/ingest.ts';
+import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { configCommand, pushed, silence, World } from '../world.ts';

@@ -4,15 +4,15 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { createSimulatedDisk } from '../../simulator/simulated-disk.ts';
-import { Housekeeping, type Applied } from '../../../src/io/node/storage/housekeeping.ts';
-import { Retention, segmentBytesMaxFor } from '../../../src/io/node/storage/retention.ts';
+import { Housekeeping, type Applied } from '../../../src/io/daemon/node/storage/housekeeping.ts';
+import { Retention, segmentBytesMaxFor } from '../../../src/io/daemon/node/storage/retention.ts';
 import { SimulatedCluster } from '../../simulator/cluster.ts';
 import { type Witness } from '../../simulator/host.ts';
 import { SimulatedDatabase } from '../../simulator/simulated-database.ts';
-import type { SnapshotStore } from '../../../src/io/ports/snapshots.ts';
+import type { SnapshotStore } from '../../../src/io/base/ports/snapshots.ts';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 import type { Log } from '../../../src/log/log.ts';

@@ -1,7 +1,7 @@
 /** A member compares the root of its state with those of the others, and ends if it is the one that differs. */
 
 import { describe, expect, test } from 'vitest';
-import { RootComparison } from '../../../src/io/node/storage/roots.ts';
+import { RootComparison } from '../../../src/io/daemon/node/storage/roots.ts';
 
 const [OURS, THEIRS] = ['a'.repeat(64), 'b'.repeat(64)];
 const INDEX = 20;

@@ -3,8 +3,8 @@
 import { openSnapshots } from '../../simulator/process.ts';
 import { chunksOfSnapshot, rotChunk, snapshotIndexes } from '../../simulator/stored-snapshots.ts';
 import { describe, expect, test } from 'vitest';
-import { CHUNK_KEYS } from '../../../src/io/snapshots/format.ts';
-import { rootOf } from '../../../src/io/snapshots/root.ts';
+import { CHUNK_KEYS } from '../../../src/io/storage/snapshots/format.ts';
+import { rootOf } from '../../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';

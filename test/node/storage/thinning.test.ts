@@ -9,8 +9,8 @@ import {
   OLD_READINGS_BETWEEN_MAX,
   READINGS_BETWEEN_MAX,
   RECENT_MAX,
-} from '../../../src/io/node/storage/thinning.ts';
-import type { KeptSnapshot } from '../../../src/io/ports/snapshots.ts';
+} from '../../../src/io/daemon/node/storage/thinning.ts';
+import type { KeptSnapshot } from '../../../src/io/base/ports/snapshots.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

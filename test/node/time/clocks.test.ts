@@ -6,9 +6,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../../src/io/disk/digest.ts';
-import { medianOf } from '../../../src/io/node/time/log-clock.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { medianOf } from '../../../src/io/daemon/node/time/log-clock.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import { EPOCH_MS, SimulatedCluster } from '../../simulator/cluster.ts';
 import { type Host } from '../../simulator/host.ts';

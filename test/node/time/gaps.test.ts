@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { nodeDigest } from '../../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { SimulatedCluster } from '../../simulator/cluster.ts';
 import { type Host } from '../../simulator/host.ts';
 import { check, config, route } from '../../support/scenario-config.ts';

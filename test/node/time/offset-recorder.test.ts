@@ -1,8 +1,8 @@
 /** The leader appends a clock record when the offset changes, and once a day while it lasts. */
 
 import { expect, it } from 'vitest';
-import { DAY_MS, HOUR_MS } from '../../../src/io/lib/time/durations.ts';
-import { OffsetRecorder } from '../../../src/io/node/time/offset-recorder.ts';
+import { DAY_MS, HOUR_MS } from '../../../src/io/base/lib/time/durations.ts';
+import { OffsetRecorder } from '../../../src/io/daemon/node/time/offset-recorder.ts';
 import { Desk } from '../../support/scenario.ts';
 
 it('records only the offsets that the slew does not explain, and repeats a lasting offset each day', async () => {

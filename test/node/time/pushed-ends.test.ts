@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { PushAlerts } from '../../../src/commands/input/alerts.ts';
-import { withPassedEnds } from '../../../src/io/http/alertmanager/posted-alerts.ts';
+import { withPassedEnds } from '../../../src/io/daemon/http/alertmanager/posted-alerts.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { config } from '../../support/scenario-config.ts';

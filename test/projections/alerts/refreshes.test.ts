@@ -5,7 +5,11 @@ import { expect, it } from 'vitest';
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../src/commands/input/alerts.ts';
 import type { Command } from '../../../src/commands/command.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { COPY_MS, EntryPushes, type EntryInFlight } from '../../../src/io/node/proposals/copies.ts';
+import {
+  COPY_MS,
+  EntryPushes,
+  type EntryInFlight,
+} from '../../../src/io/daemon/node/proposals/copies.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { isRefreshOf, refreshEndOf } from '../../../src/projections/alerting/alerts/refreshes.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
-import { checkStatuses } from '../../../src/io/queries/checks/check-status.ts';
+import { checkStatuses } from '../../../src/io/service/queries/checks/check-status.ts';
 import {
   alertCountOf,
   alertCounts,

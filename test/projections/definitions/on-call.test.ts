@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
 import { comingOf, readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
-import { planRename } from '../../../src/io/http/tocsin/renaming.ts';
+import { planRename } from '../../../src/io/daemon/http/tocsin/renaming.ts';
 import { fileConfigOf } from '../../../src/projections/state/config/lists.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';

@@ -1,8 +1,8 @@
 /** The times of cron expressions, also where the clocks change. */
 
 import { expect, it } from 'vitest';
-import { parseCron } from '../../../src/io/lib/time/cron-expression.ts';
-import { nextCronTime } from '../../../src/io/lib/time/cron.ts';
+import { parseCron } from '../../../src/io/base/lib/time/cron-expression.ts';
+import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
 
 it.each([
   ['0 3 * * *', 'UTC', '2026-01-05T03:00:00Z', '2026-01-06T03:00:00Z'],

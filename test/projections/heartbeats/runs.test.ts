@@ -2,8 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { outputsOf, type Ping } from '../../../src/commands/input/heartbeats.ts';
-import { heartbeatStatus, recentPingsOf } from '../../../src/io/queries/sources/heartbeats.ts';
-import { alertTexts } from '../../../src/io/template/alert-texts.ts';
+import {
+  heartbeatStatus,
+  recentPingsOf,
+} from '../../../src/io/service/queries/sources/heartbeats.ts';
+import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
 import { durationReading } from '../../../src/projections/sources/heartbeats/heartbeats.ts';
 import { withRecentPing } from '../../../src/projections/sources/heartbeats/recent-pings.ts';
 import { OPEN_RUNS_MAX } from '../../../src/projections/sources/heartbeats/runs.ts';

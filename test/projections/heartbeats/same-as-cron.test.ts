@@ -1,9 +1,9 @@
 /** A schedule is due exactly when Debian's cron runs its job: on each day, and in each minute around a change of the clocks. */
 
 import { expect, it } from 'vitest';
-import { parseCron } from '../../../src/io/lib/time/cron-expression.ts';
-import { nextCronTime } from '../../../src/io/lib/time/cron.ts';
-import { DAY_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import { parseCron } from '../../../src/io/base/lib/time/cron-expression.ts';
+import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
+import { DAY_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
 import { recordedAnswers } from '../../support/recorded.ts';
 import { thorough } from '../../support/thorough.ts';
 import { canRunCron, runsOfCron } from './debian-cron.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { translate } from '../../../src/io/intakes/translate.ts';
+import { translate } from '../../../src/io/connectors/intakes/translate.ts';
 import { intakesOf, openAlertKey } from '../../../src/projections/state/config/intakes.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { hasRule } from '../../../src/projections/state/rules.ts';

@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { translate } from '../../../src/io/intakes/translate.ts';
+import { translate } from '../../../src/io/connectors/intakes/translate.ts';
 import { intakesOf } from '../../../src/projections/state/config/intakes.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { RULES } from '../../intakes/fixtures.ts';

@@ -6,11 +6,11 @@
 
 import type { IntakeEvent } from '../../../src/commands/input/intakes.ts';
 import { fingerprint, labelPairs, labelsFrom } from '../../../src/commands/labels.ts';
-import type { RulesAnswer } from '../../../src/io/api/rules.ts';
-import { heartbeatStatus } from '../../../src/io/queries/sources/heartbeats.ts';
-import { instancesOfCheck } from '../../../src/io/queries/checks/instances.ts';
-import { rulesText } from '../../../src/io/queries/sources/rules.ts';
-import { senderRows } from '../../../src/io/queries/shards/senders.ts';
+import type { RulesAnswer } from '../../../src/io/service/api/rules.ts';
+import { heartbeatStatus } from '../../../src/io/service/queries/sources/heartbeats.ts';
+import { instancesOfCheck } from '../../../src/io/service/queries/checks/instances.ts';
+import { rulesText } from '../../../src/io/service/queries/sources/rules.ts';
+import { senderRows } from '../../../src/io/service/queries/shards/senders.ts';
 import { checksNamed } from '../../../src/projections/sources/conditions/check-census.ts';
 import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { evaluationCommands } from '../../../src/projections/views/prometheus/changes.ts';

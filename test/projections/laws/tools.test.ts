@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { reportSchema } from '../../../src/io/api/report.ts';
-import { storiesSchema } from '../../../src/io/api/stories.ts';
+import { reportSchema } from '../../../src/io/service/api/report.ts';
+import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';

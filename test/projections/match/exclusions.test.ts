@@ -9,8 +9,8 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { versionRefusal } from '../../../src/io/daemon/config/versioned-settings.ts';
-import { checkStatuses } from '../../../src/io/queries/checks/check-status.ts';
+import { versionRefusal } from '../../../src/io/daemon/app/config/versioned-settings.ts';
+import { checkStatuses } from '../../../src/io/service/queries/checks/check-status.ts';
 import {
   checksNamed,
   type AnyCheck,

@@ -7,7 +7,7 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { relayExpression } from '../../../src/io/config/sharding/series-paths.ts';
-import { versionRefusal } from '../../../src/io/daemon/config/versioned-settings.ts';
+import { versionRefusal } from '../../../src/io/daemon/app/config/versioned-settings.ts';
 import { Captured, temporaryFolder } from '../../cli/recording.ts';
 import { BASE, configOf, problemsOf } from '../../config/reading.ts';
 import { ask, recorded } from '../../replay/incident.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Monitor } from '../../../src/commands/config/config.ts';
 import type { RuleGroup } from '../../../src/commands/config/rule-groups.ts';
-import { monitorStatus } from '../../../src/io/queries/sources/monitors.ts';
+import { monitorStatus } from '../../../src/io/service/queries/sources/monitors.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { membersOf, shareOf } from '../../../src/projections/state/config/placement.ts';
 import { POLL_FAILURES_MAX } from '../../../src/projections/state/tables/polls.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { OWN_FAULT_STATUS } from '../../../src/commands/notifications/delivery.ts';
-import { failingChannel } from '../../../src/io/queries/alerts/alert-details.ts';
+import { failingChannel } from '../../../src/io/service/queries/alerts/alert-details.ts';
 import { deliveries } from '../../../src/projections/alerting/notifications/deliveries.ts';
 import { mayForget } from '../../../src/projections/sources/series/series-forgetting.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import { nextCronTime } from '../../../src/io/lib/time/cron.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import {
   AttemptQueue,
   type SendLimits,

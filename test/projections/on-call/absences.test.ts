@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { ABSENCES, type SetOverride } from '../../../src/commands/on-call/overrides.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { storedIn } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import {

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { heldBackBy } from '../../../src/io/daemon/config/versioned-settings.ts';
+import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { matchers } from '../../support/scenario-config.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overrides.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { auditEvents } from '../../../src/projections/state/audit.ts';
 import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { peopleOnCall } from '../../../src/projections/alerting/on-call/schedules/on-call-now.ts';

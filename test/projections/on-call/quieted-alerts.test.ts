@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { quietedAlertWarnings } from '../../../src/io/queries/on-call/quieted-alerts.ts';
+import { quietedAlertWarnings } from '../../../src/io/service/queries/on-call/quieted-alerts.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { Desk } from '../../support/scenario.ts';
 import { A, ack } from './desk.ts';

@@ -1,8 +1,8 @@
 /** A person asks for the next escalation step. */
 
 import { describe, expect, it } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { nextSteps } from '../../../src/io/queries/on-call/next-steps.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nextSteps } from '../../../src/io/service/queries/on-call/next-steps.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { route } from '../../support/scenario-config.ts';

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { OnCallSchedule, Rotation } from '../../../src/commands/on-call/schedules.ts';
-import { heldBackBy } from '../../../src/io/daemon/config/versioned-settings.ts';
+import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { Rotation, Turn } from '../../../src/commands/on-call/schedules.ts';
-import { localTimeIn, offsetAt } from '../../../src/io/lib/time/zone.ts';
+import { localTimeIn, offsetAt } from '../../../src/io/base/lib/time/zone.ts';
 import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { peopleOnCall } from '../../../src/projections/alerting/on-call/schedules/on-call-now.ts';
 import {

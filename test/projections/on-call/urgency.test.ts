@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { isUrgent } from '../../../src/io/notify/urgency.ts';
+import { isUrgent } from '../../../src/io/connectors/notify/urgency.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { Desk } from '../../support/scenario.ts';
 import { A, ack, end, escalateCommand } from './desk.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { StateLimits } from '../../../src/commands/config/config.ts';
-import { alertTexts } from '../../../src/io/template/alert-texts.ts';
+import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
 import { checkState } from '../../invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';

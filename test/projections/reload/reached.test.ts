@@ -1,7 +1,7 @@
 /** Who counts as reached after the alerts of an escalation have dipped, or a reload has merged their groups. */
 
 import { expect, it } from 'vitest';
-import { notifiedAndTried } from '../../../src/io/queries/on-call/acks.ts';
+import { notifiedAndTried } from '../../../src/io/service/queries/on-call/acks.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { critical, edited, FILE, hook, PUSH, Site } from './site.ts';
 

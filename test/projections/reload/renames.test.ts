@@ -1,7 +1,7 @@
 /** Reloads that move, rename, insert or remove integrations, people, receivers, schedules and policies. */
 
 import { describe, expect, it } from 'vitest';
-import { strandedOverrideWarnings } from '../../../src/io/daemon/config/stranded-overrides.ts';
+import { strandedOverrideWarnings } from '../../../src/io/daemon/app/config/stranded-overrides.ts';
 import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { define, put, remove } from '../../support/scenario-definitions.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { commandFor, configHash } from '../../../src/io/daemon/config/configuration.ts';
+import { commandFor, configHash } from '../../../src/io/daemon/app/config/configuration.ts';
 import { checksByName } from '../../../src/projections/sources/conditions/check-census.ts';
 import { unknownCounts, InstanceStatuses } from '../../../src/projections/views/census/unknown.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Check } from '../../../src/commands/config/config.ts';
-import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
+import { stateChanges } from '../../../src/io/daemon/http/tocsin/state-changes.ts';
 import { pendingAlerts } from '../../../src/projections/views/views.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { Desk } from '../../support/scenario.ts';

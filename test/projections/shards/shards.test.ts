@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { unmatchedChecks } from '../../../src/projections/sources/conditions/check-census.ts';
 import { owns } from '../../../src/projections/state/match/ownership.ts';
 import { rowsOf } from '../../../src/projections/state/store/pages.ts';

@@ -1,8 +1,8 @@
 /** The status and the explanation of a check name the true cause of an alert that waits or goes on. */
 
 import { describe, expect, it } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { explain } from '../../../src/io/queries/explain/explain.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { explain } from '../../../src/io/service/queries/explain/explain.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { Watch } from './watch.ts';
 

@@ -1,7 +1,7 @@
 /** Windows of up to 360 points are exact. They stay within their reserved memory, and survive the upgrade and edits. */
 
 import { describe, expect, it } from 'vitest';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
 import { worstTrackBytes } from '../../../src/projections/views/memory/track-bytes.ts';
 import { rowsOf } from '../../../src/projections/state/store/pages.ts';

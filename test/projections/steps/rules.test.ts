@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { evaluationLines } from '../../../src/io/lib/text/evaluation-text.ts';
-import { Evaluator } from '../../../src/io/queries/checks/evaluations.ts';
+import { evaluationLines } from '../../../src/io/base/lib/text/evaluation-text.ts';
+import { Evaluator } from '../../../src/io/service/queries/checks/evaluations.ts';
 import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
 import { rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';

@@ -1,9 +1,9 @@
 /** Feeds checks that are written as in the file, and shows the first of them as the API and `explain` do. */
 
-import type { CheckStatus } from '../../../src/io/api/definitions.ts';
-import type { EvaluationAnswer } from '../../../src/io/api/evaluations.ts';
-import { checkStatuses } from '../../../src/io/queries/checks/check-status.ts';
-import { instancesOfCheck } from '../../../src/io/queries/checks/instances.ts';
+import type { CheckStatus } from '../../../src/io/service/api/definitions.ts';
+import type { EvaluationAnswer } from '../../../src/io/service/api/evaluations.ts';
+import { checkStatuses } from '../../../src/io/service/queries/checks/check-status.ts';
+import { instancesOfCheck } from '../../../src/io/service/queries/checks/instances.ts';
 import {
   checksNamed,
   type AnyCheck,

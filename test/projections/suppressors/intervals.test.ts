@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { intervalHolds } from '../../../src/projections/alerting/suppressors/muting.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { config, interval, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { IndexPart, MatcherIndex } from '../../../src/projections/state/match/matcher-index.ts';
 import { matchesAll } from '../../../src/projections/state/match/matching.ts';
 import { silenceStatus } from '../../../src/projections/alerting/suppressors/silences.ts';

@@ -8,7 +8,7 @@ import {
   type Cause,
 } from '../../../src/commands/notifications/causes.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { decideGroups } from '../../../src/projections/decisions/decide.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { matchingSilences } from '../../../src/projections/decisions/suppressors/silence.ts';

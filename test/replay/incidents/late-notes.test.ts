@@ -2,9 +2,9 @@
 
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { isAuthorOf } from '../../../src/io/actions/may-act.ts';
+import { isAuthorOf } from '../../../src/io/service/actions/may-act.ts';
 import { alertCommand } from '../../../src/io/cli/client/alert.ts';
-import { OPEN } from '../../../src/io/http/auth/web-settings.ts';
+import { OPEN } from '../../../src/io/daemon/http/auth/web-settings.ts';
 import { parseSearchTerms } from '../../../src/io/replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../../src/io/replay/incidents/search.ts';
 import { closedCopy, decodeHead, listJournal } from '../../../src/io/replay/journal/files.ts';

@@ -1,9 +1,9 @@
 /** The history tools read and print the believed wall clock, while log time is hours ahead of it. */
 
 import { describe, expect, it, vi } from 'vitest';
-import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
-import { clockDetail, clockRecordOf } from '../../../src/io/lib/time/clock-records.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import { rebuild } from '../../../src/io/daemon/app/journal/rebuild.ts';
+import { clockDetail, clockRecordOf } from '../../../src/io/base/lib/time/clock-records.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
 import { journalOf } from '../../../src/io/replay/reader/plan.ts';
 import { correctionsOf, withTimes } from '../../../src/io/replay/reader/times.ts';
 import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';

@@ -2,10 +2,10 @@
 
 import { rm, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { timeline as timelineAnswer } from '../../../src/io/daemon/history/event-queries.ts';
-import type { QueryContext } from '../../../src/io/daemon/history/past.ts';
-import { rewrite } from '../../../src/io/daemon/journal/folder.ts';
-import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
+import { timeline as timelineAnswer } from '../../../src/io/daemon/app/history/event-queries.ts';
+import type { QueryContext } from '../../../src/io/daemon/app/history/past.ts';
+import { rewrite } from '../../../src/io/daemon/app/journal/folder.ts';
+import { rebuild } from '../../../src/io/daemon/app/journal/rebuild.ts';
 import { BURST } from '../../../src/io/replay/journal/breach-allowance.ts';
 import { closedForm, listJournal, loadChunks } from '../../../src/io/replay/journal/files.ts';
 import { encodeChunk } from '../../../src/io/replay/journal/chunks.ts';

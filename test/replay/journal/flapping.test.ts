@@ -1,7 +1,7 @@
 /** Alerts that flap all day must not push the incidents of earlier days out of the journal. */
 
 import { expect, it } from 'vitest';
-import { applyRetention, bytesOf } from '../../../src/io/daemon/journal/retention.ts';
+import { applyRetention, bytesOf } from '../../../src/io/daemon/app/journal/retention.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import { verifyJournal } from '../../../src/io/replay/verify/journal.ts';
 import { temporaryFolder } from '../../cli/recording.ts';

@@ -1,8 +1,8 @@
 /** Writes the journal of a log, and asks the history tools the same questions with and without that journal. */
 
 import { redactSecrets } from '../../../src/io/config/redact.ts';
-import { replace } from '../../../src/io/daemon/journal/folder.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { replace } from '../../../src/io/daemon/app/journal/folder.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { copyWithoutUnfiredBreaches } from '../../../src/io/replay/journal/drop-breaches.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import { pagesIn } from '../../../src/io/replay/journal/pages-in.ts';

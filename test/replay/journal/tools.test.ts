@@ -2,8 +2,8 @@
 
 import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { rewrite } from '../../../src/io/daemon/journal/folder.ts';
-import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
+import { rewrite } from '../../../src/io/daemon/app/journal/folder.ts';
+import { rebuild } from '../../../src/io/daemon/app/journal/rebuild.ts';
 import { listJournal, type JournalFile } from '../../../src/io/replay/journal/files.ts';
 import { inProcess } from '../../blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';

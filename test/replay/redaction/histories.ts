@@ -18,7 +18,7 @@ import {
 import { PAGE_ALERT_NAME } from '../../../src/commands/on-call/pages.ts';
 import { withSender } from '../../../src/commands/input/senders.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
-import { planRename, planSuccession } from '../../../src/io/http/tocsin/renaming.ts';
+import { planRename, planSuccession } from '../../../src/io/daemon/http/tocsin/renaming.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { hasRule } from '../../../src/projections/state/rules.ts';

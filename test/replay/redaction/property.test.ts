@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMAND_KINDS, type Command } from '../../../src/commands/command.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { COMMANDS, Fold } from '../../../src/io/replay/recording/fold.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';

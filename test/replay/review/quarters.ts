@@ -3,8 +3,8 @@
  * out who is on call and who is paged with its own arithmetic, and never asks the state.
  */
 
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/base/lib/time/durations.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { fingerprintOf } from '../../projections/on-call/desk.ts';
 import { Desk } from '../../support/scenario.ts';

@@ -2,12 +2,12 @@
 
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { reviewSchema } from '../../../src/io/api/review/review.ts';
+import { reviewSchema } from '../../../src/io/service/api/review.ts';
 import { incidentsCommand } from '../../../src/io/cli/history/incidents.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { reviewCommand } from '../../../src/io/cli/history/review.ts';
-import { rewrite } from '../../../src/io/daemon/journal/folder.ts';
-import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
+import { rewrite } from '../../../src/io/daemon/app/journal/folder.ts';
+import { rebuild } from '../../../src/io/daemon/app/journal/rebuild.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import { interruptionsOf } from '../../../src/io/replay/review/interruptions.ts';
 import { daysOf, periodBefore } from '../../../src/io/replay/review/periods.ts';

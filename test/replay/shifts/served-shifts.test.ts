@@ -3,8 +3,8 @@
 import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
-import { rewrite } from '../../../src/io/daemon/journal/folder.ts';
-import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
+import { rewrite } from '../../../src/io/daemon/app/journal/folder.ts';
+import { rebuild } from '../../../src/io/daemon/app/journal/rebuild.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import { openRecording, type Recording } from '../../../src/io/replay/recording/recording.ts';
 import { servedShifts, type ServedQuestion } from '../../../src/io/replay/shifts/served-shifts.ts';

@@ -26,7 +26,7 @@ export const FRAME_MUTANTS: readonly Mutant[] = [
   ),
   without(
     'a frame that cannot be read makes its receiver throw',
-    'src/io/node/consensus/peers.ts',
+    'src/io/daemon/node/consensus/peers.ts',
     'return this.refuse(error.message, true);',
     'throw error;',
   ),

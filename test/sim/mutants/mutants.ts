@@ -22,12 +22,12 @@ import { LIFE_CYCLE_MUTANTS } from './life-cycle-mutants.ts';
 import { ON_CALL_MUTANTS } from './on-call-mutants.ts';
 import { TURNOVER_MUTANTS } from './turnover-mutants.ts';
 
-const ANNOUNCEMENT = 'src/io/node/cluster/announcement.ts';
-const DRIVER = 'src/io/node/consensus/raft-driver.ts';
-const LEADERSHIP = 'src/io/node/leadership.ts';
-const MACHINE = 'src/io/node/consensus/state-machine.ts';
-const PROPOSER = 'src/io/node/proposals/proposer.ts';
-const DISPATCHER = 'src/io/node/delivery/dispatcher.ts';
+const ANNOUNCEMENT = 'src/io/daemon/node/cluster/announcement.ts';
+const DRIVER = 'src/io/daemon/node/consensus/raft-driver.ts';
+const LEADERSHIP = 'src/io/daemon/node/leadership.ts';
+const MACHINE = 'src/io/daemon/node/consensus/state-machine.ts';
+const PROPOSER = 'src/io/daemon/node/proposals/proposer.ts';
+const DISPATCHER = 'src/io/daemon/node/delivery/dispatcher.ts';
 
 export const MUTANTS: readonly Mutant[] = [
   ...FRAME_MUTANTS,
@@ -128,7 +128,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a request of another member goes into the log without its name',
     edits: [
       {
-        file: 'src/io/node/proposals/forwarded-requests.ts',
+        file: 'src/io/daemon/node/proposals/forwarded-requests.ts',
         was: 'return [encodeCommands(name), commands',
         becomes: 'return [commands',
       },
@@ -138,7 +138,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a notification is sent when its attempt is decided, before it is committed',
     edits: [
       {
-        file: 'src/io/node/delivery/decider.ts',
+        file: 'src/io/daemon/node/delivery/decider.ts',
         was: 'const result = await propose([command]);',
         becomes: `if (command.kind === 'attempt') dispatcher.start(command);\nconst result = await propose([command]);`,
       },
@@ -219,7 +219,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'the wall clock of a leader goes into the log as it is',
     edits: [
       {
-        file: 'src/io/node/time/log-clock.ts',
+        file: 'src/io/daemon/node/time/log-clock.ts',
         was: 'this.#time += elapsed;',
         becomes: 'this.#time = Math.max(this.#time + elapsed, this.#modules.clock.now());',
       },
@@ -230,12 +230,12 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     firstSeed: 116,
     edits: [
       {
-        file: 'src/io/node/time/log-clock.ts',
+        file: 'src/io/daemon/node/time/log-clock.ts',
         was: 'return Math.min(Math.max(before, own + low), own + high);',
         becomes: 'void [before, low, high]; return own;',
       },
       {
-        file: 'src/io/node/time/clock-check.ts',
+        file: 'src/io/daemon/node/time/clock-check.ts',
         was: 'far.length > voters / 2',
         becomes: 'voters < 0',
       },
@@ -245,7 +245,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'messages that carry more than two entries are never sent',
     edits: [
       {
-        file: 'src/io/node/consensus/peers.ts',
+        file: 'src/io/daemon/node/consensus/peers.ts',
         was: "if (message.type === 'append') {",
         becomes: `if (message.type === 'append' && message.entries.length > 2) continue;\nif (message.type === 'append') {`,
       },
@@ -265,7 +265,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'a member ignores what others remember of it',
     edits: [
       {
-        file: 'src/io/node/cluster/rollback-check.ts',
+        file: 'src/io/daemon/node/cluster/rollback-check.ts',
         was: 'if (isBefore(this.#options.start, position))',
         becomes: 'if (isBefore(position, position))',
       },
@@ -275,22 +275,22 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'a member votes before others have reported what they remember of it',
     edits: [
       {
-        file: 'src/io/node/cluster/rollback-check.ts',
+        file: 'src/io/daemon/node/cluster/rollback-check.ts',
         was: 'this.#ticks >= WAIT_TICKS ||',
         becomes: 'this.#ticks < WAIT_TICKS ||',
       },
       {
-        file: 'src/io/node/cluster/rollback-check.ts',
+        file: 'src/io/daemon/node/cluster/rollback-check.ts',
         was: 'return this.#isOver || !isOfElection(type);',
         becomes: 'return true || isOfElection(type);',
       },
       {
-        file: 'src/io/node/cluster/rollback-check.ts',
+        file: 'src/io/daemon/node/cluster/rollback-check.ts',
         was: '    this.#ask(from);\n    return this.#isOver;',
         becomes: '    return true;',
       },
       {
-        file: 'src/io/node/cluster/rollback-check.ts',
+        file: 'src/io/daemon/node/cluster/rollback-check.ts',
         was: 'for (const node of others()) this.#ask(node);',
         becomes: 'if (this.#ticks % 30 === 29) for (const node of others()) this.#ask(node);',
       },
@@ -301,7 +301,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     firstSeed: 24,
     edits: [
       {
-        file: 'src/io/node/cluster/durable-positions.ts',
+        file: 'src/io/daemon/node/cluster/durable-positions.ts',
         was: "type === 'appendReply' && message.ok ? message.index : 0",
         becomes: "type === 'appendReply' ? message.index : 0",
       },
@@ -352,7 +352,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'an upgrade is finalized although a member runs an earlier release',
     edits: [
       {
-        file: 'src/io/node/cluster/upgrade.ts',
+        file: 'src/io/daemon/node/cluster/upgrade.ts',
         was: 'if (obstacles.length > 0 || reports.some(',
         becomes: 'if (reports.some(',
       },
@@ -362,7 +362,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'a member that was upgraded does not report what it can fold now',
     edits: [
       {
-        file: 'src/io/node/cluster/upgrade.ts',
+        file: 'src/io/daemon/node/cluster/upgrade.ts',
         was: 'if (reducersMax <= state().reducers.version) return;',
         becomes: 'if (reducersMax >= state().reducers.version) return;',
       },
@@ -372,7 +372,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'the actor is written before every member can read it',
     edits: [
       {
-        file: 'src/io/node/proposals/admin-records.ts',
+        file: 'src/io/daemon/node/proposals/admin-records.ts',
         was: "if (!hasRule(state, 'actors')) return null;",
         becomes: '',
       },
@@ -382,7 +382,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'a log that begins after a snapshot is folded without it',
     edits: [
       {
-        file: 'src/io/node/storage/restore.ts',
+        file: 'src/io/daemon/node/storage/restore.ts',
         was: 'return log.firstIndex <= 1 ? null : noBase(log, problems);',
         becomes: 'return log.firstIndex < 0 ? noBase(log, problems) : null;',
       },
@@ -392,7 +392,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'a snapshot that came from the leader is put over a newer log at the next start',
     edits: [
       {
-        file: 'src/io/node/storage/restore.ts',
+        file: 'src/io/daemon/node/storage/restore.ts',
         was: 'if (index <= log.hardState.commit || (chain !== undefined && hex(chain) === manifest.chain))',
         becomes: 'if (index < 0 && chain !== undefined)',
       },
@@ -402,7 +402,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'a frame is sent to a member whose build does not read it',
     edits: [
       {
-        file: 'src/io/node/cluster/fitness-watch.ts',
+        file: 'src/io/daemon/node/cluster/fitness-watch.ts',
         was: 'return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;',
         becomes: 'return (this.#modules.framesLevel(node) ?? 0) >= 0 && FITNESS_LEVEL > 0;',
       },

@@ -8,7 +8,7 @@ function mutant(
   scenario: ScenarioName,
   [file, was, becomes]: readonly [file: string, was: string, becomes: string],
 ): Mutant {
-  const edits = [{ file: `src/io/node/cluster/${file}`, was, becomes }];
+  const edits = [{ file: `src/io/daemon/node/cluster/${file}`, was, becomes }];
   return { name, attack: 'turnover', firstSeed: firstSeedOf(scenario), edits };
 }
 

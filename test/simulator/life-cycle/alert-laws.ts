@@ -14,7 +14,7 @@ import { checkSources } from '../../invariants/state.ts';
 import { hasRule } from '../../../src/projections/state/rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import type { Transition } from '../../../src/projections/state/transitions.ts';
-import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { nameOf } from '../receivers.ts';

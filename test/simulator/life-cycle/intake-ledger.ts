@@ -16,7 +16,7 @@ import {
   type IntakeRequest,
 } from '../../../src/commands/input/intakes.ts';
 import { labelsText, labelValue } from '../../../src/commands/labels.ts';
-import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { wasDefined } from '../../../src/projections/admin/definitions/define.ts';
 import { openAlertKey } from '../../../src/projections/state/config/intakes.ts';
 import { expiryOf } from '../../../src/projections/sources/intakes/open-alerts.ts';

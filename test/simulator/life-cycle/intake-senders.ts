@@ -20,8 +20,8 @@ import {
   type IntakeRequest,
 } from '../../../src/commands/input/intakes.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
-import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { intakeWithKey, openAlertKey } from '../../../src/projections/state/config/intakes.ts';
 import { hasRule } from '../../../src/projections/state/rules.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';

@@ -21,7 +21,7 @@ import { offerReading } from '../clients.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { change, versionOf } from '../editors.ts';
 import type { Host } from '../host.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 const PAUSE_MS_MAX = 1_000;
 const PUSH_VALID_MS = 6_000;

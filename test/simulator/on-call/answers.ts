@@ -7,8 +7,8 @@
 import type { Command } from '../../../src/commands/command.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../src/commands/on-call/pages.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
-import type { NodeHandle } from '../../../src/io/ports/node.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import type { NodeHandle } from '../../../src/io/base/ports/node.ts';
 import { interactiveIntegrations } from '../../../src/projections/alerting/answers/interactive.ts';
 import { indexOfNotification } from '../../../src/projections/alerting/answers/messages.ts';
 import { hasRule } from '../../../src/projections/state/rules.ts';

@@ -4,7 +4,7 @@
  */
 
 import { labelValue } from '../../../src/commands/labels.ts';
-import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { LawBroken } from '../checker.ts';

@@ -15,7 +15,7 @@ import { hasRule } from '../../../src/projections/state/rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { RECURRING_LABEL } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 const FLAPPING = labelsFrom([
   ['alertname', 'flapping'],

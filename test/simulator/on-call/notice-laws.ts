@@ -1,7 +1,7 @@
 /** Checks that the notices of shifts and of acknowledgements are true, and that none is created twice. */
 
 import { ACK_ENDED, isNotice } from '../../../src/commands/notifications/decisions.ts';
-import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
 import type { Notification, State } from '../../../src/projections/state/state.ts';
 import { LawBroken } from '../checker.ts';

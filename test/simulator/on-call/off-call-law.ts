@@ -16,7 +16,7 @@ import { overridesOf } from '../../../src/projections/alerting/on-call/schedules
 import { hasRule } from '../../../src/projections/state/rules.ts';
 import type { Notification, State } from '../../../src/projections/state/state.ts';
 import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
-import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 

@@ -2,7 +2,7 @@
 
 import { labelValue } from '../../../src/commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../src/commands/on-call/pages.ts';
-import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { LawBroken } from '../checker.ts';
 
 const BOUNDED = 'no acknowledgement without a duration lasts longer than ack_timeout';

@@ -18,7 +18,7 @@ import { LawBroken } from '../checker.ts';
 import { EPOCH_MS } from '../cluster.ts';
 import { FAIR_WEATHER } from '../network.ts';
 import { Receivers } from '../receivers.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import { RolloutLaws } from './laws.ts';
 import { Neighbour } from './neighbour.ts';

@@ -5,7 +5,7 @@
  * ordinal down, each as soon as the already updated pods are ready.
  */
 
-import type { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import type { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { VirtualTime } from '../virtual-time.ts';
 import type { Pod } from './pod.ts';
 

@@ -1,7 +1,7 @@
 /** The object of each sentence under "What people did". */
 
 import { expect, it } from 'vitest';
-import { objectText } from '../../../src/io/ui/web/views/cluster/audit-text.ts';
+import { objectText } from '../../../src/io/web/views/cluster/audit-text.ts';
 
 it.each([
   ['acknowledge', '{alertname="Down"}', '', '{alertname="Down"}'],

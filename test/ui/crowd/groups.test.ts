@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { KeptGroups } from '../../../src/io/ui/web/views/alerts/list/groups.ts';
-import { rowOf, valuesOf, type Row } from '../../../src/io/ui/web/views/alerts/list/rows.ts';
+import { KeptGroups } from '../../../src/io/web/views/alerts/list/groups.ts';
+import { rowOf, valuesOf, type Row } from '../../../src/io/web/views/alerts/list/rows.ts';
 
 function rowNumber(n: number, change: Partial<Row['alert']> = {}): Row {
   const at = new Date(((n * 7) % 12) * 1_000).toISOString();

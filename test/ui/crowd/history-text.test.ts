@@ -5,7 +5,7 @@ import {
   textsOfEvent,
   type TimelineEvent,
 } from '../../../src/io/replay/timeline/timeline-event.ts';
-import { groupRepeats } from '../../../src/io/ui/web/views/history/repeats.ts';
+import { groupRepeats } from '../../../src/io/web/views/history/repeats.ts';
 
 const EVENT = { index: 1, at: null, subject: 'ben/ntfy[0]', text: '' };
 

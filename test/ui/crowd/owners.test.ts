@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { AckAnswer } from '../../../src/io/api/acks.ts';
+import type { AckAnswer } from '../../../src/io/service/api/acks.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
 import { expectMessage, expectUsableOnScreens, textOf } from '../expectations.ts';
 import { startNode } from '../night.ts';

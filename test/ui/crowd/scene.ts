@@ -4,8 +4,8 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import type { AlertDetails } from '../../../src/io/api/alert-details.ts';
-import type { PostedAlert } from '../../../src/io/api/alertmanager.ts';
+import type { AlertDetails } from '../../../src/io/service/api/alert-details.ts';
+import type { PostedAlert } from '../../../src/io/service/api/alertmanager.ts';
 import { startNode, type Night } from '../night.ts';
 import { startSink } from '../scenario.ts';
 

@@ -6,8 +6,8 @@ import {
   shortBlockerText,
   stageOf,
   type Blocker,
-} from '../../../src/io/queries/why-not/blocker.ts';
-import { whyNotSentences } from '../../../src/io/ui/web/views/alerts/detail/why-not-text.ts';
+} from '../../../src/io/service/queries/why-not/blocker.ts';
+import { whyNotSentences } from '../../../src/io/web/views/alerts/detail/why-not-text.ts';
 
 function sentences(receiver: string, blocker: Blocker): readonly string[] {
   const text = blockerText(blocker, { time: () => '03:00' });

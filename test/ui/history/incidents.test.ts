@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { FoundIncidents } from '../../../src/io/api/incidents/incidents.ts';
+import type { FoundIncidents } from '../../../src/io/service/api/incidents.ts';
 import { fingerprintOf } from '../../projections/on-call/desk.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
 import { expectUsable, expectUsableOnScreens, textOf } from '../expectations.ts';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { URGENT } from '../../../src/io/ui/web/views/setup/matchers.ts';
+import { URGENT } from '../../../src/io/web/views/setup/matchers.ts';
 import { scratch } from '../../blackbox/program.ts';
 import { longIt } from '../../support/long.ts';
 import { CHROMIUM, openBrowser, openPage, PHONE, show, visit } from '../browser.ts';

@@ -6,9 +6,9 @@ import {
   severitiesText,
   splitQuietRoute,
   withQuietRoute,
-} from '../../../src/io/ui/web/views/definitions/intakes/severities.ts';
-import { EARLIER, URGENT as ABOVE_WARNING } from '../../../src/io/ui/web/views/setup/matchers.ts';
-import { ownDefinitions } from '../../../src/io/ui/web/views/setup/own.ts';
+} from '../../../src/io/web/views/definitions/intakes/severities.ts';
+import { EARLIER, URGENT as ABOVE_WARNING } from '../../../src/io/web/views/setup/matchers.ts';
+import { ownDefinitions } from '../../../src/io/web/views/setup/own.ts';
 
 const item = (name: string, definition: Record<string, unknown>) =>
   ({ name, owner: 'api', version: 1, definition }) as const;

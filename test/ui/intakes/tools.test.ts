@@ -1,8 +1,8 @@
 /** What the page tells a user to paste into a tool, and how it lays out a sender's JSON. */
 
 import { describe, expect, it } from 'vitest';
-import { indentedJson } from '../../../src/io/ui/web/views/definitions/intakes/indented-json.ts';
-import { likelyTool, TOOLS } from '../../../src/io/ui/web/views/definitions/intakes/tools.ts';
+import { indentedJson } from '../../../src/io/web/views/definitions/intakes/indented-json.ts';
+import { likelyTool, TOOLS } from '../../../src/io/web/views/definitions/intakes/tools.ts';
 
 describe('the tools of an intake', () => {
   it.each(TOOLS)('give $title the key, and a URL below the prefix', ({ settings }) => {

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ListedShift } from '../../../src/io/api/schedules.ts';
+import type { ListedShift } from '../../../src/io/service/api/schedules.ts';
 import { CLIENT_ID, CLIENT_SECRET, CookieClient, startProvider } from '../../support/provider.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
 import { expectMessage, expectUsableOnScreens, textOf } from '../expectations.ts';

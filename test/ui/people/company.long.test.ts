@@ -7,7 +7,7 @@
 
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import type { ListedShift } from '../../../src/io/api/schedules.ts';
+import type { ListedShift } from '../../../src/io/service/api/schedules.ts';
 import { codeIn, NEW, OLD } from '../../http/me/rig.ts';
 import { hasTool } from '../../support/tools.ts';
 import { CHROMIUM } from '../browser.ts';

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { ListedShift } from '../../../src/io/api/schedules.ts';
+import type { ListedShift } from '../../../src/io/service/api/schedules.ts';
 import { longIt } from '../../support/long.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
 import { expectMessage, expectUsableOnScreens, textOf } from '../expectations.ts';

@@ -2,18 +2,18 @@
 
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { Reach } from '../../../src/io/api/forms.ts';
-import { DEMO_COMMAND, startCommand } from '../../../src/io/daemon/process/start-command.ts';
-import { likelyUrl } from '../../../src/io/ui/web/views/definitions/node-url.ts';
+import type { Reach } from '../../../src/io/service/api/forms.ts';
+import { DEMO_COMMAND, startCommand } from '../../../src/io/daemon/app/process/start-command.ts';
+import { likelyUrl } from '../../../src/io/web/views/definitions/node-url.ts';
 import {
   openingFlags,
   prometheusLines,
   restartText,
-} from '../../../src/io/ui/web/views/setup/addresses.ts';
-import { androidLink, serverOf } from '../../../src/io/ui/web/views/setup/ntfy.ts';
-import { ownDefinitions } from '../../../src/io/ui/web/views/setup/own.ts';
-import { selectorFor, selectorIn } from '../../../src/io/ui/web/views/setup/selector.ts';
-import { lastHandOver, scheduleOf, turnsOf } from '../../../src/io/ui/web/views/setup/rotation.ts';
+} from '../../../src/io/web/views/setup/addresses.ts';
+import { androidLink, serverOf } from '../../../src/io/web/views/setup/ntfy.ts';
+import { ownDefinitions } from '../../../src/io/web/views/setup/own.ts';
+import { selectorFor, selectorIn } from '../../../src/io/web/views/setup/selector.ts';
+import { lastHandOver, scheduleOf, turnsOf } from '../../../src/io/web/views/setup/rotation.ts';
 
 const wall = (text: string): number => Date.parse(`${text}Z`);
 const ROTATION = { people: ['ana', 'ben', 'cy'], start: '2026-03-02T09:00', shift: '1w' };

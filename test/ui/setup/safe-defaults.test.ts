@@ -1,17 +1,17 @@
 /** The defaults that the forms and the guided setup give to new people, channels, schedules and policies. */
 
 import { expect, test } from 'vitest';
-import { reachOf } from '../../../src/io/daemon/reach.ts';
+import { reachOf } from '../../../src/io/daemon/app/reach.ts';
 import {
   withSafeDefaults,
   withUpdatedDefaults,
   type Surroundings,
-} from '../../../src/io/ui/web/views/definitions/forms/safe-defaults.ts';
+} from '../../../src/io/web/views/definitions/forms/safe-defaults.ts';
 import {
   newPerson,
   ntfyServerOf,
   withPhone,
-} from '../../../src/io/ui/web/views/setup/person-definition.ts';
+} from '../../../src/io/web/views/setup/person-definition.ts';
 
 const reach = (url: string) => reachOf(url, { http: '127.0.0.1:9093', carbon: '' }, []);
 const YES = { takesAnswers: true };

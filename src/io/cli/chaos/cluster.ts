@@ -7,9 +7,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
-import type { HostPort } from '../../daemon/options.ts';
-import { addressText } from '../../lib/net/addresses.ts';
-import type { Random } from '../../ports/system.ts';
+import type { HostPort } from '../../daemon/app/options.ts';
+import { addressText } from '../../base/lib/net/addresses.ts';
+import type { Random } from '../../base/ports/system.ts';
 import { CHAOS_GUARD } from '../programs.ts';
 import { Member, type MemberLocation, type MemberModules, type UnexpectedExit } from './member.ts';
 import { alertsOf, hasPendingNotifications, statusOf, type MemberStatus } from './member-status.ts';

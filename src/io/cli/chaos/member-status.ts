@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { request, type Dispatcher } from 'undici';
 import { z } from 'zod';
-import { alertSchema } from '../../api/alertmanager.ts';
-import { nodeStatusSchema } from '../../api/status.ts';
+import { alertSchema } from '../../service/api/alertmanager.ts';
+import { nodeStatusSchema } from '../../service/api/status.ts';
 
 const statusSchema = nodeStatusSchema.pick({
   role: true,

@@ -2,8 +2,8 @@
 
 import { tableLines, type Column } from '../shared/render-table.ts';
 import type { Percentiles, ChaosReport, ClusterReport, ShadowReport } from './report.ts';
-import { counted, withCommas } from '../../lib/text/counted.ts';
-import { preciseSpanText } from '../../lib/time/time-text.ts';
+import { counted, withCommas } from '../../base/lib/text/counted.ts';
+import { preciseSpanText } from '../../base/lib/time/time-text.ts';
 
 export interface Run {
   readonly nodes: number;

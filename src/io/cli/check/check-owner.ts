@@ -8,7 +8,7 @@ import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import { KEEP_CHECKS } from '../../config/sharding/own-part.ts';
 import { withoutKey } from '../../config/sharding/written.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';

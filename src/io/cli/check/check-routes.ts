@@ -16,13 +16,13 @@ import {
   type RouteNode,
   type Routing,
 } from '../../../projections/state/match/routing.ts';
-import { curlLine } from '../../lib/text/curl-line.ts';
-import { durationText } from '../../lib/time/durations.ts';
+import { curlLine } from '../../base/lib/text/curl-line.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
-import { firstNotifications } from '../../pipeline-test/alerts-at-once.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { firstNotifications } from '../../tools/pipeline-test/alerts-at-once.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { readJsonList } from '../shared/json-file.ts';

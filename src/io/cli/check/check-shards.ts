@@ -10,9 +10,9 @@ import { problemText } from '../../config/problems.ts';
 import type { PlacedCheck } from '../../config/sharding/placement.ts';
 import { relayExpression } from '../../config/sharding/series-paths.ts';
 import { fieldsOf, itemsOf, patternsOf } from '../../config/sharding/written.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { printable } from '../../lib/text/characters.ts';
-import { scalarText } from '../../schema/tree.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { printable } from '../../base/lib/text/characters.ts';
+import { scalarText } from '../../base/schema/tree.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 

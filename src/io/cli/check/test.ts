@@ -7,12 +7,12 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { problemText } from '../../config/problems.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
-import { compareRun } from '../../pipeline-test/compare.ts';
-import type { TestFile } from '../../pipeline-test/pipeline-test.ts';
-import { runTest } from '../../pipeline-test/run-test.ts';
-import { readTests } from '../../pipeline-test/read-tests.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { compareRun } from '../../tools/pipeline-test/compare.ts';
+import type { TestFile } from '../../tools/pipeline-test/pipeline-test.ts';
+import { runTest } from '../../tools/pipeline-test/run-test.ts';
+import { readTests } from '../../tools/pipeline-test/read-tests.ts';
 import { EntryLimitReached } from '../../replay/what-if/virtual-leader.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/range-options.ts';

@@ -17,14 +17,14 @@ import {
   type AckRequest,
   type EscalateRequest,
   type EscalationAnswer,
-} from '../../api/acks.ts';
-import { accessSchema } from '../../api/administration.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
-import { onCallSchema } from '../../api/schedules.ts';
+} from '../../service/api/acks.ts';
+import { accessSchema } from '../../service/api/administration.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { onCallSchema } from '../../service/api/schedules.ts';
 import { didYouMean } from '../../config/nearest.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { durationText } from '../../lib/time/durations.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';

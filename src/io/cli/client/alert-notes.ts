@@ -14,14 +14,14 @@ import {
   reassignAnswerSchema,
   type NoteRequest,
   type ReassignRequest,
-} from '../../api/acks.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
-import { upgradeSchema } from '../../api/status.ts';
-import { countedWithCommas } from '../../lib/text/counted.ts';
-import { shellQuoted } from '../../lib/text/text.ts';
-import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { precisionMsOf } from '../../ports/noted-incidents.ts';
+} from '../../service/api/acks.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { upgradeSchema } from '../../service/api/status.ts';
+import { countedWithCommas } from '../../base/lib/text/counted.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
+import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { precisionMsOf } from '../../base/ports/noted-incidents.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';

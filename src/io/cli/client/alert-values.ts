@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { alertDetailsSchema, type AlertDetails } from '../../api/alert-details.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
+import { alertDetailsSchema, type AlertDetails } from '../../service/api/alert-details.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { filterQuery } from '../shared/label-arguments.ts';
 import type { TeamFlags } from './team-option.ts';

@@ -15,10 +15,10 @@ import {
   BACKUP_KEY_FILE,
   BACKUP_KEY_FILE_HEADER,
   BACKUP_KEY_HEADER,
-} from '../../api/backup-key.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { BackupDamaged, readBackup, type BackupHead } from '../../disk/backup-format.ts';
-import { syncDirectory } from '../../lib/durable-files.ts';
+} from '../../service/api/backup-key.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { BackupDamaged, readBackup, type BackupHead } from '../../storage/disk/backup-format.ts';
+import { syncDirectory } from '../../base/lib/durable-files.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { send, textOf } from '../shared/http-request.ts';
@@ -27,7 +27,7 @@ import { withCleanup } from '../shared/unfinished.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
 import { zoneOption } from '../shared/time-flags.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 
 export function backupCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('backup'))

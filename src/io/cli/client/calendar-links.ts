@@ -9,9 +9,9 @@ import {
   createdCalendarLinkSchema,
   type ListedCalendarLink,
   type PostedCalendarLink,
-} from '../../api/calendar-links.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
-import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
+} from '../../service/api/calendar-links.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { calendarLinkId, tokenOfFileName } from '../../base/lib/calendar-tokens.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';

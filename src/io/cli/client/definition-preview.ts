@@ -4,11 +4,11 @@
  */
 
 import { labelsFrom, labelsText } from '../../../commands/labels.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
-import { PREVIEW_PATH, previewSchema, type Preview } from '../../api/preview.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { printable } from '../../lib/text/characters.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { PREVIEW_PATH, previewSchema, type Preview } from '../../service/api/preview.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { printable } from '../../base/lib/text/characters.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import type { WrittenPoint } from '../../replay/recording/point.ts';
 import { parseRange } from '../../replay/recording/written-range.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';

@@ -15,11 +15,15 @@ import {
   recipientStatusSchema,
   type DefinitionKind,
   type IntakeStatus,
-} from '../../api/definitions.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { notesText, unknownInstancesText, unmatchedText } from '../../lib/text/evaluation-text.ts';
+} from '../../service/api/definitions.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import {
+  notesText,
+  unknownInstancesText,
+  unmatchedText,
+} from '../../base/lib/text/evaluation-text.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -2,15 +2,15 @@
 
 import { Argument, Command, Option } from 'commander';
 import { OWN_CHANNEL_TYPES, type OwnChannelType } from '../../../commands/on-call/channel-codes.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
 import {
   changedChannelsSchema,
   ownOverviewSchema,
   type OwnChannel,
   type OwnOverview,
-} from '../../api/people/me.ts';
-import { receiverTestedSchema } from '../../api/receivers.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+} from '../../service/api/people/me.ts';
+import { receiverTestedSchema } from '../../service/api/receivers.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

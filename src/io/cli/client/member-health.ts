@@ -1,6 +1,6 @@
 /** Derives the health of members, and warnings about them, for `tocsin status` and `tocsin members list`. */
 
-import type { NodeStatusAnswer } from '../../api/status.ts';
+import type { NodeStatusAnswer } from '../../service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 
 type Health = NodeStatusAnswer['members'][number]['health'];

@@ -8,10 +8,10 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { spanText } from '../../lib/time/time-text.ts';
-import { finalizedSchema, type TransferRequest } from '../../api/administration.ts';
-import { memberSchema } from '../../api/status.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { spanText } from '../../base/lib/time/time-text.ts';
+import { finalizedSchema, type TransferRequest } from '../../service/api/administration.ts';
+import { memberSchema } from '../../service/api/status.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands, type Call } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, healthOf } from './member-health.ts';

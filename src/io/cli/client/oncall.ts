@@ -16,19 +16,19 @@ import {
   type ListedShift,
   type OnCallNow,
   type PostedOverride,
-} from '../../api/schedules.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
+} from '../../service/api/schedules.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
 import { problemText } from '../../config/problems.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { DAY_MS } from '../../lib/time/durations.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
 import {
   onCallNow,
   shiftJson,
   shiftsBetween,
   unknownName,
-} from '../../queries/on-call/schedules.ts';
+} from '../../service/queries/on-call/schedules.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';

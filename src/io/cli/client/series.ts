@@ -8,11 +8,15 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { Command } from 'commander';
 import { labelsFrom } from '../../../commands/labels.ts';
-import { forgottenSchema, NEEDS_CONFIRMATION, type ForgottenAnswer } from '../../api/forgetting.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { alertName } from '../../queries/wording/names.ts';
+import {
+  forgottenSchema,
+  NEEDS_CONFIRMATION,
+  type ForgottenAnswer,
+} from '../../service/api/forgetting.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { alertName } from '../../service/queries/wording/names.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -9,11 +9,15 @@ import { randomUUID } from 'node:crypto';
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { silenceIdSchema, silenceSchema, type SilenceAnswer } from '../../api/alertmanager.ts';
-import { importSchema } from '../../api/import.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { HOUR_MS } from '../../lib/time/durations.ts';
-import { authorText } from '../../lib/text/author-text.ts';
+import {
+  silenceIdSchema,
+  silenceSchema,
+  type SilenceAnswer,
+} from '../../service/api/alertmanager.ts';
+import { importSchema } from '../../service/api/import.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { HOUR_MS } from '../../base/lib/time/durations.ts';
+import { authorText } from '../../base/lib/text/author-text.ts';
 import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -4,7 +4,7 @@
  */
 
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { rulesSchema, type RuleAnswer } from '../../api/rules.ts';
+import { rulesSchema, type RuleAnswer } from '../../service/api/rules.ts';
 import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 
 type LabelMap = Readonly<Record<string, string>>;

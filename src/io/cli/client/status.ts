@@ -9,12 +9,12 @@
 import { Command } from 'commander';
 import { z } from 'zod';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
+import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../service/api/status.ts';
 import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
 import { shardText } from '../../../projections/state/match/ownership.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { unreachedText } from '../../lib/text/failure-text.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { unreachedText } from '../../base/lib/text/failure-text.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';

@@ -1,13 +1,13 @@
 /** Words what the commands say about a person or receiver that has a channel through which no message can get. */
 
-import type { Unreachable } from '../../api/unreachable.ts';
+import type { Unreachable } from '../../service/api/unreachable.ts';
 import {
   affectedText,
   byOtherChannels,
   causesOf,
   isOnCall,
   type SharedCause,
-} from '../../lib/text/shared-causes.ts';
+} from '../../base/lib/text/shared-causes.ts';
 import { cellText } from '../shared/render-table.ts';
 
 /** Returns a short summary for a table cell. */

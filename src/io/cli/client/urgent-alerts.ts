@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import { labelsFrom } from '../../../commands/labels.ts';
-import { alertSchema } from '../../api/alertmanager.ts';
-import { TOCSIN_API } from '../../api/operation.ts';
-import { intakeProblem, isNamedBySummary } from '../../lib/text/intake-text.ts';
+import { alertSchema } from '../../service/api/alertmanager.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { intakeProblem, isNamedBySummary } from '../../base/lib/text/intake-text.ts';
 import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 import { cellText } from '../shared/render-table.ts';
 import { askDetailsOf } from './alert-values.ts';

@@ -4,8 +4,8 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { HISTORY_PATHS, toolLineSchema } from '../../api/history.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { CREDENTIALS_HINT, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';

@@ -13,10 +13,10 @@ import { routesOf, routingOf } from '../../../projections/state/match/routing.ts
 import type { Alert } from '../../../projections/state/state.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import { isFiring } from '../../../projections/views/views.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { shownDefinition } from '../../config/definitions/written.ts';
 import { redactSecrets } from '../../config/redact.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { changesBetween, type Applied } from '../../replay/timeline/configuration-changes.ts';
 import type { ConfigurationsRead } from '../../replay/recording/configurations.ts';
 import { comparable, Repetitions } from '../../replay/reader/comparable.ts';
@@ -36,7 +36,7 @@ import {
 } from './config-definitions.ts';
 import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
+import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import { namesakesOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';

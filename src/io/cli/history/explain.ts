@@ -6,12 +6,12 @@
  */
 
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import type { Stories, Story } from '../../api/stories.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import type { Stories, Story } from '../../service/api/stories.ts';
 import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { integrationName } from '../../queries/wording/names.ts';
+import { integrationName } from '../../service/queries/wording/names.ts';
 import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import { explain } from '../../replay/story/explain.ts';
@@ -32,7 +32,7 @@ import { wrapLine } from '../shared/render-cells.ts';
 import { terminalLines, outputOption } from '../shared/render-table.ts';
 import { Progress } from './replay-progress.ts';
 import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 
 const EXPLAIN_FORMATS = ['text', 'md', 'json'] as const;
 

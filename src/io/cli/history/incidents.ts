@@ -5,8 +5,8 @@
  */
 
 import { Command } from 'commander';
-import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { IncidentAnswer } from '../../service/api/incidents.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';

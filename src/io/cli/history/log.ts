@@ -5,10 +5,10 @@
 
 import { Command } from 'commander';
 import { globMatches, parseGlob } from '../../../projections/state/match/glob.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { countedWithCommas } from '../../lib/text/counted.ts';
-import { shellQuoted } from '../../lib/text/text.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { countedWithCommas } from '../../base/lib/text/counted.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
 import { commandRows, ReadingRows, ROW_KINDS } from '../../replay/entries/entry-rows.ts';
 import { EntryScan } from '../../replay/entries/entry-scan.ts';
 import type { Range } from '../../replay/recording/point.ts';

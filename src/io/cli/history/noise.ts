@@ -6,10 +6,10 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { secondsCell } from '../../lib/text/csv.ts';
-import { durationText } from '../../lib/time/durations.ts';
-import { preciseSpanText, spanText } from '../../lib/time/time-text.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { secondsCell } from '../../base/lib/text/csv.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { preciseSpanText, spanText } from '../../base/lib/time/time-text.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { Noise, NOISE_NEEDS, type NoiseRow } from '../../replay/noise.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';

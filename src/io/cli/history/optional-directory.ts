@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
-import { EXIT } from '../../daemon/process/exit.ts';
-import { escapedLine } from '../../lib/text/characters.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { shellQuoted } from '../../lib/text/text.ts';
+import { EXIT } from '../../base/exit.ts';
+import { escapedLine } from '../../base/lib/text/characters.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
 import { parsePoint } from '../../replay/recording/point.ts';
 import { beforeArguments } from '../shared/aliases.ts';
 import type { CommandIo } from '../shared/command-io.ts';

@@ -1,6 +1,6 @@
 /** Opens a data directory as a recording for the duration of one command. */
 
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { withTimes } from '../../replay/reader/times.ts';
 import { openRecordingOrBackup } from '../../replay/recording/backup-recording.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';

@@ -11,8 +11,8 @@ import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.t
 import { labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
-import { durationText } from '../../lib/time/durations.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { fitLine } from '../shared/render-cells.ts';
@@ -23,7 +23,7 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
-import { preciseSpanText, spanText, timeText } from '../../lib/time/time-text.ts';
+import { preciseSpanText, spanText, timeText } from '../../base/lib/time/time-text.ts';
 import {
   compare,
   LATE_MS_MAX,
@@ -36,12 +36,12 @@ import type { Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
 import { endOf } from '../../replay/recording/range.ts';
 import { openRecording, type Recording } from '../../replay/recording/recording.ts';
-import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
-import { alertName, readableReason } from '../../queries/wording/names.ts';
+import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
+import { alertName, readableReason } from '../../service/queries/wording/names.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 
 export interface AgainstArgs {
   readonly a: string;
@@ -117,7 +117,7 @@ function relationOf(a: string | null, b: string | null): Relation {
   return [a, b].some((id) => id.startsWith(SHADOW_MARK)) ? 'shadow' : 'unrelated';
 }
 
-/** The prefix of the cluster id of a shadow. src/io/node/cluster/cluster-id.ts defines it, and it never changes. */
+/** The prefix of the cluster id of a shadow. src/io/daemon/node/cluster/cluster-id.ts defines it, and it never changes. */
 const SHADOW_MARK = 'shadow-';
 
 function unrelated(a: Recording, b: Recording): string {

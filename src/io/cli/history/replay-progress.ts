@@ -5,8 +5,8 @@
  */
 
 import type { Writable } from 'node:stream';
-import { withCommas } from '../../lib/text/counted.ts';
-import { durationText, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { withCommas } from '../../base/lib/text/counted.ts';
+import { durationText, MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import type { Point } from '../../replay/recording/point.ts';
 
 /** What the bar needs of a recording. Both lists are in ascending order. */

@@ -4,11 +4,11 @@
  */
 
 import { Option } from 'commander';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
 import { cellText } from '../shared/render-table.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
-import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
+import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
 import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
 import type { Summary } from './replay-print.ts';
 import { leftOutSentences } from '../../replay/journal/left-out-breaches.ts';

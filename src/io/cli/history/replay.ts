@@ -10,9 +10,9 @@
  */
 
 import { Command } from 'commander';
-import { parseDuration } from '../../lib/time/durations.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
+import { parseDuration } from '../../base/lib/time/durations.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
@@ -28,7 +28,7 @@ import {
 } from '../../replay/timeline/event-filter.ts';
 import { withIntervals } from '../../replay/timeline/interval-events.ts';
 import { tableRows } from '../../replay/timeline/table-rows.ts';
-import { causeName } from '../../queries/wording/names.ts';
+import { causeName } from '../../service/queries/wording/names.ts';
 import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
 import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
 import { linesOf, type Summary } from './replay-print.ts';

@@ -8,10 +8,10 @@
 import { Command, Option } from 'commander';
 import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
 import { redactSecrets } from '../../config/redact.ts';
-import { good } from '../../lib/parsed.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
-import { VERSION } from '../../daemon/version.ts';
+import { good } from '../../base/lib/parsed.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { VERSION } from '../../base/version.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';

@@ -10,9 +10,9 @@ import {
   type Review,
   type ReviewPeriod,
   type ReviewTable,
-} from '../../api/review/review.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+} from '../../service/api/review.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import type { Range } from '../../replay/recording/point.ts';

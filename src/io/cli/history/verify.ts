@@ -7,10 +7,10 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import { openOwnRecording } from '../../replay/recording/recording.ts';
-import { timeOrNull, timeTextIn } from '../../lib/time/time-text.ts';
+import { timeOrNull, timeTextIn } from '../../base/lib/time/time-text.ts';
 import {
   differingRoots,
   verify,

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { standardYaml } from '../../config/compose.ts';
 import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
-import type { DaemonOptions } from '../../daemon/options.ts';
+import type { DaemonOptions } from '../../daemon/app/options.ts';
 
 /** An optional string. An empty string counts as absent. */
 const optionalText = z

@@ -12,9 +12,9 @@ import { unescape } from 'node:querystring';
 import { Command, InvalidArgumentError } from 'commander';
 import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
-import type { ExitCode } from '../../daemon/process/exit.ts';
-import type { FlagNames } from '../../daemon/process/flag-names.ts';
-import { DEFAULT_RETENTION, type DaemonOptions, type HostPort } from '../../daemon/options.ts';
+import type { ExitCode } from '../../base/exit.ts';
+import type { FlagNames } from '../../daemon/app/process/flag-names.ts';
+import { DEFAULT_RETENTION, type DaemonOptions, type HostPort } from '../../daemon/app/options.ts';
 import { journalRetentionFor, parseAddress, parseJoin } from '../shared/flag-values.ts';
 import {
   addAlertmanagerFlags,

@@ -10,7 +10,7 @@ import {
   type DaemonOptions,
   type HostPort,
   type Retention,
-} from '../../daemon/options.ts';
+} from '../../daemon/app/options.ts';
 import { envOption, toggleOption } from '../shared/environment.ts';
 import {
   durationFlag,

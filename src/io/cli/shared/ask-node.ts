@@ -1,7 +1,7 @@
 /** Sends one API request to a running node, and returns either the validated answer or an error with an exit code. */
 
 import type { z } from 'zod';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { call, errorText, type Call, type CallAnswer } from './client.ts';
 import type { Terminals } from './command-io.ts';
 import { askInTurn, urlOf, type NodeFlags } from './failover.ts';

@@ -4,7 +4,7 @@
  */
 
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { parseDuration } from '../../lib/time/durations.ts';
+import { parseDuration } from '../../base/lib/time/durations.ts';
 import { envOption } from './environment.ts';
 import type { NodeFlags } from './failover.ts';
 import { DELAY_MS_MAX, send, textOf } from './http-request.ts';

@@ -1,7 +1,7 @@
 /** What `dispatch.ts` passes to every subcommand: the output streams, and a callback for the exit code. */
 
 import type { Writable } from 'node:stream';
-import type { ExitCode } from '../../daemon/process/exit.ts';
+import type { ExitCode } from '../../base/exit.ts';
 import type { Checkpoint } from '../../replay/recording/checkpoints.ts';
 
 /** A stream that may be a terminal. */

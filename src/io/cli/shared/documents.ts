@@ -6,31 +6,31 @@
  */
 
 import { z } from 'zod';
-import { ackSchema } from '../../api/acks.ts';
-import { finalizedSchema } from '../../api/administration.ts';
-import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
-import { listedDefinitionSchema } from '../../api/definitions.ts';
-import { ownOverviewSchema } from '../../api/people/me.ts';
-import { receiverTestedSchema } from '../../api/receivers.ts';
-import { incidentSchema } from '../../api/incidents/incidents.ts';
-import { noiseRow } from '../../api/noise.ts';
-import { previewSchema } from '../../api/preview.ts';
-import { definitionChangeSchema, reportSchema } from '../../api/report.ts';
-import { reviewSchema } from '../../api/review/review.ts';
-import { messageSchema, pendingSchema } from '../../api/notifications.ts';
-import { calendarLinkSchema } from '../../api/calendar-links.ts';
-import { signedInUserSchema } from '../../api/people/sessions.ts';
-import { absenceSchema, onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
-import { memberSchema } from '../../api/status.ts';
-import { storiesSchema } from '../../api/stories.ts';
+import { ackSchema } from '../../service/api/acks.ts';
+import { finalizedSchema } from '../../service/api/administration.ts';
+import { alertSchema, silenceSchema } from '../../service/api/alertmanager.ts';
+import { listedDefinitionSchema } from '../../service/api/definitions.ts';
+import { ownOverviewSchema } from '../../service/api/people/me.ts';
+import { receiverTestedSchema } from '../../service/api/receivers.ts';
+import { incidentSchema } from '../../service/api/incidents.ts';
+import { noiseRow } from '../../service/api/noise.ts';
+import { previewSchema } from '../../service/api/preview.ts';
+import { definitionChangeSchema, reportSchema } from '../../service/api/report.ts';
+import { reviewSchema } from '../../service/api/review.ts';
+import { messageSchema, pendingSchema } from '../../service/api/notifications.ts';
+import { calendarLinkSchema } from '../../service/api/calendar-links.ts';
+import { signedInUserSchema } from '../../service/api/people/sessions.ts';
+import { absenceSchema, onCallNowSchema, shiftSchema } from '../../service/api/schedules.ts';
+import { memberSchema } from '../../service/api/status.ts';
+import { storiesSchema } from '../../service/api/stories.ts';
 import {
   againstSchema,
   commandsSchema,
   readingsSchema,
   replaySchema,
 } from '../history/replay-documents.ts';
-import { whatIfSchema } from '../../api/what-if.ts';
-import { optionalTime, time } from '../../api/common-schemas.ts';
+import { whatIfSchema } from '../../service/api/what-if.ts';
+import { optionalTime, time } from '../../service/api/common-schemas.ts';
 
 const damage = z
   .array(

@@ -5,10 +5,15 @@
 
 import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { firstInstantAtLocalTime } from '../../../projections/alerting/on-call/schedules/schedules.ts';
-import { DAY_MS } from '../../lib/time/durations.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
-import { assumptionAbout, isWeekday, localTimeOf, parseTime } from '../../lib/time/written-time.ts';
-import { instantsOf, localTimeIn, offsetAt, zoneNamed } from '../../lib/time/zone.ts';
+import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import {
+  assumptionAbout,
+  isWeekday,
+  localTimeOf,
+  parseTime,
+} from '../../base/lib/time/written-time.ts';
+import { instantsOf, localTimeIn, offsetAt, zoneNamed } from '../../base/lib/time/zone.ts';
 import { envOption } from './environment.ts';
 
 export interface ZoneFlag {

@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../../projections/state/store/collections.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 
 /** The pages of one snapshot that were lost to one cause. This is the shape used in JSON output. */
 export interface Damage {

@@ -12,13 +12,13 @@ import {
 import { isSameData } from '../../../log/codec.ts';
 import { rowAt } from '../../../projections/state/store/pages.ts';
 import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { isBackup, readBackup } from '../../disk/backup-format.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { isBackup, readBackup } from '../../storage/disk/backup-format.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf, worstOf } from '../history/replay-summary.ts';
-import type { Manifest } from '../../ports/snapshots.ts';
+import type { Manifest } from '../../base/ports/snapshots.ts';
 import { wrapLine } from '../shared/render-cells.ts';
 import { listLines, type Format } from '../shared/render-table.ts';
 import type { RowFilter } from './snapshot-filter.ts';

@@ -18,7 +18,7 @@ import { IndexPart, MatcherIndex } from '../../../projections/state/match/matche
 import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
 import { rowAt, rowsOf } from '../../../projections/state/store/pages.ts';
 import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
-import { shellQuoted } from '../../lib/text/text.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
 import {
   pagesOf,
   stateFrom,

@@ -1,9 +1,9 @@
 /** `tocsin snapshot ls` lists the snapshots with their sizes, and shows how many bytes each one added to the store. */
 
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import type { Manifest } from '../../ports/snapshots.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import type { Manifest } from '../../base/ports/snapshots.ts';
 import { bytesText, listLines, type Column, type Format } from '../shared/render-table.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';
 import type { ListRow } from '../shared/documents.ts';

@@ -11,9 +11,9 @@ import { rowAt } from '../../../projections/state/store/pages.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import type { State, TableName } from '../../../projections/state/tables.ts';
 import type { Names, TimeText } from '../../../projections/state/tables/layout.ts';
-import { headlineOf } from '../../lib/text/alert-title.ts';
-import { listText, oneLine } from '../../lib/text/message-words.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+import { headlineOf } from '../../base/lib/text/alert-title.ts';
+import { listText, oneLine } from '../../base/lib/text/message-words.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import { AlertNames } from '../../replay/report/alert-names.ts';
 import { mayBeTime } from './snapshot-change.ts';
 

@@ -5,7 +5,7 @@ import { entries, get } from '../../../projections/state/store/table.ts';
 import { TABLES, type State } from '../../../projections/state/tables.ts';
 import type { SectionRows } from '../../../projections/state/tables/layout.ts';
 import { sizesOf } from '../../../projections/state/tables/snapshot-pages.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type { StateNames } from './snapshot-names.ts';
 import { sectionLines } from './snapshot-tables.ts';
 

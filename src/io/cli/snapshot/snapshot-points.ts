@@ -5,9 +5,9 @@
 
 import { decodeBatch } from '../../../log/codec.ts';
 import { GAP_MS, leaderBegan } from '../../../projections/state/time/gaps.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { isBackup } from '../../disk/backup-format.ts';
-import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { isBackup } from '../../storage/disk/backup-format.ts';
+import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import { outageText } from '../../replay/reader/outages.ts';
 import { COMMANDS } from '../../replay/recording/fold.ts';
 import { openRecordingOrBackup } from '../../replay/recording/backup-recording.ts';

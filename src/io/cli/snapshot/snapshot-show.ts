@@ -7,10 +7,10 @@ import {
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf } from '../history/replay-summary.ts';
-import type { Manifest } from '../../ports/snapshots.ts';
+import type { Manifest } from '../../base/ports/snapshots.ts';
 import { wrapLine } from '../shared/render-cells.ts';
 import type { Format } from '../shared/render-table.ts';
 import { damageOf, type LostPage } from './snapshot-damage.ts';

@@ -5,7 +5,7 @@ import { pagesOf, sizesOf, tableOf } from '../../../projections/state/tables/sna
 import { TABLES, type State, type TableName } from '../../../projections/state/tables.ts';
 import type { SectionRows } from '../../../projections/state/tables/layout.ts';
 import type { ConfState } from '../../../raft/types.ts';
-import type { Manifest } from '../../ports/snapshots.ts';
+import type { Manifest } from '../../base/ports/snapshots.ts';
 import type { Damage } from './snapshot-damage.ts';
 import type { ShownRows } from './snapshot-filter.ts';
 import { bytesText, cellText, terminalLines, type Column } from '../shared/render-table.ts';

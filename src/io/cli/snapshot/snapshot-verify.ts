@@ -1,8 +1,8 @@
 /** `tocsin snapshot verify` reads every chunk of every snapshot, and reports the damaged chunks. */
 
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';
 import type { ListRow } from '../shared/documents.ts';

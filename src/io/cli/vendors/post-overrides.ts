@@ -3,20 +3,20 @@
  * second run changes nothing. It knows its own overrides by their author, and never changes any other override.
  */
 
-import { TOCSIN_API } from '../../api/operation.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
 import {
   addedOverrideSchema,
   onCallSchema,
   overrideIdSchema,
   type ListedOverride,
   type PostedOverride,
-} from '../../api/schedules.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import type { Override } from '../../importer/conversion.ts';
-import type { SavedOverrides } from '../../importer/source/saved-overrides.ts';
-import { printable } from '../../lib/text/characters.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
+} from '../../service/api/schedules.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import type { Override } from '../../tools/importer/conversion.ts';
+import type { SavedOverrides } from '../../tools/importer/source/saved-overrides.ts';
+import { printable } from '../../base/lib/text/characters.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';

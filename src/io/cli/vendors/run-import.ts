@@ -4,11 +4,11 @@ import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { problemText } from '../../config/problems.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { realClock } from '../../daemon/process/system-ports.ts';
-import { isProved, reportText } from '../../importer/report/report.ts';
-import { unfinishedAnswers } from '../../importer/source/answer-folders.ts';
-import { writePrivateFile } from '../../importer/source/files.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { realClock } from '../../daemon/app/process/system-ports.ts';
+import { isProved, reportText } from '../../tools/importer/report/report.ts';
+import { unfinishedAnswers } from '../../tools/importer/source/answer-folders.ts';
+import { writePrivateFile } from '../../tools/importer/source/files.ts';
 import {
   checkDefinitionsFile,
   checkSavedFolder,
@@ -17,22 +17,25 @@ import {
   REPORT_FILE,
   restrictToOwner,
   writeDefinitions,
-} from '../../importer/source/folder.ts';
-import { KeysFile } from '../../importer/source/keys.ts';
-import { fetchAnswers } from '../../importer/source/live.ts';
-import { NamesFile } from '../../importer/source/names.ts';
-import type { Timer } from '../../importer/source/pace.ts';
-import { readOverrides, saveOverrides } from '../../importer/source/saved-overrides.ts';
-import { readSaved } from '../../importer/source/saved.ts';
-import { apiUrlOf } from '../../importer/source/source.ts';
-import { ImportFailure, type Vendor } from '../../importer/vendor.ts';
-import { convert } from '../../importer/write/convert.ts';
-import { definitionsText } from '../../importer/write/file-text.ts';
-import { readPersonTemplate, type PersonTemplate } from '../../importer/write/person-template.ts';
-import { printable } from '../../lib/text/characters.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { shellQuoted } from '../../lib/text/text.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+} from '../../tools/importer/source/folder.ts';
+import { KeysFile } from '../../tools/importer/source/keys.ts';
+import { fetchAnswers } from '../../tools/importer/source/live.ts';
+import { NamesFile } from '../../tools/importer/source/names.ts';
+import type { Timer } from '../../tools/importer/source/pace.ts';
+import { readOverrides, saveOverrides } from '../../tools/importer/source/saved-overrides.ts';
+import { readSaved } from '../../tools/importer/source/saved.ts';
+import { apiUrlOf } from '../../tools/importer/source/source.ts';
+import { ImportFailure, type Vendor } from '../../tools/importer/vendor.ts';
+import { convert } from '../../tools/importer/write/convert.ts';
+import { definitionsText } from '../../tools/importer/write/file-text.ts';
+import {
+  readPersonTemplate,
+  type PersonTemplate,
+} from '../../tools/importer/write/person-template.ts';
+import { printable } from '../../base/lib/text/characters.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import { definitionsIn } from '../client/definition-file.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { readInput } from '../shared/json-file.ts';

@@ -11,14 +11,14 @@ import {
   withDifferences,
   type Difference,
 } from '../../config/config-difference.ts';
-import { isFields, type Fields } from '../../schema/tree.ts';
+import { isFields, type Fields } from '../../base/schema/tree.ts';
 import { readConfigFile } from '../../config/files/file.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { redactSecrets, SECRET } from '../../config/redact.ts';
 import { parseYaml } from '../../config/files/yaml.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { findCausingEdits, type Expected } from '../../replay/what-if/bisect/search.ts';

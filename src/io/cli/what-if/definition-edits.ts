@@ -12,7 +12,7 @@ import { comingOf, readDefinition } from '../../config/definitions/read.ts';
 import { withEdit, type Edit } from '../../config/edits.ts';
 import { parseYaml } from '../../config/files/yaml.ts';
 import { readConfig } from '../../config/read.ts';
-import { isFields, Scalar, type Value } from '../../schema/tree.ts';
+import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
 import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';

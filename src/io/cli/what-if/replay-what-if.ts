@@ -6,12 +6,12 @@
  * prints no result. The exit code is 0 only if the whole range is known and nothing would differ.
  */
 
-import type { WhatIfDocument } from '../../api/what-if.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { VERSION } from '../../daemon/version.ts';
+import type { WhatIfDocument } from '../../service/api/what-if.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { VERSION } from '../../base/version.ts';
 import { AlertFilter } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { lacksMemory } from '../../replay/what-if/results/deferrals.ts';
 import { documentOf } from '../../replay/what-if/document.ts';

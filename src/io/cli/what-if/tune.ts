@@ -7,9 +7,9 @@ import { Command, Option } from 'commander';
 import type { Condition } from '../../../commands/config/config.ts';
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import type { ListRow } from '../shared/documents.ts';
-import { durationText } from '../../lib/time/durations.ts';
-import { spanText } from '../../lib/time/time-text.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { spanText } from '../../base/lib/time/time-text.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { missingMsOf } from '../../replay/checks/breach-words.ts';
 import {
   allChecks,

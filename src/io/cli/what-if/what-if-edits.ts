@@ -3,7 +3,7 @@
 import { withLists } from '../../../projections/state/config/lists.ts';
 import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
 import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';

@@ -3,8 +3,8 @@
  * differ. A is the recorded history, and B is the simulated one.
  */
 
-import type { WhatIfDocument } from '../../api/what-if.ts';
-import { preciseSpanText, spanText, timeText, timeTextIn } from '../../lib/time/time-text.ts';
+import type { WhatIfDocument } from '../../service/api/what-if.ts';
+import { preciseSpanText, spanText, timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import {
   deferredSentence,
   deferredText,
@@ -22,8 +22,8 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import type { Span } from './what-if-run.ts';
-import { counted, withCommas } from '../../lib/text/counted.ts';
-import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
+import { counted, withCommas } from '../../base/lib/text/counted.ts';
+import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
 
 type Row = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];

@@ -1,9 +1,9 @@
 /** Runs one what-if over a range. `tocsin what-if`, `tocsin tune` and `tocsin bisect` share this code. */
 
 import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
-import type { Parsed } from '../../lib/parsed.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
+import type { Parsed } from '../../base/lib/parsed.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { touches } from '../../replay/recording/unknown.ts';

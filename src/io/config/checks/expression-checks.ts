@@ -12,8 +12,8 @@ import {
 import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { compileFormula, type Formula } from '../../../projections/sources/conditions/formula.ts';
-import { SECOND_MS } from '../../lib/time/durations.ts';
-import type { Path } from '../../schema/tree.ts';
+import { SECOND_MS } from '../../base/lib/time/durations.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfConditions } from '../warnings/conditions.ts';
 import type { GivenCheck } from './fields.ts';

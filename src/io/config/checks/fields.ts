@@ -7,8 +7,8 @@ import {
 } from '../../../commands/config/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { normalizeDots } from '../../../commands/input/series-path.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { parseDuration, YEAR_MS } from '../../lib/time/durations.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { parseDuration, YEAR_MS } from '../../base/lib/time/durations.ts';
 import {
   duration,
   fields,
@@ -21,8 +21,8 @@ import {
   number,
   pairs,
   text,
-} from '../../schema/fields.ts';
-import { jsonSchemaOf, matching, writtenAs } from '../../schema/json-schema.ts';
+} from '../../base/schema/fields.ts';
+import { jsonSchemaOf, matching, writtenAs } from '../../base/schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { childRoutes } from '../sections/routes.ts';
 import { teamKey } from '../sections/teams.ts';

@@ -15,7 +15,7 @@ import {
   type Fields,
   type Path,
   type Value,
-} from '../../schema/tree.ts';
+} from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import { fieldsOf, itemsOf } from '../sharding/written.ts';
 import { foreignSyntaxIn, hintForExclusion, hintForInput } from './graphite/hints.ts';

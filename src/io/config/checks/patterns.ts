@@ -8,7 +8,7 @@ import {
   parseGlob,
   type Glob,
 } from '../../../projections/state/match/glob.ts';
-import type { Path } from '../../schema/tree.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { DEFINITION_KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
-import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
+import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
 import { hasSecrets, isMasked } from './written.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';

@@ -15,7 +15,7 @@ import {
   referenceTestOf,
   usesOf,
 } from '../../../projections/admin/definitions/references.ts';
-import type { ReadPreviewed, WrittenPreview } from '../../ports/preview.ts';
+import type { ReadPreviewed, WrittenPreview } from '../../base/ports/preview.ts';
 import { pathText } from '../problems.ts';
 import {
   comingOf,

@@ -7,9 +7,9 @@
  */
 
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
-import { isObject } from '../../lib/text/json-values.ts';
-import { asObject } from '../../schema/fields.ts';
-import type { Path } from '../../schema/tree.ts';
+import { isObject } from '../../base/lib/text/json-values.ts';
+import { asObject } from '../../base/schema/fields.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import { hiddenValue, isMasked } from './written.ts';
 import { jsonOf } from '../files/json.ts';
 import { pathText } from '../problems.ts';

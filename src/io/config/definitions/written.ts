@@ -12,10 +12,10 @@ import {
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
 import { labelsFrom, labelsText } from '../../../commands/labels.ts';
-import { isObject } from '../../lib/text/json-values.ts';
-import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
-import { asObject } from '../../schema/fields.ts';
-import type { JsonSchema } from '../../schema/json-schema.ts';
+import { isObject } from '../../base/lib/text/json-values.ts';
+import type { WrittenDefinition, WrittenDefinitions } from '../../base/ports/definitions.ts';
+import { asObject } from '../../base/schema/fields.ts';
+import type { JsonSchema } from '../../base/schema/json-schema.ts';
 import {
   scalarText,
   isFields,
@@ -23,7 +23,7 @@ import {
   type Fields,
   type Path,
   type Value,
-} from '../../schema/tree.ts';
+} from '../../base/schema/tree.ts';
 import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
 import { formsBelow, formsOf, treeOf, typedValue } from './tree.ts';
 import { parseYaml } from '../files/yaml.ts';

@@ -5,8 +5,8 @@
 
 import { dirname } from 'node:path';
 import type { Config } from '../../../commands/config/config.ts';
-import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
-import { isFields, Scalar } from '../../schema/tree.ts';
+import { readSecretFile, UnusableSetting } from '../../base/lib/secret-files.ts';
+import { isFields, Scalar } from '../../base/schema/tree.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { KEYED_KINDS, Keys, type KeyedKind } from '../sections/keys.ts';

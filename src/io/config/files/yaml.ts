@@ -22,8 +22,8 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { composeYaml, DEPTH_MAX } from '../compose.ts';
-import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '../../lib/text/yaml-losses.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '../../base/lib/text/yaml-losses.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../../base/schema/tree.ts';
 import { strayCharacters } from './stray-characters.ts';
 
 /** A problem in the YAML text itself. `at` is an offset into the text. */

@@ -6,8 +6,14 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
-import { duration, goDuration } from '../../schema/fields.ts';
-import { scalarText, isFields, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import { duration, goDuration } from '../../base/schema/fields.ts';
+import {
+  scalarText,
+  isFields,
+  type Fields,
+  type Path,
+  type Value,
+} from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 const SPREAD = 'groups are spread over their interval';

@@ -14,10 +14,18 @@ import {
   type RuleGroup,
 } from '../../../commands/config/rule-groups.ts';
 import { alertsSeriesIn } from '../../../projections/views/prometheus/alerts-series.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { duration, fields, integer, maybe, name, text, textTree } from '../../schema/fields.ts';
-import { isFields, type Path, type Value } from '../../schema/tree.ts';
-import { ruleTextErrorOf } from '../../template/prometheus/rule-texts.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import {
+  duration,
+  fields,
+  integer,
+  maybe,
+  name,
+  text,
+  textTree,
+} from '../../base/schema/fields.ts';
+import { isFields, type Path, type Value } from '../../base/schema/tree.ts';
+import { ruleTextErrorOf } from '../../base/template/prometheus/rule-texts.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Problem } from '../problems.ts';
 import { Reader } from '../reader.ts';

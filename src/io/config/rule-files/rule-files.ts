@@ -11,7 +11,7 @@ import { fingerprint } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { RULE_GROUPS_MAX, type RuleGroup } from '../../../commands/config/rule-groups.ts';
 import { lacksRules } from '../../../projections/sources/prometheus/definitions.ts';
-import { isFields, Scalar, type Path } from '../../schema/tree.ts';
+import { isFields, Scalar, type Path } from '../../base/schema/tree.ts';
 import { BadPattern, matchingPaths, resolvePath } from '../files/file-glob.ts';
 import type { TextPosition } from '../files/yaml.ts';
 import { pathText, type Problem } from '../problems.ts';

@@ -13,9 +13,9 @@ import {
   FAILURES_ALERT_NAME,
   FAILURES_SERIES,
 } from '../../../projections/state/tables/failures.ts';
-import { MINUTE_MS } from '../../lib/time/durations.ts';
-import { duration, fields, maybe, name, text } from '../../schema/fields.ts';
-import { isFields, Scalar } from '../../schema/tree.ts';
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { duration, fields, maybe, name, text } from '../../base/schema/fields.ts';
+import { isFields, Scalar } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 

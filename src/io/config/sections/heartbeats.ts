@@ -14,12 +14,12 @@ import {
 } from '../../../commands/input/heartbeats.ts';
 import { annotationsFrom, fingerprint, labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { parseCron } from '../../lib/time/cron-expression.ts';
-import { parseDuration, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
-import { duration, fields, leaf, maybe, name, secret, text } from '../../schema/fields.ts';
-import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
-import type { Path } from '../../schema/tree.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { parseCron } from '../../base/lib/time/cron-expression.ts';
+import { parseDuration, SECOND_MS, YEAR_MS } from '../../base/lib/time/durations.ts';
+import { duration, fields, leaf, maybe, name, secret, text } from '../../base/schema/fields.ts';
+import { jsonSchemaOf, writtenAs } from '../../base/schema/json-schema.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfCron } from '../warnings/cron-lines.ts';

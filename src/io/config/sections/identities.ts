@@ -4,10 +4,10 @@
  */
 
 import type { Receiver } from '../../../commands/config/config.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { leaf, maybe } from '../../schema/fields.ts';
-import { matching } from '../../schema/json-schema.ts';
-import type { Fields, Path } from '../../schema/tree.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { leaf, maybe } from '../../base/schema/fields.ts';
+import { matching } from '../../base/schema/json-schema.ts';
+import type { Fields, Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 const EMAIL = /^[^\s@<>]{1,64}@[^\s@<>]{1,189}$/;

@@ -7,7 +7,7 @@
 
 import type { InhibitRule } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { fields, list, maybe, text, refuse } from '../../schema/fields.ts';
+import { fields, list, maybe, text, refuse } from '../../base/schema/fields.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { matchesAbsent, sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';

@@ -12,10 +12,19 @@ import {
 } from '../../../commands/input/intakes.ts';
 import { annotationsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good } from '../../lib/parsed.ts';
-import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
-import { fields, leaf, maybe, name, secret, templated, text, whole } from '../../schema/fields.ts';
-import type { Path } from '../../schema/tree.ts';
+import { bad, good } from '../../base/lib/parsed.ts';
+import { DAY_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
+import {
+  fields,
+  leaf,
+  maybe,
+  name,
+  secret,
+  templated,
+  text,
+  whole,
+} from '../../base/schema/fields.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { spanFrom } from './heartbeats.ts';

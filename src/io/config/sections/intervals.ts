@@ -8,9 +8,9 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import type { IntervalPart, TimeInterval } from '../../../commands/config/config.ts';
-import { WEEKDAYS } from '../../lib/time/weekdays.ts';
-import { fields, leaf, list, maybe, name, refuse } from '../../schema/fields.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { WEEKDAYS } from '../../base/lib/time/weekdays.ts';
+import { fields, leaf, list, maybe, name, refuse } from '../../base/schema/fields.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import type { Reader } from '../reader.ts';
 import { zoneField } from './location.ts';
 import { uniqueNames } from './names.ts';

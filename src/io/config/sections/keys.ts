@@ -7,9 +7,9 @@ import {
   type KindWith,
 } from '../../../commands/config/definitions.ts';
 import { KEY_LENGTH_MIN } from '../../../commands/input/heartbeats.ts';
-import { hashInStoredKey, keyHashOf } from '../../lib/key-hash.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import type { Path } from '../../schema/tree.ts';
+import { hashInStoredKey, keyHashOf } from '../../base/lib/key-hash.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 export type KeyedKind = KindWith<{ secrets: 'key' }>;

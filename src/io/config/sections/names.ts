@@ -10,7 +10,7 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
-import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
+import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
 import { missingName } from '../nearest.ts';
 import type { Reader } from '../reader.ts';
 

@@ -15,8 +15,8 @@ import {
   ROTATIONS_MAX,
   TURNS_MAX,
 } from '../../../commands/on-call/schedules.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { DAY_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import {
   duration,
   fields,
@@ -28,8 +28,8 @@ import {
   name,
   refuse,
   whole,
-} from '../../schema/fields.ts';
-import { matching, TEXT } from '../../schema/json-schema.ts';
+} from '../../base/schema/fields.ts';
+import { matching, TEXT } from '../../base/schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { zoneField } from './location.ts';
 import { teamKey } from './teams.ts';

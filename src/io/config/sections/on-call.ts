@@ -12,8 +12,8 @@ import {
   type Turn,
 } from '../../../commands/on-call/schedules.ts';
 import type { NoFields } from '../../../commands/schema.ts';
-import { maybe } from '../../schema/fields.ts';
-import type { Path, Value } from '../../schema/tree.ts';
+import { maybe } from '../../base/schema/fields.ts';
+import type { Path, Value } from '../../base/schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { SchedulePosition } from '../schedule-gaps.ts';

@@ -12,7 +12,7 @@ import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { groupBy } from '../../../projections/state/store/collections.ts';
-import type { Path, Value } from '../../schema/tree.ts';
+import type { Path, Value } from '../../base/schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { RouteTree } from './routes.ts';
 

@@ -12,11 +12,11 @@ import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../command
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import type { IntegrationSchema } from '../../notify/integration.ts';
-import { INTEGRATIONS } from '../../notify/registry.ts';
-import { asObject, fields, flag, list, maybe, name } from '../../schema/fields.ts';
-import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
-import { withProvider, withStoredNumbers } from '../../schema/providers.ts';
+import type { IntegrationSchema } from '../../connectors/notify/integration.ts';
+import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
+import { asObject, fields, flag, list, maybe, name } from '../../base/schema/fields.ts';
+import { jsonSchemaOf, writtenAs } from '../../base/schema/json-schema.ts';
+import { withProvider, withStoredNumbers } from '../../base/schema/providers.ts';
 import {
   isFields,
   Scalar,
@@ -24,9 +24,9 @@ import {
   type Fields,
   type Path,
   type Value,
-} from '../../schema/tree.ts';
+} from '../../base/schema/tree.ts';
 import type { GlobalConfig } from './global.ts';
-import { withFilesIn } from '../../schema/http-config.ts';
+import { withFilesIn } from '../../base/schema/http-config.ts';
 import { jsonOf } from '../files/json.ts';
 import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';

@@ -16,10 +16,10 @@ import {
   type Inherited,
   type OwnSettings,
 } from '../../../commands/config/route-inheritance.ts';
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
-import { duration, fields, flag, list, maybe, text } from '../../schema/fields.ts';
-import { isFields, type Path, type Value } from '../../schema/tree.ts';
-import { writtenAs } from '../../schema/json-schema.ts';
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
+import { duration, fields, flag, list, maybe, text } from '../../base/schema/fields.ts';
+import { isFields, type Path, type Value } from '../../base/schema/tree.ts';
+import { writtenAs } from '../../base/schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import { ROUTE_HINT, type Reader } from '../reader.ts';

@@ -8,8 +8,8 @@ import {
   SUBSCRIPTION_NAME_MAX,
   type Subscription,
 } from '../../../commands/config/subscriptions.ts';
-import { fields, flag, maybe, name } from '../../schema/fields.ts';
-import type { Path } from '../../schema/tree.ts';
+import { fields, flag, maybe, name } from '../../base/schema/fields.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';

@@ -8,8 +8,8 @@ import {
   type Ownership,
 } from '../../../commands/config/teams.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { fields, list, maybe, name } from '../../schema/fields.ts';
-import { isFields, Scalar, scalarText, type Value } from '../../schema/tree.ts';
+import { fields, list, maybe, name } from '../../base/schema/fields.ts';
+import { isFields, Scalar, scalarText, type Value } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 

@@ -8,8 +8,8 @@
 
 import { writtenMatcher, type Matcher } from '../../../commands/matchers.ts';
 import { addToList } from '../../../projections/state/store/collections.ts';
-import { quoteMeta } from '../../lib/text/quote-meta.ts';
-import { scalarText, isFields, Scalar, type Fields } from '../../schema/tree.ts';
+import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
+import { scalarText, isFields, Scalar, type Fields } from '../../base/schema/tree.ts';
 import type { PlacedCheck } from './placement.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 

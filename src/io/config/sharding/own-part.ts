@@ -10,9 +10,9 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import { asObject, list, maybe, name } from '../../schema/fields.ts';
-import type { Fields, Value } from '../../schema/tree.ts';
-import { scalarText } from '../../schema/tree.ts';
+import { asObject, list, maybe, name } from '../../base/schema/fields.ts';
+import type { Fields, Value } from '../../base/schema/tree.ts';
+import { scalarText } from '../../base/schema/tree.ts';
 import { yamlText } from '../definitions/yaml-text.ts';
 import { didYouMean } from '../nearest.ts';
 import type { Problem } from '../problems.ts';

@@ -12,7 +12,7 @@
 import type { Monitor } from '../../../commands/config/config.ts';
 import { pathOf } from '../../../projections/sources/conditions/check-placement.ts';
 import { FAILURES_SERIES } from '../../../projections/state/tables/failures.ts';
-import { scalarText, isFields, type Fields } from '../../schema/tree.ts';
+import { scalarText, isFields, type Fields } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import { ProducedPaths } from './series-paths.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';

@@ -1,7 +1,7 @@
 /** Warns of cron expressions that are valid but are commonly misunderstood. */
 
-import type { CronExpression } from '../../lib/time/cron-expression.ts';
-import type { Path } from '../../schema/tree.ts';
+import type { CronExpression } from '../../base/lib/time/cron-expression.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): void {

@@ -11,7 +11,7 @@ import { labelsText } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { exampleAlert } from '../../../projections/state/match/example-alerts.ts';
 import { routesOf, routingOf } from '../../../projections/state/match/routing.ts';
-import type { Path } from '../../schema/tree.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';

@@ -13,7 +13,7 @@ import {
   policiesOfCriticalAlert,
 } from '../../../projections/alerting/on-call/directory.ts';
 import { serves } from '../../../projections/alerting/on-call/urgency.ts';
-import type { Path } from '../../schema/tree.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';

@@ -3,9 +3,9 @@
 import type { Monitor } from '../../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import type { Formula } from '../../../projections/sources/conditions/formula.ts';
-import { durationText } from '../../lib/time/durations.ts';
-import { fromMsOf, spanMsOf, withGraphiteMinutes } from '../../lib/time/graphite-spans.ts';
-import type { Path } from '../../schema/tree.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { fromMsOf, spanMsOf, withGraphiteMinutes } from '../../base/lib/time/graphite-spans.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import { parseTarget, type Target } from '../checks/graphite/target.ts';
 import type { Reader } from '../reader.ts';
 import { ProducedPaths } from '../sharding/series-paths.ts';

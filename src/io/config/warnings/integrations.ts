@@ -4,9 +4,9 @@
  */
 
 import { phoneNumber } from '../../../projections/alerting/reload/phone-number.ts';
-import { lengthProblem } from '../../lib/text/pasted-number.ts';
-import { NUMBER_KEYS } from '../../schema/providers.ts';
-import { scalarText, isFields, type Path, type Value } from '../../schema/tree.ts';
+import { lengthProblem } from '../../base/lib/text/pasted-number.ts';
+import { NUMBER_KEYS } from '../../base/schema/providers.ts';
+import { scalarText, isFields, type Path, type Value } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 /** Records the warnings for one integration. `item` must be a valid item of `<type>_configs`. */

@@ -8,7 +8,7 @@ import type { Integration, Receiver } from '../../../commands/config/config.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { matches } from '../../../projections/state/match/matching.ts';
 import { destinationOf } from '../../../projections/alerting/reload/destinations.ts';
-import type { Path } from '../../schema/tree.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 type Placed = ReadonlyMap<Receiver, Path>;

@@ -17,8 +17,8 @@ import {
   type Rotation,
 } from '../../../commands/on-call/schedules.ts';
 import { partsOf } from '../../../projections/alerting/on-call/schedules/shifts.ts';
-import { durationText, HOUR_MS, YEAR_MS } from '../../lib/time/durations.ts';
-import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
+import { durationText, HOUR_MS, YEAR_MS } from '../../base/lib/time/durations.ts';
+import { localTimeIn, offsetAt } from '../../base/lib/time/zone.ts';
 import type { Problem } from '../problems.ts';
 import type { SchedulePosition } from '../schedule-gaps.ts';
 

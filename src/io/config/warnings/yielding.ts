@@ -15,7 +15,7 @@ import { exampleAlert } from '../../../projections/state/match/example-alerts.ts
 import { configOf, routingOf, type RouteNode } from '../../../projections/state/match/routing.ts';
 import { FINALIZE_COMMAND, hasRule } from '../../../projections/state/rules.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { listText } from '../../lib/text/message-words.ts';
+import { listText } from '../../base/lib/text/message-words.ts';
 
 /** The most subscriptions that are compared with the saved subscription. */
 const EXAMINED_MAX = 50;

@@ -2,8 +2,8 @@
 
 import type { Condition } from '../../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import { numbersIn, numberText } from '../../lib/text/evaluation-text.ts';
-import { durationText } from '../../lib/time/durations.ts';
+import { numbersIn, numberText } from '../../base/lib/text/evaluation-text.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
 import {
   isPlain,
   type CheckOfAlert,

@@ -10,7 +10,7 @@ import { seriesGenerationOf } from '../../../projections/sources/series/series-i
 import type { State } from '../../../projections/state/state.ts';
 import { rowAt } from '../../../projections/state/store/pages.ts';
 import type { TableName } from '../../../projections/state/tables.ts';
-import { PageHashes } from '../../snapshots/root.ts';
+import { PageHashes } from '../../storage/snapshots/root.ts';
 import { Fold } from '../recording/fold.ts';
 import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
 

@@ -8,7 +8,7 @@ import type { Command, CommandKind } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
-import { timeOrNull } from '../../lib/time/time-text.ts';
+import { timeOrNull } from '../../base/lib/time/time-text.ts';
 import { redactDetail } from '../export/redact/results.ts';
 
 /** The shown fields of a command, as JSON. */

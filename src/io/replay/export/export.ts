@@ -10,7 +10,7 @@ import type { LogEntry } from '../../../log/entry.ts';
 import { GENESIS } from '../../../log/entry.ts';
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { PageHashes, rootOf } from '../../snapshots/root.ts';
+import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { COMMANDS, Fold } from '../recording/fold.ts';
 import { leaderAt } from '../recording/leader-at.ts';

@@ -8,7 +8,7 @@ import { DIP_MS_MAX, dipEndOf } from '../../../projections/alerting/on-call/dips
 import type { Alert, AlertingState } from '../../../projections/state/state.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { hasTemplates } from '../../../projections/state/tables/alerts.ts';
-import { DAY_MS } from '../../lib/time/durations.ts';
+import { DAY_MS } from '../../base/lib/time/durations.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';

@@ -11,7 +11,7 @@ import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { Steps } from '../../../projections/state/store/steps.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
-import { HOUR_MS } from '../../lib/time/durations.ts';
+import { HOUR_MS } from '../../base/lib/time/durations.ts';
 import { WAITING_ROWS_MAX, type WaitingRows } from './waiting.ts';
 
 /** The most breaches that are recorded in one period of log time. It bounds the processor time that a flood takes. */

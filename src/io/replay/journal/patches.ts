@@ -4,7 +4,7 @@
  */
 
 import type { Steps } from '../../../projections/state/store/steps.ts';
-import { isObject } from '../../lib/text/json-values.ts';
+import { isObject } from '../../base/lib/text/json-values.ts';
 import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export type Patch =

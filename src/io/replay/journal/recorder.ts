@@ -14,7 +14,7 @@ import type { State } from '../../../projections/state/state.ts';
 import { rowAt } from '../../../projections/state/store/pages.ts';
 import type { Steps } from '../../../projections/state/store/steps.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
-import { BLOCKING_REASONS } from '../../queries/why-not/blocker.ts';
+import { BLOCKING_REASONS } from '../../service/queries/why-not/blocker.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { Timeline } from '../timeline/timeline.ts';

@@ -8,7 +8,7 @@
 import path from 'node:path';
 import type { State } from '../../../projections/state/state.ts';
 import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { EncodedItem, EntryPosition, Reach } from './chunks.ts';
 import { FileWriter } from './file-writer.ts';
 import { bytesOfSections, JOURNAL_FOLDER, JOURNAL_FORMAT, listJournal } from './files.ts';

@@ -5,7 +5,7 @@ import type { Matcher } from '../../../commands/matchers.ts';
 import { matchesAll } from '../../../projections/state/match/matching.ts';
 import { ownerOf } from '../../../projections/state/match/routing.ts';
 import type { Alert } from '../../../projections/state/state.ts';
-import type { PreviewQuery } from '../../ports/preview.ts';
+import type { PreviewQuery } from '../../base/ports/preview.ts';
 
 /**
  * Returns the source matchers of each inhibit rule that may target an alert of the check. Labels that differ between

@@ -9,7 +9,7 @@
 import type { Command } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { NO_TIME, timeOrArrival } from '../../../commands/input/observe.ts';
-import { PREVIEW_LIMITS } from '../../ports/preview.ts';
+import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
 
 /** The kinds of recorded commands that a preview folds unchanged. */
 export const REPLAYED_KINDS: readonly Command['kind'][] = [

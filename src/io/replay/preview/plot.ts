@@ -12,8 +12,8 @@ import { globMatches } from '../../../projections/state/match/glob.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { runToCompletion } from '../../../projections/state/store/steps.ts';
-import type { PreviewPlot } from '../../api/preview.ts';
-import { PREVIEW_LIMITS } from '../../ports/preview.ts';
+import type { PreviewPlot } from '../../service/api/preview.ts';
+import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
 import type { Inputs } from './inputs.ts';
 import { PreviewRun, type PreviewRunOptions } from './preview-run.ts';
 

@@ -12,7 +12,7 @@ import { unpackTimes } from '../../../commands/input/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
 import { rowsOf } from '../../../projections/state/store/pages.ts';
-import type { PresentSeries, PreviewQuery } from '../../ports/preview.ts';
+import type { PresentSeries, PreviewQuery } from '../../base/ports/preview.ts';
 import { readEntry, type OtherCommands, type ReadingsHandler } from '../readings/entry-readings.ts';
 import type { Recording } from '../recording/recording.ts';
 import { snapshotTables } from '../recording/state-at.ts';

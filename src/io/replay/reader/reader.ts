@@ -8,7 +8,7 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
-import type { Outage } from '../../api/common-schemas.ts';
+import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import { damageOf, loadChunks, type DamagedFile, type JournalFile } from '../journal/files.ts';

@@ -8,8 +8,8 @@ import {
   offsetAfter,
   RECORDED_OFFSET_MS_MIN,
   type ClockRecord,
-} from '../../lib/time/clock-records.ts';
-import { DAY_MS } from '../../lib/time/durations.ts';
+} from '../../base/lib/time/clock-records.ts';
+import { DAY_MS } from '../../base/lib/time/durations.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import { JOURNAL_FOLDER, listJournal, loadChunks, type JournalFile } from '../journal/files.ts';
 import { recordsIn } from '../journal/records.ts';

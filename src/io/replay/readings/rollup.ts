@@ -5,8 +5,8 @@
  * for readings. A rollup holds nothing that the log does not, so a damaged rollup is simply rebuilt.
  */
 
-import { brotliCompressor } from '../../disk/compressor.ts';
-import { nodeDigest } from '../../disk/digest.ts';
+import { brotliCompressor } from '../../storage/disk/compressor.ts';
+import { nodeDigest } from '../../storage/disk/digest.ts';
 import type { MinuteColumns, Minutes } from './columns.ts';
 
 /** The number of series ids that are compressed and read together as one block. */

@@ -4,8 +4,8 @@
  */
 
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import { offsetAfter, SLEW_RATE, type ClockRecord } from '../../lib/time/clock-records.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { offsetAfter, SLEW_RATE, type ClockRecord } from '../../base/lib/time/clock-records.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Point } from './point.ts';
 
 /** A clock record that applies from the log time `from` until the next correction. */

@@ -11,7 +11,7 @@ import type { Define } from '../../../commands/config/definitions.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { fileCommandOf } from '../../../projections/state/config/lists.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { PageHashes } from '../../snapshots/root.ts';
+import { PageHashes } from '../../storage/snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { recordedState, type Recording } from './recording.ts';
 

@@ -142,7 +142,7 @@ export class Fold {
 }
 
 /**
- * The type of a log entry that holds commands. src/io/node/consensus/entries.ts assigns these numbers, which never
+ * The type of a log entry that holds commands. src/io/daemon/node/consensus/entries.ts assigns these numbers, which never
  * change.
  */
 export const COMMANDS = 1;

@@ -11,9 +11,9 @@ import type { ReadModules } from '../../../log/disk.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { chainAfter } from '../../../log/group.ts';
 import type { LogItem, LogRange } from '../../../log/read-log.ts';
-import { brotliCompressor } from '../../disk/compressor.ts';
-import { nodeDigest } from '../../disk/digest.ts';
-import { createReadOnlyDisk } from '../../disk/real-disk.ts';
+import { brotliCompressor } from '../../storage/disk/compressor.ts';
+import { nodeDigest } from '../../storage/disk/digest.ts';
+import { createReadOnlyDisk } from '../../storage/disk/real-disk.ts';
 
 /** The log of one member, with its copies of the older log. */
 export interface MemberLog {

@@ -4,7 +4,7 @@
  */
 
 import type { State } from '../../../projections/state/state.ts';
-import { PageHashes, rootOf } from '../../snapshots/root.ts';
+import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { Fold } from './fold.ts';
 import type { Recording } from './recording.ts';
 

@@ -17,8 +17,11 @@ import {
   type SegmentEntries,
 } from '../../../log/read-log.ts';
 import { sortSegments } from '../../../log/segment-file.ts';
-import type { ManifestHead } from '../../ports/snapshots.ts';
-import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
+import type { ManifestHead } from '../../base/ports/snapshots.ts';
+import {
+  openSnapshotsReadOnly,
+  type ReadOnlySnapshots,
+} from '../../storage/snapshots/read-only.ts';
 import { exportNoteIn, type ExportNote } from './export-note.ts';
 import { joinedManifests } from './joined-snapshots.ts';
 import { logIn, type MemberLog } from './joined-log.ts';

@@ -6,16 +6,16 @@
  * or repeated, a time of today that is still in the future, and a day that does not exist.
  */
 
-import { DAY_MS } from '../../lib/time/durations.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { offsetText, timeText } from '../../lib/time/time-text.ts';
+import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { offsetText, timeText } from '../../base/lib/time/time-text.ts';
 import {
   assumptionAbout,
   localTimeOf,
   parseTime,
   type CalendarTime,
-} from '../../lib/time/written-time.ts';
-import { instantsOf, offsetAt, startOfDay } from '../../lib/time/zone.ts';
+} from '../../base/lib/time/written-time.ts';
+import { instantsOf, offsetAt, startOfDay } from '../../base/lib/time/zone.ts';
 
 /** A log index or a time. Unlike a `WrittenPoint`, it needs no look-up in the log. */
 export type Point =

@@ -5,8 +5,8 @@
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import { COMMANDS } from './fold.ts';
 import type { Point, Range } from './point.ts';
 import type { Recording } from './recording.ts';

@@ -23,10 +23,13 @@ import { stateFrom, type StatePage } from '../../../projections/state/tables/sna
 import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { TableName } from '../../../projections/state/tables.ts';
-import { isBackup } from '../../disk/backup-format.ts';
-import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
-import type { PageHashes } from '../../snapshots/root.ts';
-import { headOf, type ManifestHead } from '../../ports/snapshots.ts';
+import { isBackup } from '../../storage/disk/backup-format.ts';
+import {
+  openSnapshotsReadOnly,
+  type ReadOnlySnapshots,
+} from '../../storage/snapshots/read-only.ts';
+import type { PageHashes } from '../../storage/snapshots/root.ts';
+import { headOf, type ManifestHead } from '../../base/ports/snapshots.ts';
 import type { Journal } from '../journal/files.ts';
 import { BelievedClock } from './believed-clock.ts';
 import { exportNoteIn, noteText } from './export-note.ts';

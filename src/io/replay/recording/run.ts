@@ -12,7 +12,7 @@ import type { LogItem } from '../../../log/read-log.ts';
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { Alert, State } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { PageHashes, rootOf } from '../../snapshots/root.ts';
+import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { Fold, type Folded, type FoldOptions, type Tally } from './fold.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { isAfter, isBefore, type Range } from './point.ts';

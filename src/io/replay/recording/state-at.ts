@@ -3,14 +3,14 @@
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { TableName } from '../../../projections/state/tables.ts';
-import type { View } from '../../ports/node.ts';
-import { PageHashes } from '../../snapshots/root.ts';
+import type { View } from '../../base/ports/node.ts';
+import { PageHashes } from '../../storage/snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { isBefore, type Point } from './point.ts';
 import { earliestKnown, entryUpTo } from './range.ts';
 import { recordedState, type ManifestHead, type Recording } from './recording.ts';
 import { Replay } from './run.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 
 export interface StateAt extends View {
   /** The SHA-256 root hash of the state, in hex. */

@@ -2,10 +2,10 @@
 
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { groupBy } from '../../../projections/state/store/collections.ts';
-import { placeLabels } from '../../lib/text/alert-places.ts';
-import { titleAmong } from '../../lib/text/alert-title.ts';
-import { countedWithCommas } from '../../lib/text/counted.ts';
-import { oneLine } from '../../lib/text/message-words.ts';
+import { placeLabels } from '../../base/lib/text/alert-places.ts';
+import { titleAmong } from '../../base/lib/text/alert-title.ts';
+import { countedWithCommas } from '../../base/lib/text/counted.ts';
+import { oneLine } from '../../base/lib/text/message-words.ts';
 
 /** Up to this many alerts of one name are listed individually. More are shown as a count. */
 const NAMED_MAX = 2;

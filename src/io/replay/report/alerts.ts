@@ -4,7 +4,7 @@ import { fingerprint, labelPairs, labelValue, type Labels } from '../../../comma
 import type { Alert } from '../../../projections/state/state.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import type { Moment } from '../reader/question.ts';
-import { headlineOf } from '../../lib/text/alert-title.ts';
+import { headlineOf } from '../../base/lib/text/alert-title.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type AlertEvent = Extract<

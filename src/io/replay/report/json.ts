@@ -5,7 +5,7 @@
 
 import { actorText } from '../../../commands/actor.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import { omissionsOf } from './omissions.ts';
 import type { Report } from './report.ts';
 

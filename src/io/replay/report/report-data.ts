@@ -16,7 +16,7 @@ import {
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
 import type { AppliedConfig, AlertingState } from '../../../projections/state/state.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
-import { MINUTE_MS } from '../../lib/time/durations.ts';
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';

@@ -7,9 +7,9 @@
 
 import { createTwoFilesPatch } from 'diff';
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import type { Outage } from '../../api/common-schemas.ts';
-import type { Stories } from '../../api/stories.ts';
-import { PageHashes, rootOf } from '../../snapshots/root.ts';
+import type { Outage } from '../../service/api/common-schemas.ts';
+import type { Stories } from '../../service/api/stories.ts';
+import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { AlertFilter } from '../timeline/alert-filter.ts';
 import { changesBetween } from '../timeline/configuration-changes.ts';
 import { leaderAt } from '../recording/leader-at.ts';

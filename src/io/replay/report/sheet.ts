@@ -2,10 +2,10 @@
 
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import { addToList } from '../../../projections/state/store/collections.ts';
-import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
-import { evaluationLines } from '../../lib/text/evaluation-text.ts';
-import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
-import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
+import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
+import { evaluationLines } from '../../base/lib/text/evaluation-text.ts';
+import { spanText, timeTextIn } from '../../base/lib/time/time-text.ts';
+import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
 import { withOutageInWords } from '../story/outage-lines.ts';
 import { needsCount } from '../story/story-text.ts';
 import { detailText, whoText } from '../timeline/timeline-event.ts';

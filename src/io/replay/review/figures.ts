@@ -10,13 +10,13 @@ import type {
   Review,
   ReviewPeriod,
   Totals,
-} from '../../api/review/review.ts';
+} from '../../service/api/review.ts';
 import type { answerOf } from '../incidents/incident.ts';
 import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import { interruptionsOf, type CountedPage, type Interruption } from './interruptions.ts';
 import { coveredMs, daysOf, within } from './periods.ts';
-import type { Outage } from '../../api/common-schemas.ts';
+import type { Outage } from '../../service/api/common-schemas.ts';
 
 export interface CountedIncident {
   readonly alertname: string;

@@ -9,7 +9,7 @@ import { teamOf } from '../../../projections/admin/definitions/teams.ts';
 import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { isSameList } from '../../../projections/state/store/collections.ts';
-import { teamOfPaged } from '../../queries/alerts/alert-teams.ts';
+import { teamOfPaged } from '../../service/queries/alerts/alert-teams.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { NameChanges } from '../shifts/name-changes.ts';
 import type { Period } from '../shifts/served-shifts.ts';

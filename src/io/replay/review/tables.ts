@@ -10,11 +10,11 @@ import type {
   Review,
   ReviewTable,
   Totals,
-} from '../../api/review/review.ts';
-import { csvHead, csvLine } from '../../lib/text/csv.ts';
-import { durationText, HOUR_MS, SECOND_MS } from '../../lib/time/durations.ts';
-import { spanText } from '../../lib/time/time-text.ts';
-import { WEEKDAYS } from '../../lib/time/weekdays.ts';
+} from '../../service/api/review.ts';
+import { csvHead, csvLine } from '../../base/lib/text/csv.ts';
+import { durationText, HOUR_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
+import { spanText } from '../../base/lib/time/time-text.ts';
+import { WEEKDAYS } from '../../base/lib/time/weekdays.ts';
 
 /** The cells of a table. The first row has the titles. */
 export type Cells = readonly (readonly string[])[];

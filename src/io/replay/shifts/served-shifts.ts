@@ -13,8 +13,8 @@ import {
   type Shift,
 } from '../../../projections/alerting/on-call/schedules/shifts.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { journalOf } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';

@@ -8,11 +8,11 @@ import { checkOfAlert, levelsOf } from '../../../projections/views/conditions/ch
 import { isShortOfRecover } from '../../../projections/state/match/checks.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import type { AlertLimit } from '../../../projections/state/transitions.ts';
-import { timeText } from '../../lib/time/time-text.ts';
-import { comparedValueText, thresholdText } from '../../queries/checks/formula-text.ts';
-import { unrecoveredIn } from '../../queries/wording/endings.ts';
-import { alertsText } from '../../queries/wording/names.ts';
-import { actionSentence, firedSentence, worded } from '../../queries/wording/sentences.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
+import { comparedValueText, thresholdText } from '../../service/queries/checks/formula-text.ts';
+import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
+import { alertsText } from '../../service/queries/wording/names.ts';
+import { actionSentence, firedSentence, worded } from '../../service/queries/wording/sentences.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { EDIT_KEY, type LineContent } from './story-lines.ts';
 import { causeText } from '../timeline/events/alerts.ts';

@@ -9,7 +9,7 @@ import { directoryOf } from '../../../projections/alerting/on-call/directory.ts'
 import { hasRule } from '../../../projections/state/rules.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { bySuffix } from '../../queries/wording/sentences.ts';
+import { bySuffix } from '../../service/queries/wording/sentences.ts';
 import { actorSuffix } from '../timeline/event-fields.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';

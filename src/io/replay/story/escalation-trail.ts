@@ -19,16 +19,16 @@ import {
 import { ackWords, escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { escalatesIn } from '../../../projections/alerting/on-call/directory.ts';
-import type { Blocker } from '../../queries/why-not/blocker.ts';
+import type { Blocker } from '../../service/queries/why-not/blocker.ts';
 import {
   reachedOf,
   unnamedBlocker,
   unreachedBlocker,
   type EscalationProgress,
   type Reached,
-} from '../../queries/why-not/unreached.ts';
-import { receiverOf, stepName } from '../../queries/wording/names.ts';
-import { ackEndSentence, noteWords, worded } from '../../queries/wording/sentences.ts';
+} from '../../service/queries/why-not/unreached.ts';
+import { receiverOf, stepName } from '../../service/queries/wording/names.ts';
+import { ackEndSentence, noteWords, worded } from '../../service/queries/wording/sentences.ts';
 import type { LineContent } from './story-lines.ts';
 
 export type OnCallEvent = EventOf<

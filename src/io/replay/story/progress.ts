@@ -12,25 +12,25 @@ import { isQuiet, isSilent } from '../../../projections/alerting/on-call/urgency
 import { isUnconfirmedAlert } from '../../../projections/alerting/notifications/followed.ts';
 import type { Alert, AlertingState, Notification } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { counted } from '../../lib/text/counted.ts';
-import { firstObstacleWords } from '../../lib/text/obstacle-text.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { firstObstacleWords } from '../../base/lib/text/obstacle-text.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
-import { BLOCKING_REASONS, withheldBlocker } from '../../queries/why-not/blocker.ts';
-import type { Unrecovered } from '../../api/stories.ts';
-import { reasonWithoutRecovery, unrecoveredIn } from '../../queries/wording/endings.ts';
+import { BLOCKING_REASONS, withheldBlocker } from '../../service/queries/why-not/blocker.ts';
+import type { Unrecovered } from '../../service/api/stories.ts';
+import { reasonWithoutRecovery, unrecoveredIn } from '../../service/queries/wording/endings.ts';
 import {
   integrationName,
   readableReason,
   receiverOf,
   roundedSpan,
-} from '../../queries/wording/names.ts';
+} from '../../service/queries/wording/names.ts';
 import {
   deliverySentence,
   recipientWords,
   worded,
   type DeliveryKind,
   type Recipient,
-} from '../../queries/wording/sentences.ts';
+} from '../../service/queries/wording/sentences.ts';
 import type { StageClock } from './stage-clock.ts';
 import { UNSHOWN_KEY, type Line, type LineContent, type StoryLines } from './story-lines.ts';
 

@@ -15,7 +15,7 @@ import type { AlertingState } from '../../../projections/state/state.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { HistoryEntry } from '../reader/question.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
-import { integrationName, receiverOf } from '../../queries/wording/names.ts';
+import { integrationName, receiverOf } from '../../service/queries/wording/names.ts';
 import type { Progress } from './progress.ts';
 import type { Line, LineContent } from './story-lines.ts';
 

@@ -5,7 +5,7 @@
  * flapping: routine episodes between the first and the last episode become one line, followed by their notifications.
  */
 
-import { roundedSpan } from '../../queries/wording/names.ts';
+import { roundedSpan } from '../../service/queries/wording/names.ts';
 import { mergeLines, type Mergeable } from './merged-lines.ts';
 
 /** The kinds of lines that change what the lines below them mean. */

@@ -1,6 +1,6 @@
 /** Measures how long an alert waits in each stage on its way to a receiver. The alert is in one stage at a time. */
 
-import type { Latency } from '../../api/stories.ts';
+import type { Latency } from '../../service/api/stories.ts';
 
 /** In the stage `group`, the alert fires and no notification has been decided. The alert may be muted meanwhile. */
 export type Stage = 'for' | 'deferred' | 'group' | 'routing' | 'queue' | 'receiver';

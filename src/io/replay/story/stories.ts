@@ -8,14 +8,14 @@ import type { AlertingState } from '../../../projections/state/state.ts';
 import { runToCompletion } from '../../../projections/state/store/steps.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
-import type { Stories, Story } from '../../api/stories.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
+import type { Stories, Story } from '../../service/api/stories.ts';
 import { openAlertKey } from '../../../projections/state/config/intakes.ts';
 import { breachEventOf } from '../journal/annexes.ts';
 import type { HistoryEntry, Moment } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import {
   definitionOf,
   detailText,

@@ -4,9 +4,9 @@
  * When there are {@link LINES_MAX} lines, lines that say the same are merged, which bounds the memory.
  */
 
-import type { StoryLine } from '../../api/stories.ts';
-import { timeText } from '../../lib/time/time-text.ts';
-import type { Blocker } from '../../queries/why-not/blocker.ts';
+import type { StoryLine } from '../../service/api/stories.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
+import type { Blocker } from '../../service/queries/why-not/blocker.ts';
 import { mergeLines } from './merged-lines.ts';
 import { foldLines, TURNS } from './shorten.ts';
 import type { Delay } from './stage-clock.ts';

@@ -13,9 +13,9 @@ import type { AlertingState } from '../../../projections/state/state.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { mutingIntervalsOf } from '../../../projections/alerting/suppressors/muting.ts';
 import { logTimeOf } from '../../../projections/state/time/client-time.ts';
-import { MINUTE_MS } from '../../lib/time/durations.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
-import { receiverOf } from '../../queries/wording/names.ts';
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { receiverOf } from '../../service/queries/wording/names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Span, StageClock } from './stage-clock.ts';
 

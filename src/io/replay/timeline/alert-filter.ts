@@ -10,7 +10,7 @@ import type { AlertingState } from '../../../projections/state/state.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
-import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { labelsInKey } from '../recording/recorded-lookup.ts';
 import type { SelectedAlerts } from './event-definition.ts';
 import { definitionOf, type TimelineEvent } from './timeline-event.ts';

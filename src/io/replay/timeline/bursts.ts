@@ -2,7 +2,7 @@
 
 import { INTAKE_ID_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelValue } from '../../../commands/labels.ts';
-import { MINUTE_MS } from '../../lib/time/durations.ts';
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { EventKind, TimelineEvent } from './timeline-event.ts';
 
 /** A burst is the same event for many alerts of one name, within this time. */

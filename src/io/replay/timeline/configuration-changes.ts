@@ -31,8 +31,8 @@ import { shardText } from '../../../projections/state/match/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state/state.ts';
 import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
-import { durationText } from '../../lib/time/durations.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import { conditionText } from '../checks/breach-words.ts';
 import { policyKeys, receiverKeys, scheduleKeys } from '../file-keys.ts';
 import {

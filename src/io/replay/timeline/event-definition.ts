@@ -12,7 +12,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
-import { alertName } from '../../queries/wording/names.ts';
+import { alertName } from '../../service/queries/wording/names.ts';
 import type { LineContent } from '../story/story-lines.ts';
 import { timeField } from './event-fields.ts';
 

@@ -11,7 +11,7 @@ import {
   type LocalTimeIn,
 } from '../../../projections/alerting/suppressors/muting.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { MINUTE_MS } from '../../lib/time/durations.ts';
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { Range } from '../recording/point.ts';
 import type { Replay } from '../recording/run.ts';
 import type { TimelineEvent } from './timeline-event.ts';

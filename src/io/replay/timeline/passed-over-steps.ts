@@ -18,7 +18,7 @@ import { overridesOf } from '../../../projections/alerting/on-call/schedules/ove
 import { serves } from '../../../projections/alerting/on-call/urgency.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Escalation } from '../../../projections/state/tables/groups.ts';
-import { stepName } from '../../queries/wording/names.ts';
+import { stepName } from '../../service/queries/wording/names.ts';
 import type { EntryContext } from './event-definition.ts';
 
 const namesField = z.array(z.string()).readonly();

@@ -3,18 +3,22 @@
 import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
-import { alertTitle } from '../../lib/text/alert-title.ts';
-import { numberText } from '../../lib/text/evaluation-text.ts';
-import { preciseSpanText } from '../../lib/time/time-text.ts';
-import { reasonWithoutRecovery, unrecoveredIn } from '../../queries/wording/endings.ts';
+import { alertTitle } from '../../base/lib/text/alert-title.ts';
+import { numberText } from '../../base/lib/text/evaluation-text.ts';
+import { preciseSpanText } from '../../base/lib/time/time-text.ts';
+import { reasonWithoutRecovery, unrecoveredIn } from '../../service/queries/wording/endings.ts';
 import {
   causeName,
   contextText,
   groupName,
   mutedPhrase,
   readableReason,
-} from '../../queries/wording/names.ts';
-import { deliverySentence, recipientWords, worded } from '../../queries/wording/sentences.ts';
+} from '../../service/queries/wording/names.ts';
+import {
+  deliverySentence,
+  recipientWords,
+  worded,
+} from '../../service/queries/wording/sentences.ts';
 import { OUTAGE_REASONS } from '../reader/outages.ts';
 import type { Replay } from '../recording/run.ts';
 import { firingLine, resolvedLine } from '../story/alert-lines.ts';

@@ -8,7 +8,7 @@
 import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { chainAfter } from '../../../log/group.ts';
-import { nodeDigest } from '../../disk/digest.ts';
+import { nodeDigest } from '../../storage/disk/digest.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 

@@ -14,7 +14,7 @@ import type { State } from '../../../projections/state/state.ts';
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Addition, Change, LogPosition } from './change.ts';
 import { defineInB, defineOf, editedDefinitions, type DefinitionEdit } from './definitions.ts';
 

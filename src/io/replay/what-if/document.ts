@@ -1,11 +1,11 @@
 /** Converts the result of a what-if to its JSON document. A is the record, and B is the fold with the change. */
 
-import type { WhatIfDocument } from '../../api/what-if.ts';
+import type { WhatIfDocument } from '../../service/api/what-if.ts';
 import { alertsOnlyIn } from '../messages/message.ts';
 import type { Outage } from './outcome-models.ts';
-import { alertName, contextText } from '../../queries/wording/names.ts';
-import { alertTexts } from '../../template/alert-texts.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { alertName, contextText } from '../../service/queries/wording/names.ts';
+import { alertTexts } from '../../base/template/alert-texts.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import { requestedChangeText, type RequestedChange } from './changes.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
 import { isCarried, nameOf, type WhatIfMessage } from './results/messages.ts';

@@ -8,7 +8,7 @@ import { allChecks, levelsOf } from '../../../projections/views/conditions/check
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import { ChangeRefused } from './changes.ts';
 import { CheckCounts } from './results/check-counts.ts';
 import { deferredSentence } from './results/deferrals.ts';

@@ -1,7 +1,7 @@
 /**
  * A leader in virtual time. Between two entries of its caller, it appends what the leader of a real cluster would append.
  *
- * Like a real node it calls `nextCommands`, and it keeps the order of `src/io/node`: deadlines, then decisions and
+ * Like a real node it calls `nextCommands`, and it keeps the order of `src/io/daemon/node`: deadlines, then decisions and
  * attempts, then the outcomes of attempts. A model says how receivers answer, and nothing is sent.
  *
  * The same log, calls and model always give the same entries. An entry that the caller appends at a given time comes
@@ -46,7 +46,7 @@ import {
   type Timers,
 } from '../../../projections/state/store/timers.ts';
 import { openAttempts } from '../../../projections/views/views.ts';
-import { nextCronTime } from '../../lib/time/cron.ts';
+import { nextCronTime } from '../../base/lib/time/cron.ts';
 import type { ModelledAttempt, Outcomes } from './outcome-models.ts';
 
 /** The log that the leader appends to, together with its folded state. */
@@ -111,7 +111,7 @@ const ENTRIES_MAX = 1_000_000;
 const ENTRIES_PER_INSTANT_MAX = 10_000;
 /**
  * While other attempts are in progress, an outcome waits this long to be batched with theirs, as in
- * `io/node/delivery/outcome-batch.ts`.
+ * `io/daemon/node/delivery/outcome-batch.ts`.
  */
 const OUTCOME_WAIT_MS = 20;
 const OUTCOMES_MAX = 128;

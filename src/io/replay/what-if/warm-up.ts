@@ -16,7 +16,7 @@ import { changedLists, fileCommandOf, withLists } from '../../../projections/sta
 import type { State } from '../../../projections/state/state.ts';
 import type { MergedConfig } from '../../../projections/state/tables/config.ts';
 import { indexRules } from '../../../projections/sources/prometheus/definitions.ts';
-import { PageHashes } from '../../snapshots/root.ts';
+import { PageHashes } from '../../storage/snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';
 import { definitionEdits, applyEdits, type RequestedChange } from './changes.ts';

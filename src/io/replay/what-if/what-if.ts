@@ -11,7 +11,7 @@ import type { Batch } from '../../../commands/command.ts';
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
-import { PageHashes, rootOf } from '../../snapshots/root.ts';
+import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { Span } from '../messages/message.ts';
 import type { Folded } from '../recording/fold.ts';
@@ -30,9 +30,9 @@ import {
   type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
-import { waitsUntil } from '../../queries/why-not/blocker.ts';
+import { waitsUntil } from '../../service/queries/why-not/blocker.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
-import { firstBlocker, type WhyNotQuery } from '../../queries/why-not/first-blocker.ts';
+import { firstBlocker, type WhyNotQuery } from '../../service/queries/why-not/first-blocker.ts';
 import type { QuietSeries } from './quiet-series/quiet-series.ts';
 import type { RecordedReceivers } from './receivers.ts';
 import { unrecordedRules } from './second-fold/evaluations.ts';

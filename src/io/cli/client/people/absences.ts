@@ -1,24 +1,24 @@
 /** `tocsin oncall away`, `absences` and `back` enter, list and end absences. `leave` replaces a person for good. */
 
 import { z } from 'zod';
-import { TOCSIN_API } from '../../../api/operation.ts';
+import { TOCSIN_API } from '../../../service/api/operation.ts';
 import {
   awaySchema,
   leaveSchema,
   type PostedAway,
   type ResultingCalendar,
-} from '../../../api/people/absences.ts';
+} from '../../../service/api/people/absences.ts';
 import {
   absenceSchema,
   onCallSchema,
   overrideIdSchema,
   type ListedAbsence,
   type OnCallAnswer,
-} from '../../../api/schedules.ts';
-import { EXIT } from '../../../daemon/process/exit.ts';
-import { counted } from '../../../lib/text/counted.ts';
-import { unknownName } from '../../../queries/on-call/schedules.ts';
-import { timeText, timeTextIn } from '../../../lib/time/time-text.ts';
+} from '../../../service/api/schedules.ts';
+import { EXIT } from '../../../base/exit.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { unknownName } from '../../../service/queries/on-call/schedules.ts';
+import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
 import type { Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';

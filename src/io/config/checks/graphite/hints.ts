@@ -9,7 +9,7 @@
 import { INPUTS_MAX } from '../../../../commands/config/expression-checks.ts';
 import { compileFormula } from '../../../../projections/sources/conditions/formula.ts';
 import { globProblem } from '../../../../projections/state/match/glob.ts';
-import { scalarText, isFields, type Fields } from '../../../schema/tree.ts';
+import { scalarText, isFields, type Fields } from '../../../base/schema/tree.ts';
 import { ProducedPaths } from '../../sharding/series-paths.ts';
 import { itemsOf, patternsOf } from '../../sharding/written.ts';
 import { asOperand, expressionOf, type Translating } from './functions.ts';

@@ -20,7 +20,7 @@ import {
 } from '../../../../projections/sources/conditions/input-patterns.ts';
 import { globMatches, parseGlob } from '../../../../projections/state/match/glob.ts';
 import { matches } from '../../../../projections/state/match/matching.ts';
-import { quoteMeta } from '../../../lib/text/quote-meta.ts';
+import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import { FAILURES, type Pseudonyms } from './pseudonyms.ts';
 import { NotExported } from '../not-exported.ts';
 

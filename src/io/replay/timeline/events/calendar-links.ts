@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import type { Actor } from '../../../../commands/actor.ts';
 import type { CalendarLink } from '../../../../projections/state/tables/on-call/calendar-links.ts';
-import { authorName, bySuffix } from '../../../queries/wording/sentences.ts';
+import { authorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 

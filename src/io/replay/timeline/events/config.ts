@@ -15,11 +15,11 @@ import type { Renames } from '../../../../projections/alerting/reload/pairing.ts
 import { pairingSince } from '../../../../projections/alerting/reload/renames.ts';
 import { runToCompletion, type Steps } from '../../../../projections/state/store/steps.ts';
 import { routeCount } from '../../../../projections/state/tables/config.ts';
-import { counted } from '../../../lib/text/counted.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
 import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { definitionIn } from '../../recording/definitions.ts';
 import { changesInSteps, definitionChanges } from '../configuration-changes.ts';
-import { actorName, bySuffix } from '../../../queries/wording/sentences.ts';
+import { actorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 

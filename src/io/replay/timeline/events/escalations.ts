@@ -5,9 +5,9 @@ import type { EscalationChange } from '../../../../commands/notifications/decisi
 import { get } from '../../../../projections/state/store/table.ts';
 import type { Pause } from '../../../../projections/state/tables/groups.ts';
 import type { EscalationEndCause } from '../../../../projections/state/transitions.ts';
-import { timeText } from '../../../lib/time/time-text.ts';
-import { isPartOfRise } from '../../../queries/why-not/replacement.ts';
-import { groupName, receiverOf, stepName } from '../../../queries/wording/names.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import { isPartOfRise } from '../../../service/queries/why-not/replacement.ts';
+import { groupName, receiverOf, stepName } from '../../../service/queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 import {

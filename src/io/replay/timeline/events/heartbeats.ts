@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { lastCharacters, PING_SIGNALS } from '../../../../commands/input/heartbeats.ts';
-import { durationText } from '../../../lib/time/durations.ts';
-import { timeText } from '../../../lib/time/time-text.ts';
+import { durationText } from '../../../base/lib/time/durations.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 

@@ -10,7 +10,7 @@ import {
 import type { Labels } from '../../../../commands/labels.ts';
 import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
 import { INTAKE_EFFECTS } from '../../../../projections/state/tables/intakes.ts';
-import { effectText } from '../../../queries/explain/intakes.ts';
+import { effectText } from '../../../service/queries/explain/intakes.ts';
 import { defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
 

@@ -17,17 +17,20 @@ import { keyOf } from '../../../../projections/alerting/notifications/uncertain-
 import type { Notification, State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/state/transitions.ts';
-import { counted } from '../../../lib/text/counted.ts';
-import { failureReason } from '../../../lib/text/failure-text.ts';
-import { timeText } from '../../../lib/time/time-text.ts';
-import { reasonWithoutRecovery, unrecoveredAmong } from '../../../queries/wording/endings.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { failureReason } from '../../../base/lib/text/failure-text.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import {
+  reasonWithoutRecovery,
+  unrecoveredAmong,
+} from '../../../service/queries/wording/endings.ts';
 import {
   contextText,
   groupName,
   mutedPhrase,
   readableReason,
   viaText,
-} from '../../../queries/wording/names.ts';
+} from '../../../service/queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 

@@ -7,7 +7,7 @@ import type {
   AckEndCause,
   ReassignmentEndCause,
 } from '../../../../projections/state/transitions.ts';
-import { alertName } from '../../../queries/wording/names.ts';
+import { alertName } from '../../../service/queries/wording/names.ts';
 import {
   ackEndSentence,
   ackSentence,
@@ -18,7 +18,7 @@ import {
   reassignedSentence,
   worded,
   type Authored,
-} from '../../../queries/wording/sentences.ts';
+} from '../../../service/queries/wording/sentences.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 import { channelSuffix, type Actor } from '../../../../commands/actor.ts';

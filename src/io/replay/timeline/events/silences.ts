@@ -4,9 +4,9 @@ import { z } from 'zod';
 import type { Actor } from '../../../../commands/actor.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import { timeText } from '../../../lib/time/time-text.ts';
-import { silenceName } from '../../../queries/wording/names.ts';
-import { actorName, silenceSentence, worded } from '../../../queries/wording/sentences.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import { silenceName } from '../../../service/queries/wording/names.ts';
+import { actorName, silenceSentence, worded } from '../../../service/queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix, openEnum, timeField } from '../event-fields.ts';
 

@@ -15,11 +15,16 @@ import {
   type Pair,
   type PairingRules,
 } from '../../messages/pairing.ts';
-import { blockerText, STAGES, waitsUntil, type Blocker } from '../../../queries/why-not/blocker.ts';
+import {
+  blockerText,
+  STAGES,
+  waitsUntil,
+  type Blocker,
+} from '../../../service/queries/why-not/blocker.ts';
 import type { Episode } from './episodes.ts';
 import { isTo, nameOf, type WhatIfMessage } from './messages.ts';
 import { isPage, type Sides } from './people.ts';
-import { counted } from '../../../lib/text/counted.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
 
 export type DifferenceKind =
   | 'only A'

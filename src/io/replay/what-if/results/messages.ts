@@ -11,10 +11,10 @@ import { labelsText, labelValue, type Labels } from '../../../../commands/labels
 import type { Notification, NotifiedAlert, State } from '../../../../projections/state/state.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
-import { withCommas } from '../../../lib/text/counted.ts';
+import { withCommas } from '../../../base/lib/text/counted.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
-import type { BlockedAlert } from '../../../queries/why-not/first-blocker.ts';
-import { unrecoveredAmong } from '../../../queries/wording/endings.ts';
+import type { BlockedAlert } from '../../../service/queries/why-not/first-blocker.ts';
+import { unrecoveredAmong } from '../../../service/queries/wording/endings.ts';
 import type { Episode, Episodes } from './episodes.ts';
 
 export interface WhatIfMessage extends Delivery {

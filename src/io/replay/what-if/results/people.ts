@@ -2,7 +2,7 @@
 
 import type { Config } from '../../../../commands/config/config.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { WhatIfDocument } from '../../../api/what-if.ts';
+import type { WhatIfDocument } from '../../../service/api/what-if.ts';
 import { isNight, zoneOfPerson } from '../../messages/nights.ts';
 import { isPageOf } from '../../messages/pages.ts';
 import type { WhatIfMessage } from './messages.ts';

@@ -1,0 +1,94 @@
+/** Declares the description of a form, which is derived from the configuration's schemas for the web interface. */
+
+import { DEFINITION_KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
+
+/** Checks have an editor of their own, and monitors are edited as text. */
+export const FORM_KINDS = DEFINITION_KINDS.filter(
+  (kind) => kind !== 'checks' && kind !== 'monitors',
+);
+
+export type FormKind = (typeof FORM_KINDS)[number];
+
+/** For each kind of channel, its provider in the section `global`, or null if `global` has no such provider. */
+export interface Providers {
+  readonly sms: AnswerProvider | null;
+  readonly call: AnswerProvider | null;
+  readonly pushover: AnswerProvider | null;
+  readonly ntfy: { readonly url: string } | null;
+  /** Present only if `global` has the token of a bot. */
+  readonly telegram?: AnswerProvider;
+}
+
+interface AnswerProvider {
+  /** Whether the provider's settings allow a channel to have `interactive: true`. */
+  readonly takesAnswers: boolean;
+}
+
+export const NO_PROVIDERS: Providers = { sms: null, call: null, pushover: null, ntfy: null };
+
+/** A value of the type `yaml` has no input field, and can be edited only as text. */
+export const FIELD_TYPES = [
+  'text',
+  'duration',
+  'number',
+  'flag',
+  'choice',
+  'name',
+  'zone',
+  'local-time',
+  'routes',
+  'matchers',
+  'list',
+  'map',
+  'group',
+  'yaml',
+] as const;
+
+/** One field of a form. A whole form is a field of the type `group`. */
+export interface FormField {
+  readonly type: (typeof FIELD_TYPES)[number];
+  /** The key of the field in its group. Absent for a whole form, and for the item of a list or map. */
+  readonly key?: string;
+  readonly title?: string;
+  readonly help?: string;
+  /** An example, or the default. */
+  readonly placeholder?: string;
+  /** The value with which the field starts in a new item. */
+  readonly proposal?: unknown;
+  /** Whether the field is shown at once. The other fields are folded away. */
+  readonly isMain?: boolean;
+  readonly isRequired?: boolean;
+  readonly isSecret?: boolean;
+  readonly isMultiline?: boolean;
+  /** Whether the field is the list of the integrations of one type. */
+  readonly isChannel?: boolean;
+  /** Whether a random string is a good value. */
+  readonly canGenerate?: boolean;
+  /** Whether a list of names may stand in place of the name, as for a shared shift. */
+  readonly canShare?: boolean;
+  /** What one item of a list or map is called. */
+  readonly noun?: string;
+  /** The values of a choice. */
+  readonly options?: readonly string[];
+  /** The kinds of definitions that a name may refer to. */
+  readonly refersTo?: readonly DefinitionKind[];
+  /** Sets of keys of a group, of which only one set may be used. */
+  readonly variants?: readonly { readonly title: string; readonly keys: readonly string[] }[];
+  /** The field for each item of a list or map. */
+  readonly item?: FormField;
+  /** The fields of a group, in their order. */
+  readonly fields?: readonly FormField[];
+}
+
+type Wording = 'title' | 'help' | 'placeholder' | 'noun';
+type Behaviour = 'proposal' | 'options' | 'variants' | 'canGenerate' | 'isMultiline';
+
+/** What a form adds to the field that it derives from a key's schema. The hint of a list or map applies to its items too. */
+export interface Hint extends Pick<FormField, Wording | Behaviour> {
+  /** A type that is more specific than the type that the schema gives. */
+  readonly type?: 'zone' | 'local-time' | 'routes' | 'matchers';
+  /** If true, the field is folded away. Otherwise a key that its group lists in `keys` is shown at once. */
+  readonly isFolded?: boolean;
+  /** The hints for the keys of a group, in the order of their fields. A key with null has no field. */
+  readonly keys?: Readonly<Record<string, Hint | null>>;
+}

@@ -1,0 +1,22 @@
+/** Declares the principal: the user, client or node that asks for an action, or for a change of a definition. */
+
+import type { Actor } from '../../../commands/actor.ts';
+import type { Scope } from './sign-in.ts';
+
+export interface Principal {
+  /** What the audit trail records. It is undefined only for some answers, until an upgrade is finalized. */
+  readonly actor: Actor | undefined;
+  /** The name that other people see, as in "Acknowledged by ana". It is empty if the action needs no author. */
+  readonly author: string;
+  /** The person of the configuration whom the principal is known to be, or null. A name in a request proves nothing. */
+  readonly person: string | null;
+  readonly scopes: readonly Scope[];
+  /** The groups of a user who has signed in with the provider or through a proxy. */
+  readonly groups?: readonly string[] | undefined;
+  /** The teams that the web configuration file lists for the principal's token. */
+  readonly tokenTeams?: readonly string[] | undefined;
+}
+
+export function hasScope(scopes: readonly Scope[], needed: Scope): boolean {
+  return scopes.includes(needed) || scopes.includes('admin');
+}

@@ -1,0 +1,59 @@
+/**
+ * Reads the webhook of Alertmanager and of Grafana. Each item of `alerts` is one event.
+ *
+ * The outer `status` is ignored, because it can be `resolved` while an alert that the sender has left out still fires.
+ */
+
+import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
+import { isObject } from '../../base/lib/text/json-values.ts';
+import {
+  fieldsOf,
+  firstText,
+  textOf,
+  timeOf,
+  wordOf,
+  type Draft,
+  type Fields,
+  type Pair,
+} from './draft.ts';
+
+/** Whether the body has a list `alerts` of objects. An empty list counts too, and changes nothing. */
+export function hasAlertList({ alerts }: Fields): boolean {
+  return Array.isArray(alerts) && (alerts.length === 0 || alerts.some(isObject));
+}
+
+export function* readAlertmanager(body: Fields): Generator<Draft> {
+  const groupKey = textOf(body['groupKey']);
+  const incident = groupKey === '' ? undefined : fingerprint([groupKey]);
+  for (const item of body['alerts'] as readonly unknown[]) {
+    if (isObject(item)) yield readItem(item, incident);
+  }
+}
+
+function readItem(item: Fields, incident: string | undefined): Draft {
+  const own = fieldsOf(item['labels']);
+  const labels = Object.keys(own).map((name): Pair => [name, textOf(own[name])]);
+  const identity = labelsFrom(labels);
+  // A script may send items without labels. Each is then an incident of its own.
+  const hasLabels = identity.length > 0;
+  const id = hasLabels ? fingerprint(identity) : wordOf(item['fingerprint']);
+  if (wordOf(item['status']).toLowerCase() === 'resolved')
+    return { action: 'close', id, data: item, senderAt: timeOf(item['endsAt']) };
+  const annotations = fieldsOf(item['annotations']);
+  const { dashboardURL, generatorURL, panelURL, valueString } = item;
+  const { description, summary } = annotations;
+  const hasText = firstText(summary, description) !== '';
+  const name = [own['alertname'], own['instance']].map(wordOf).filter((part) => part !== '');
+  return {
+    action: 'trigger',
+    id,
+    data: item,
+    incident: hasLabels ? incident : undefined,
+    labels,
+    summary: hasText ? '' : firstText(annotations['message'], name.join(' on ')),
+    urls: [generatorURL, annotations['url'], panelURL, dashboardURL].map(wordOf),
+    // The texts come first, because the number of details is limited. Only Grafana sends the next three.
+    details: { summary, description, dashboardURL, panelURL, valueString, ...annotations },
+    senderAt: timeOf(item['startsAt']),
+  };
+}

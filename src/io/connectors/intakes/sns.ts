@@ -1,0 +1,130 @@
+/**
+ * Reads the messages of Amazon SNS, and CloudWatch's alarms in them.
+ *
+ * Tocsin fetches nothing. So it does not verify the signature, and a person must confirm a subscription.
+ */
+
+import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import {
+  fieldsOf,
+  firstText,
+  itemsOf,
+  textOf,
+  timeOf,
+  wordOf,
+  type Draft,
+  type Fields,
+  type Read,
+} from './draft.ts';
+import { parseJson } from './json.ts';
+
+const TYPES: readonly unknown[] = [
+  'Notification',
+  'SubscriptionConfirmation',
+  'UnsubscribeConfirmation',
+];
+
+/** The longest message that SNS delivers. A longer `Message` is not parsed, and counts as plain text. */
+const MESSAGE_LENGTH_MAX = 256 * 1024;
+
+/** Whether the body is a message of SNS. With raw message delivery, the body is the alarm itself. */
+export function isSns(body: Fields): boolean {
+  return isEnvelope(body) || isAlarm(body);
+}
+
+function isEnvelope(body: Fields): boolean {
+  return TYPES.includes(body['Type']) && ('Message' in body || 'SubscribeURL' in body);
+}
+
+/** Whether the body is SNS's notice that a subscription must be confirmed, or has ended. */
+export function isConfirmation(body: Fields): boolean {
+  return isEnvelope(body) && body['Type'] !== 'Notification';
+}
+
+/**
+ * Returns what templates see of a body. For a notification of SNS, these are the fields of the JSON in `Message`, beside
+ * SNS's own fields. So a template works with and without raw message delivery.
+ */
+export function unwrapped(body: Fields): Fields {
+  return body['Type'] === 'Notification' ? { ...parsedMessage(body['Message']), ...body } : body;
+}
+
+function isAlarm(fields: Fields): boolean {
+  return 'NewStateValue' in fields && firstText(fields['AlarmArn'], fields['AlarmName']) !== '';
+}
+
+export function readSns(body: Fields): Read {
+  if (isAlarm(body)) return readAlarm(body);
+  if (body['Type'] !== 'Notification') return [readConfirmation(body)];
+  const data = unwrapped(body);
+  if (isAlarm(data)) return readAlarm(data);
+  return [
+    {
+      action: 'trigger',
+      // SNS repeats a message with the same id, so a repeated message pages nobody.
+      id: wordOf(body['MessageId']),
+      data,
+      summary: wordOf(body['Subject']),
+      description: textOf(body['Message']),
+      source: textOf(body['TopicArn']),
+    },
+  ];
+}
+
+function parsedMessage(message: unknown): Fields {
+  if (typeof message !== 'string' || message.length > MESSAGE_LENGTH_MAX) return fieldsOf(message);
+  const parsed = runToCompletion(parseJson(Buffer.from(message)));
+  return parsed.ok ? fieldsOf(parsed.value) : {};
+}
+
+/** Reads a metric alarm, which has `Trigger`, or a composite alarm, which has `AlarmRule` and `TriggeringChildren`. */
+function readAlarm(alarm: Fields): Read {
+  const id = firstText(alarm['AlarmArn'], alarm['AlarmName']);
+  // SNS does not keep the order of messages. With this time, a late `OK` does not close a newer alarm.
+  // It also shows that an alarm has fired again after `INSUFFICIENT_DATA`.
+  const senderAt = timeOf(alarm['StateChangeTime']);
+  if (alarm['NewStateValue'] === 'OK') return [{ action: 'close', id, data: alarm, senderAt }];
+  if (alarm['NewStateValue'] === 'INSUFFICIENT_DATA') return [];
+  const { AWSAccountId, AlarmRule, Region, Trigger, TriggeringChildren } = alarm;
+  const paragraphs = [alarm['AlarmDescription'], alarm['NewStateReason']].map(wordOf);
+  const dimensions = itemsOf(fieldsOf(Trigger)['Dimensions']).map((each) =>
+    wordOf(fieldsOf(each)['value']),
+  );
+  return [
+    {
+      action: 'trigger',
+      id,
+      data: alarm,
+      summary: wordOf(alarm['AlarmName']),
+      description: paragraphs.filter((text) => text !== '').join('\n\n'),
+      source: textOf(alarm['TopicArn']),
+      // Messages show the detail `entity` as the place of the problem.
+      details: {
+        entity: dimensions.join(' '),
+        AWSAccountId,
+        AlarmRule,
+        Region,
+        Trigger,
+        TriggeringChildren,
+      },
+      senderAt,
+    },
+  ];
+}
+
+/** Opens an alert for both kinds of confirmation, because no alarm arrives until a person visits `SubscribeURL`. */
+function readConfirmation(body: Fields): Draft {
+  const topic = firstText(body['TopicArn'], 'an unknown topic');
+  const isNew = body['Type'] === 'SubscriptionConfirmation';
+  return {
+    action: 'trigger',
+    id: `${isNew ? 'subscribe' : 'unsubscribed'} ${topic}`,
+    data: body,
+    summary: isNew
+      ? `Confirm the Amazon SNS subscription to ${topic}`
+      : `The Amazon SNS subscription to ${topic} has ended`,
+    description: `No message of this topic arrives until somebody opens the link of this alert to ${isNew ? 'confirm' : 'restore'} the subscription. Close this alert afterwards.`,
+    source: textOf(body['TopicArn']),
+    urls: [wordOf(body['SubscribeURL'])],
+  };
+}

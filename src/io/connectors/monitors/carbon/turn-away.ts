@@ -1,0 +1,82 @@
+/**
+ * Turns carbon senders away while this node has no way to the log: it has no leader, was removed, or is a new member
+ * that is slow to catch up. A member also turns them away just before its removal.
+ *
+ * A relay knows only whether its connection works. If the node kept its TCP ports open, it would keep its share of the
+ * series, and their breaches would page nobody, although the other members work. UDP stays open, because a sender of
+ * datagrams would not notice a closed port.
+ */
+
+import { LogLimiter } from '../../../base/lib/log-limiter.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { LEADERLESS_MS, type Trouble, type TroubleKind } from '../../../base/ports/troubles.ts';
+import type { CarbonListener } from './carbon.ts';
+
+export interface TurnAwayModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly troubles: () => readonly Trouble[];
+  /** Whether this node has joined another member's cluster with an empty disk, and cannot evaluate readings yet. */
+  readonly isNewAndBehind: () => boolean;
+  /** Whether the leader has just recorded a request to remove this member. */
+  readonly isBeingRemoved: () => boolean;
+}
+
+/** With any other trouble the node still evaluates its readings. */
+const CLOSING_KINDS: ReadonlySet<TroubleKind> = new Set(['no-leader', 'removed']);
+
+/**
+ * The time between two looks at the troubles, for each state of the ports. Closed ports open quickly, because senders
+ * expect a ready node to listen. `unbound` means that a port could not be opened again.
+ */
+const LOOK_MS = { open: 250, closed: 20, unbound: 1_000 } as const;
+
+type PortsState = keyof typeof LOOK_MS;
+
+/** Closes and opens the TCP ports as the troubles change. Returns a function that ends this; call it before `stop`. */
+export function turnAwayInTrouble(
+  listener: Pick<CarbonListener, 'closeTcp' | 'reopenTcp'>,
+  { clock, isBeingRemoved, isNewAndBehind, logger, troubles }: TurnAwayModules,
+): () => Promise<void> {
+  const limiter = new LogLimiter({ clock, logger });
+  const startedAtMs = clock.monotonicMs();
+  const reasonToClose = (): string | null => {
+    const trouble = troubles().find(({ kind }) => CLOSING_KINDS.has(kind));
+    if (trouble !== undefined) return trouble.kind;
+    if (isBeingRemoved()) return 'removed';
+    // A large snapshot can take minutes to arrive. A breach that begins and ends meanwhile would page nobody.
+    const isOverdue = clock.monotonicMs() - startedAtMs >= LEADERLESS_MS;
+    return isOverdue && isNewAndBehind() ? 'catching-up' : null;
+  };
+  const follow = async (state: PortsState): Promise<PortsState> => {
+    const reason = reasonToClose();
+    if (reason !== null) {
+      if (state === 'closed') return state;
+      await listener.closeTcp();
+      logger.warn('carbon TCP ports closed, so that senders use other members', { reason });
+      return 'closed';
+    }
+    if (state === 'open') return state;
+    const problems = await listener.reopenTcp();
+    if (problems.length > 0) {
+      limiter.error('carbon TCP port stays closed; trying again every second', { problems });
+      return 'unbound';
+    }
+    logger.info('carbon TCP ports open again');
+    return 'open';
+  };
+  let following = Promise.resolve();
+  let cancel = (): void => undefined;
+  const lookLater = (state: PortsState): void => {
+    cancel = clock.after(LOOK_MS[state], () => {
+      following = follow(state).then(lookLater);
+    });
+  };
+  lookLater('open');
+  return async () => {
+    cancel();
+    // A change that is under way sets a new timer when it ends.
+    await following;
+    cancel();
+  };
+}

@@ -1,0 +1,380 @@
+/**
+ * Compares each answer of Graphite with the previous one. Returns the points that are new or have a changed value,
+ * oldest first, and reports each invalid point once.
+ *
+ * The time of a point is the start of its step, not the time of its last change. revised-points.ts handles a breach
+ * that only an older point shows.
+ *
+ * Series do not affect each other. Memory is bounded by the size of the answers, even if series come and go.
+ */
+
+import type { Condition } from '../../../../commands/config/config.ts';
+import type { DropReason } from '../ingest-counters.ts';
+import { lateBeforeSeconds } from '../../../base/lib/time/point-time.ts';
+import type { Fault, Reading } from '../polling.ts';
+import { READINGS_MAX } from '../reading-batch.ts';
+import { describe, type RawPoint, type Rendered, type RenderedSeries } from './rendered-json.ts';
+import {
+  mergePoints,
+  missedBreach,
+  packPoints,
+  revisionsOf,
+  type GoodPoint,
+  type PackedPoints,
+  type Revision,
+} from './revised-points.ts';
+import { monitorSeriesName } from '../series-name.ts';
+
+export interface NewestPointsOptions {
+  /** The name of the monitor's own series, `<name>.up`. A series from Graphite with this name is dropped. */
+  readonly ownName: string;
+  readonly intervalMs: number;
+  /**
+   * A point older than this is late. The limit is raised for a series with long steps, and for a long poll interval.
+   */
+  readonly lateAfterMs: number;
+  /** How far back each answer reaches, or 0 if that is unknown. */
+  readonly windowMs: number;
+  /** Whether a point is ignored until its step has ended. */
+  readonly skipsOpenStep: boolean;
+  /** Returns the conditions of the checks that watch a series. */
+  readonly conditionsOf: (series: string) => readonly Condition[];
+  /** The step to assume for a series with a single point, or 0 if that is unknown. */
+  readonly bucketMs: number;
+  /** Returns how much history a series needs at its first poll, to fill the windows of its checks. */
+  readonly pastMsOf: (series: string) => number;
+  /**
+   * Returns whether the cluster's reducer version logs the times of points. If not, a poll gives only one reading per
+   * series.
+   */
+  readonly logsTimes: () => boolean;
+}
+
+/** The maximum number of points that one poll reports. Each series gets an equal share. */
+const POINTS_PER_POLL_MAX = 200_000;
+
+export interface NewPoints {
+  readonly readings: readonly Reading[];
+  readonly faults: readonly Fault[];
+  /** The names of the series whose newest point is late. They exist, but get no reading. */
+  readonly mentions: readonly string[];
+  /** True if no series has any point with a value, whether new or already reported. */
+  readonly isEmpty: boolean;
+}
+
+/**
+ * What has been reported for one series name. `observed` is the time of its newest reported point, and `bad` is the
+ * time of its newest invalid point, both in epoch seconds.
+ */
+interface Seen {
+  observed: number;
+  /**
+   * The value that was reported last. NaN if an older point was evaluated in place of the newest, so that the newest is
+   * reported again.
+   */
+  value: number;
+  /** Points that are held until the next poll, because they would end a breach in the same poll that starts it. */
+  held: readonly GoodPoint[];
+  bad: number;
+  /** The time of the newest point that was dropped because another series has the same name. */
+  duplicate: number;
+}
+
+/** A series in the current answer. */
+interface Polled {
+  readonly name: string;
+  readonly rendered: RenderedSeries;
+  /** The points that have a valid value, oldest first. */
+  readonly points: readonly GoodPoint[];
+  readonly newest: GoodPoint;
+  /** The step of the series in milliseconds, or 0 if it has a single point. */
+  readonly step: number;
+}
+
+/** A series in the previous answer. */
+interface Earlier {
+  readonly points: PackedPoints;
+  /** The time of its last point in epoch seconds, whether or not that point has a value. */
+  readonly lastSeconds: number;
+}
+
+export class NewestPoints {
+  readonly #options: NewestPointsOptions;
+  readonly #seen = new Map<string, Seen>();
+  #earlier: ReadonlyMap<string, Earlier> = new Map();
+
+  constructor(options: NewestPointsOptions) {
+    this.#options = options;
+  }
+
+  take({ odd, series }: Rendered, nowMs: number): NewPoints {
+    const faults = new Faults();
+    for (const item of odd) faults.add('bad-point', item);
+    const readings: Reading[] = [];
+    const mentions: string[] = [];
+    const inAnswer = new Map<string, GoodPoint | null>([[this.#options.ownName, null]]);
+    const current = new Map<string, Earlier>();
+    const pointsMax = Math.min(READINGS_MAX, Math.ceil(POINTS_PER_POLL_MAX / series.length));
+    let isEmpty = true;
+    for (const rendered of series) {
+      const name = monitorSeriesName(rendered.target);
+      const seen = this.#seenOf(name ?? rendered.target.slice(0, BAD_NAME_LENGTH_MAX));
+      const step = stepMs(rendered);
+      const before = this.#options.skipsOpenStep ? openFrom(rendered, step, nowMs) : Infinity;
+      const points = goodPoints(rendered, before, seen, faults);
+      const newest = points.at(-1);
+      if (name !== null && !inAnswer.has(name)) {
+        const lastSeconds = rendered.points.at(-1)?.seconds ?? NaN;
+        // If a lagging Graphite replica answered, keep the previous points. Otherwise they would look new again in the
+        // next answer.
+        const isBehind = (newest?.seconds ?? -Infinity) < seen.observed;
+        const known = isBehind ? this.#earlier.get(name) : undefined;
+        current.set(name, known ?? { points: packPoints(points), lastSeconds });
+      }
+      if (newest === undefined) continue;
+      isEmpty = false;
+      if (name === null) {
+        if (newest.seconds > seen.observed) faults.add('bad-name', rendered.target);
+        seen.observed = Math.max(seen.observed, newest.seconds);
+        continue;
+      }
+      const other = inAnswer.get(name);
+      if (other !== undefined) {
+        // Overlapping targets return one series twice, which is harmless.
+        const isSame = other?.value === newest.value && other.seconds === newest.seconds;
+        if (isSame || newest.seconds <= seen.duplicate) continue;
+        seen.duplicate = newest.seconds;
+        faults.add('duplicate-name', duplicateText(name, newest, other));
+        continue;
+      }
+      inAnswer.set(name, newest);
+      // An answer from a lagging Graphite replica has nothing new.
+      if (newest.seconds < seen.observed) continue;
+      const due = this.#duePoints({ name, rendered, points, newest, step }, seen, nowMs);
+      if (due === 'late') {
+        faults.add('late', `${name} ${newest.value} ${newest.seconds}`);
+        mentions.push(name);
+        continue;
+      }
+      for (const [i, { seconds, value }] of due.entries()) {
+        if (due.length - i <= pointsMax) readings.push([name, value, seconds]);
+        else faults.add('queue-full', `${name} has over ${pointsMax} new points in one poll`);
+      }
+    }
+    this.#earlier = current;
+    this.#forgetAllBut(series);
+    return { readings, mentions, faults: faults.all, isEmpty };
+  }
+
+  /**
+   * Returns the points of a series to report, oldest first, or `late` if its newest point is new but too old. Plain
+   * checks use the last returned point as the current value.
+   */
+  #duePoints(polled: Polled, seen: Seen, nowMs: number): readonly GoodPoint[] | 'late' {
+    const { name, newest, step } = polled;
+    const { held, observed, value } = seen;
+    const hasChanged = newest.seconds === observed && newest.value !== value;
+    const isNew = newest.seconds > observed || hasChanged;
+    [seen.observed, seen.value, seen.held] = [newest.seconds, newest.value, []];
+    const lateBefore = this.#lateBefore(step || this.#options.bucketMs, nowMs);
+    // A single point may be a long bucket with an old start time. As long as its value changes, it is still being
+    // filled, and so is not late.
+    const isFilling = step === 0 && hasChanged;
+    if (newest.seconds < lateBefore && !isFilling) return isNew ? 'late' : [];
+
+    const revisions = this.#revisions(polled, nowMs);
+    const recent = revisions?.filter(({ seconds }) => seconds >= lateBefore) ?? [];
+    const missed =
+      recent.length === 0
+        ? undefined
+        : missedBreach(recent, newest.value, this.#options.conditionsOf(name));
+    // Defer the newest point to the next poll. In the same poll, the alert would fire and resolve at one instant, and
+    // notify nobody.
+    if (missed !== undefined) seen.value = NaN;
+    if (!this.#options.logsTimes())
+      return missed === undefined ? (isNew ? [newest] : []) : [missed];
+
+    const older = revisions ?? this.#unseenPast(polled, observed);
+    if (older.length === 0 && held.length === 0) return isNew ? [newest] : [];
+    // After older points, report the newest point again. Otherwise an older point would count as the current value.
+    const due = mergePoints(held, older, [newest]);
+    if (missed === undefined) return due;
+    seen.held = due.filter(({ seconds }) => seconds > missed.seconds);
+    return due.filter(({ seconds }) => seconds <= missed.seconds);
+  }
+
+  /**
+   * Returns the unreported points before the newest one, for a series that cannot be compared with the previous answer.
+   * At the first poll, these are the points that the windows of checks need.
+   */
+  #unseenPast({ name, newest, points, step }: Polled, observed: number): readonly GoodPoint[] {
+    if (points.length === 1) return [];
+    let after = observed;
+    if (observed === -Infinity) {
+      const pastMs = this.#options.pastMsOf(name);
+      if (pastMs === 0) return [];
+      // Go back one extra step, so that the check can tell that its window is full.
+      after = newest.seconds - (pastMs + step) / 1_000;
+    }
+    return points.filter(({ seconds }) => seconds > after && seconds < newest.seconds);
+  }
+
+  /**
+   * Returns the points that differ from the previous answer, apart from the newest. Returns null if the two answers
+   * cannot be compared.
+   */
+  #revisions(
+    { name, newest, points, rendered }: Polled,
+    nowMs: number,
+  ): readonly Revision[] | null {
+    const earlier = this.#earlier.get(name);
+    if (earlier === undefined) return null;
+    const { points: all } = rendered;
+    const { windowMs } = this.#options;
+    // If Graphite aligns steps to the start of the requested range, the points have different times in each answer, and
+    // cannot be compared.
+    const { lastSeconds } = earlier;
+    const firstSeconds = all[0]?.seconds ?? NaN;
+    const isPast = lastSeconds < firstSeconds;
+    if (!isPast && !all.some(({ seconds }) => seconds === lastSeconds)) return null;
+    // The first bucket loses values as the requested range moves on, so its changes are ignored. The exception is a
+    // bucket that was the newest in the previous answer, and has just closed.
+    const isCut =
+      firstSeconds < (nowMs - windowMs) / 1_000 && firstSeconds !== earlier.points.at(-2);
+    const cutSeconds = isCut ? firstSeconds : NaN;
+    return revisionsOf(points, earlier.points).filter(
+      ({ seconds }) => seconds < newest.seconds && seconds !== cutSeconds,
+    );
+  }
+
+  /**
+   * Returns the time before which a point is late. The limit is at least three steps, so that a daily series is not
+   * late after an hour. It is also at least two poll intervals, so that a point is not late just because no poll
+   * fetched it sooner.
+   */
+  #lateBefore(step: number, nowMs: number): number {
+    const { intervalMs, lateAfterMs } = this.#options;
+    const limitMs = Math.max(lateAfterMs, 2 * intervalMs, 3 * step);
+    return lateBeforeSeconds(nowMs, limitMs);
+  }
+
+  #seenOf(key: string): Seen {
+    const entry = this.#seen.get(key);
+    if (entry !== undefined) return entry;
+    const seen = {
+      observed: -Infinity,
+      value: NaN,
+      held: [],
+      bad: -Infinity,
+      duplicate: -Infinity,
+    };
+    this.#seen.set(key, seen);
+    return seen;
+  }
+
+  /** Once too many names are remembered, forgets every name that is not in the current answer. */
+  #forgetAllBut(series: readonly RenderedSeries[]): void {
+    if (this.#seen.size <= NAMES_MAX) return;
+    const current = new Set(series.map(({ target }) => monitorSeriesName(target)));
+    for (const name of this.#seen.keys()) {
+      if (!current.has(name)) this.#seen.delete(name);
+    }
+  }
+}
+
+/** How much of an invalid name is remembered. The name itself may be as long as the whole answer. */
+const BAD_NAME_LENGTH_MAX = 256;
+
+/** The number of remembered names from which old ones are forgotten: ten times what one answer can hold. */
+const NAMES_MAX = 100_000;
+
+/**
+ * Returns the points with a valid value and a time earlier than `before`, oldest first. Adds each invalid point to
+ * `faults`, unless an earlier poll has counted it.
+ */
+function goodPoints(
+  rendered: RenderedSeries,
+  before: number,
+  seen: Seen,
+  faults: Faults,
+): GoodPoint[] {
+  const points: GoodPoint[] = [];
+  let newestBad = seen.bad;
+  for (const point of rendered.points) {
+    const { value, seconds } = point;
+    if (value === null || seconds >= before) continue;
+    const reason = faultOf(point);
+    if (reason === null) {
+      points.push(point as GoodPoint);
+      continue;
+    }
+    // A point without a valid time cannot be recognized in the next answer, so it is counted each time.
+    if (seconds <= seen.bad) continue;
+    if (seconds > newestBad) newestBad = seconds;
+    faults.add(reason, `${rendered.target} ${describe(value)} ${seconds}`);
+  }
+  seen.bad = newestBad;
+  return points.sort((a, b) => a.seconds - b.seconds);
+}
+
+/**
+ * Returns the time from which points belong to a step that has not ended, or Infinity if there is no such point.
+ *
+ * Graphite's last point is always the open step, even if its clock is slightly behind this node's. Other servers may
+ * end their answer with an old point, whose step has ended.
+ */
+function openFrom({ points }: RenderedSeries, step: number, nowMs: number): number {
+  const last = points.at(-1)?.seconds ?? Infinity;
+  if (step === 0) return last;
+  if (last * 1_000 + 2 * step <= nowMs) return Infinity;
+  return Math.min(last, (nowMs - step + 1) / 1_000);
+}
+
+function faultOf({ value, seconds }: RawPoint): DropReason | null {
+  if (value === 'NaN') return 'not-a-number';
+  if (typeof value !== 'number' || Number.isNaN(seconds)) return 'bad-point';
+  return Number.isFinite(value) ? null : 'not-a-number';
+}
+
+/**
+ * Returns the step of a series in milliseconds, which is the shortest distance between two points. Returns 0 for a
+ * single point.
+ */
+function stepMs({ points }: RenderedSeries): number {
+  let step = Infinity;
+  for (let i = 1; i < points.length; i++) {
+    const distance = (points[i]?.seconds ?? NaN) - (points[i - 1]?.seconds ?? NaN);
+    if (distance > 0 && distance < step) step = distance;
+  }
+  return step === Infinity ? 0 : step * 1_000;
+}
+
+function duplicateText(name: string, dropped: GoodPoint, other: GoodPoint | null): string {
+  const evaluated = other === null ? "the monitor's own" : other.value;
+  return `${name} (judged: ${evaluated}, not judged: ${dropped.value})`;
+}
+
+/** Collects faults by reason. */
+class Faults {
+  readonly #byReason = new Map<DropReason, { count: number; readonly samples: string[] }>();
+
+  add(reason: DropReason, sample: string): void {
+    const entry = this.#byReason.get(reason) ?? { count: 0, samples: [] };
+    this.#byReason.set(reason, entry);
+    entry.count++;
+    if (entry.samples.length < SAMPLES_MAX)
+      entry.samples.push(sample.slice(0, SAMPLE_LENGTH_MAX).toWellFormed());
+  }
+
+  get all(): readonly Fault[] {
+    return [...this.#byReason].map(([reason, { count, samples }]) => ({
+      reason,
+      count,
+      sample: samples.join(', '),
+    }));
+  }
+}
+
+/** The number of samples that are kept for each reason, enough to show a common cause. */
+const SAMPLES_MAX = 5;
+const SAMPLE_LENGTH_MAX = 200;

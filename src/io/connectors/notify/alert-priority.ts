@@ -1,0 +1,24 @@
+/** Decides which alerts of a group a message shows if it cannot show all. */
+
+import { labelValue } from '../../../commands/labels.ts';
+import type { NotifiedAlert } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+
+/**
+ * Orders alerts by priority: first one alert of each alert name, then the rest. In both parts, firing alerts come
+ * before resolved alerts.
+ */
+export function* byPriority(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
+  const names = new Set<string>();
+  const [named, others]: [NotifiedAlert[], NotifiedAlert[]] = [[], []];
+  for (const resolved of [false, true]) {
+    for (const alert of alerts) {
+      if (alert.resolved !== resolved) continue;
+      const name = labelValue(alert.labels, 'alertname');
+      (names.has(name) ? others : named).push(alert);
+      names.add(name);
+      yield;
+    }
+  }
+  return named.concat(others);
+}

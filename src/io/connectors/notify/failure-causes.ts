@@ -1,0 +1,39 @@
+/**
+ * Adds the cause to the alert of `delivery_failures`. Its check sees only a number of failures, so the cause is read
+ * from the state when a message is sent.
+ */
+
+import { annotationsFrom, labelPairs, labelValue } from '../../../commands/labels.ts';
+import { countsAsFailing } from '../../../projections/alerting/notifications/deliveries.ts';
+import type { NotifiedAlert, State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import {
+  FAILURES_ALERT_NAME,
+  integrationOfSeries,
+} from '../../../projections/state/tables/failures.ts';
+import { oneLine } from '../../base/lib/text/message-words.ts';
+import { firstObstacleWords } from '../../base/lib/text/obstacle-text.ts';
+
+/** The most characters of a service's answer that the summary quotes. */
+const ANSWER_MAX = 200;
+
+/** Returns the alert with the cause at the end of its summary, if it reports an integration that is still failing. */
+export function withFailureCause(alert: NotifiedAlert, state: State): NotifiedAlert {
+  const { annotations, labels, resolved } = alert;
+  if (resolved || labelValue(labels, 'alertname') !== FAILURES_ALERT_NAME) return alert;
+  const integration = integrationOfSeries(labelValue(labels, 'series'));
+  const cause = integration === null ? undefined : causeOf(state, integration);
+  if (cause === undefined) return alert;
+  // The summary is a template, and a service's answer must not run as a part of it.
+  const summary = `${labelValue(annotations, 'summary')}: ${cause.replaceAll(/\{(?=\{)/g, '{ ')}`;
+  const pairs = new Map(labelPairs(annotations)).set('summary', summary);
+  return { ...alert, annotations: annotationsFrom(pairs) };
+}
+
+function causeOf(state: State, integration: string): string | undefined {
+  const words = firstObstacleWords(state, integration);
+  if (words !== undefined) return `${words[0]}. To fix it, ${words[1]}`;
+  const failure = get(state.failures, integration);
+  if (failure === undefined || !countsAsFailing(failure)) return undefined;
+  return `its last attempt failed (${oneLine(failure.lastResult, ANSWER_MAX)})`;
+}

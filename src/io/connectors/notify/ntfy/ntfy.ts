@@ -1,0 +1,177 @@
+/**
+ * Publishes notifications to an ntfy topic, with a button to acknowledge them. ntfy does not deduplicate messages, so a
+ * possible duplicate is marked.
+ */
+
+import { jsonObject } from '../../../base/lib/text/json-values.ts';
+import { fits } from '../../../base/lib/text/truncate.ts';
+import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
+import { goJson, unlessEmpty } from '../go-json.ts';
+import {
+  bearerHeader,
+  classifyByStatus,
+  httpIntegration,
+  jsonMessage,
+  readUrl,
+  type HttpAnswer,
+  type ResponseOutcome,
+} from '../http-integration.ts';
+import { readSecret, UnsendableText } from '../http-settings.ts';
+import { markedText } from '../incident.ts';
+import type { NotificationTexts } from '../notification-texts.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
+import { cutMessage, cutText, inJsonBytes } from '../text-limits.ts';
+import { ntfySchema, priorityOf, TOPIC, TOPIC_RULE } from './schema.ts';
+
+type NtfySettings = ReturnType<typeof ntfySchema.stored.parse>;
+
+/**
+ * The request sizes to try in turn, in bytes. The smaller ones are for a server with a lower `message-size-limit`. The
+ * first stays under 4,096, from which ntfy turns a message into an attachment and older servers stop reading the JSON.
+ */
+const SIZES = [4_000, 2_000, 1_000, 500, 250, 125] as const;
+
+const LIMITS = { title: inJsonBytes(250), tags: inJsonBytes(250), click: inJsonBytes(512) };
+
+/** The message always gets this many bytes, even if the other fields already fill the request. */
+const MESSAGE_BYTES_MIN = 24;
+
+const DEFAULT_PRIORITY = 3;
+/** The highest priority at which ntfy's apps neither sound nor vibrate. */
+const SILENT_PRIORITY = 2;
+
+/**
+ * ntfy's error code for an exhausted daily quota. It is not retried, unlike ntfy's other rate limits, which lift within
+ * seconds.
+ */
+const QUOTA_USED_UP = 42_908;
+
+/**
+ * ntfy's error codes for a request that is too long. 40014 means that the message would become an attachment, which the
+ * server forbids. 40017 and 40024 mean that the server read only the start of the JSON.
+ */
+const TOO_LONG: readonly unknown[] = [40_014, 40_017, 40_024];
+
+export const ntfy = httpIntegration({
+  schema: ntfySchema,
+  repeatability: 'marked',
+  url: (settings) => readUrl('api_url', settings.api_url, undefined),
+  message: async ({ notification }, settings, texts) => {
+    const token = await readSecret('token', settings.token, settings.token_file);
+    const topic = texts
+      .exact(await readSecret('topic', settings.topic, settings.topic_file))
+      .trim();
+    if (!TOPIC.test(topic)) throw new UnsendableText(`topic: ${TOPIC_RULE}`);
+    const line = onOneLine(texts, 'title', markedText(notification, texts.text(settings.title)));
+    const title = cutTitle(texts, 'title', line.trim(), LIMITS.title);
+    const whole = unlessBlank(texts, 'message', texts.text(settings.message)).trim();
+    const extras = extrasOf(settings, texts);
+    return shrinkIfTooLarge(
+      SIZES,
+      (max) => {
+        const head = fittedHead({ topic, title: unlessEmpty(title), ...extras }, max, texts);
+        const messageBytes = Math.max(MESSAGE_BYTES_MIN, max - bytesOf(head));
+        const message = cutMessage(texts, 'message', whole, inJsonBytes(messageBytes));
+        // The button of a bundle answers all its lines, so a message that has lost lines must not have the button.
+        const hasLostLines = notification.carries !== undefined && message !== whole;
+        if (hasLostLines) texts.adjustments.add('button left out (too long)');
+        const actions = hasLostLines ? undefined : head.actions;
+        return {
+          ...jsonMessage({ ...head, actions, message }, bearerHeader(token)),
+          secrets: [token, topic],
+          readable: { title: head.title ?? '', text: message },
+        };
+      },
+      (answer) => TOO_LONG.includes(codeOf(answer)),
+    );
+  },
+  classify: classifyNtfy,
+});
+
+/** The fields of a request other than its message. */
+interface Head {
+  readonly topic: string;
+  readonly title: string | undefined;
+  readonly priority: number;
+  readonly tags?: readonly string[] | undefined;
+  readonly click?: string | undefined;
+  readonly actions?: readonly object[] | undefined;
+}
+
+function bytesOf(head: Head): number {
+  return Buffer.byteLength(goJson({ ...head, message: '' }));
+}
+
+/**
+ * Shortens or drops fields until a quarter of a request of `max` bytes is left for the message. The acknowledge button
+ * is dropped last.
+ */
+function fittedHead(head: Head, max: number, texts: NotificationTexts): Head {
+  const leavesCapacity = (each: Head): boolean => bytesOf(each) <= 0.75 * max;
+  if (leavesCapacity(head)) return head;
+  const { actions, priority, topic } = head;
+  const title = unlessEmpty(cutText(texts, 'title', head.title ?? '', inJsonBytes(max / 5)));
+  texts.adjustments.add('tags and click left out (too long)');
+  if (leavesCapacity({ topic, title, priority, actions }))
+    return { topic, title, priority, actions };
+  if (actions !== undefined) texts.adjustments.add('button left out (too long)');
+  return { topic, title, priority };
+}
+
+function extrasOf(settings: NtfySettings, texts: NotificationTexts): Omit<Head, 'title' | 'topic'> {
+  const { adjustments, data, text } = texts;
+  const wanted = text(settings.priority, '');
+  const priority = priorityOf(wanted);
+  if (priority === null && wanted.trim() !== '') adjustments.add('invalid priority replaced by 3');
+  const tags = cutText(texts, 'tags', text(settings.tags, ''), LIMITS.tags).split(',');
+  const click = text(settings.click, '').trim();
+  const isClickable = fits(click, LIMITS.click);
+  if (!isClickable) adjustments.add('click left out (too long)');
+  const url = data.Tocsin?.ackURL;
+  const calm = texts.isSilent ? SILENT_PRIORITY : DEFAULT_PRIORITY;
+  return {
+    priority: Math.min(priority ?? DEFAULT_PRIORITY, texts.isUrgent ? Infinity : calm),
+    tags: unlessEmpty(tags.map((tag) => tag.trim()).filter((tag) => tag !== '')),
+    click: isClickable ? unlessEmpty(click) : undefined,
+    actions:
+      url === undefined
+        ? undefined
+        : [{ action: 'http', label: 'Acknowledge', url, method: 'POST', clear: true }],
+  };
+}
+
+function codeOf({ body }: HttpAnswer): unknown {
+  return jsonObject(body)?.['code'];
+}
+
+function classifyNtfy(answer: HttpAnswer): ResponseOutcome {
+  if (codeOf(answer) === QUOTA_USED_UP) {
+    return { result: 'rejected', detail: `the quota of this day is used up: ${answer.detail}` };
+  }
+  if (answer.status === 403) return { result: 'rejected', obstacle: 'forbidden' };
+  const result = classifyByStatus(answer);
+  return result === 'delivered' ? classifyEcho(answer) : { result };
+}
+
+/**
+ * Classifies a 2xx response, in which ntfy echoes the published message. The echo contains the acknowledgement link, so
+ * the detail must not quote it.
+ */
+function classifyEcho({ body, isWhole }: HttpAnswer): ResponseOutcome {
+  if (!isWhole) return { result: 'unknown', detail: 'the confirmation is incomplete' };
+  const { attachment, event = 'message', id, message, topic } = jsonObject(body) ?? {};
+  if (event !== 'message' || typeof (id ?? topic) !== 'string') {
+    return { result: 'retry', detail: 'the answer is no confirmation of ntfy; check api_url' };
+  }
+  // If `api_url` includes a topic, ntfy publishes the whole JSON request as the text of a message.
+  if (typeof message === 'string' && message.startsWith('{"topic":')) {
+    const detail =
+      'published as raw JSON, without priority and button; remove the topic from api_url';
+    return { result: 'rejected', detail };
+  }
+  const detail =
+    attachment === undefined
+      ? 'published'
+      : "published with the text as an attachment, because of the server's message-size-limit";
+  return { result: 'delivered', detail };
+}

@@ -1,0 +1,50 @@
+/** Words the sentence of a shift notice that tells the incoming person which alerts somebody has acknowledged. */
+
+import { escalatesTo } from '../../../../projections/alerting/on-call/directory.ts';
+import type { NotifiedAlert } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
+import type { ShiftNotice } from '../../../../projections/state/tables/notifications.ts';
+import { listingOf, Phrases } from './phrases.ts';
+import { inReadingOrder, type Summarized } from './sections.ts';
+
+/** The kinds of notices that say who comes on call. */
+const INCOMING: readonly ShiftNotice['kind'][] = [
+  'upcoming',
+  'gained',
+  'override',
+  'restored',
+  'started',
+];
+/** If a shift begins later than this after its notice, the alerts that fire now say little about that shift. */
+const AHEAD_MS_MAX = 86_400_000;
+/** The most alerts that the sentence names. Further alerts are only counted. */
+const ALERTS_MAX = 3;
+/** Templates insert the text of a shift notice without escapes. So it must have no character that is markup or a mention. */
+const MARKUP = /[^\p{L}\p{N} .,:;=()_/-]+/gu;
+
+/**
+ * Returns the sentence about the acknowledged alerts whose policy notifies the schedule of the notice. An acknowledged
+ * alert does not page the next shift. Returns an empty string if there is nothing to say.
+ */
+export function* acknowledgedAlertsText(delivery: Summarized): Steps<string> {
+  const { decidedAt, onCall: { schedule = '', shift } = {} } = delivery.notification;
+  const state = delivery.state?.();
+  if (state === undefined || shift === undefined || !INCOMING.includes(shift.kind)) return '';
+  if (shift.period.start.at > decidedAt + AHEAD_MS_MAX) return '';
+  const alerts: NotifiedAlert[] = [];
+  for (const [fingerprint, ack] of entries(state.acks)) {
+    yield;
+    const alert = get(state.alerts, fingerprint);
+    // A later preview of the notice must not list a later acknowledgement.
+    if (alert === undefined || ack.at > decidedAt) continue;
+    if (escalatesTo(state, alert, schedule)) alerts.push({ ...alert, fingerprint, value: null });
+  }
+  if (alerts.length === 0) return '';
+  const [listing, phrases] = [
+    yield* listingOf(yield* inReadingOrder(alerts)),
+    new Phrases(delivery),
+  ];
+  yield* phrases.prepare([listing]);
+  return `Acknowledged and still firing: ${phrases.names(listing, ALERTS_MAX).replace(MARKUP, ' ')}.`;
+}

@@ -1,0 +1,287 @@
+/** Names lists of alerts in words, such as `HostDown on node-1, node-2 and 10 more (critical): no answer to ping`. */
+
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
+import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
+import type { NotifiedAlert } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  CONTEXT_LABELS,
+  isOfIntake,
+  nameWithPlace,
+  placeLabels,
+  placeText,
+  placeTexts,
+} from '../../../base/lib/text/alert-places.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import {
+  descriptionInOneLine,
+  isNamedBySummary,
+  readableIdOf,
+} from '../../../base/lib/text/intake-text.ts';
+import { listText, oneLine } from '../../../base/lib/text/message-words.ts';
+import { PROBLEM_MAX, problemOf, type Problem } from '../../../base/lib/text/problem-text.ts';
+import type { Summarized } from './sections.ts';
+import { severityOf } from './severity.ts';
+
+/** The most kinds of a list that are named, and the most alerts of each kind. Further alerts are only counted. */
+export const NAMED_MAX = 20;
+/** The most annotations that the details of an alert show. */
+const ANNOTATIONS_MAX = 10;
+/** If a route groups by more labels than this, their values would crowd out the problem, so only the details have them. */
+const GROUP_LABELS_MAX = 3;
+
+/** If only their hashed ids tell two alerts of an intake apart, a message shows this many characters of each id. */
+const SHORT_ID_LENGTH = 6;
+
+/** The alerts of a list that have the same name and severity. */
+export interface Kind {
+  /** At most {@link NAMED_MAX} of the alerts. */
+  readonly first: [NotifiedAlert, ...NotifiedAlert[]];
+  count: number;
+  /** The names of the context labels that have the same value in all of the alerts. */
+  context: readonly string[];
+}
+
+/** A list of alerts, reduced to what a message can show. */
+export interface Listing {
+  readonly kinds: readonly Kind[];
+  readonly count: number;
+}
+
+/** How much a text shows. */
+export interface Extent {
+  /** The most alerts of a list that are named. */
+  readonly alerts: number;
+  /** The most characters of a problem. With 0, the problem is left out. */
+  readonly characters: number;
+}
+
+/** Returns the text of the first extent that fits, or else the text of the last extent. */
+export function firstFitting(
+  extents: readonly Extent[],
+  textOf: (extent: Extent) => string,
+  fits: (text: string) => boolean,
+): string {
+  let text = '';
+  for (const extent of extents) {
+    text = textOf(extent);
+    if (fits(text)) break;
+  }
+  return text;
+}
+
+export function* listingOf(alerts: readonly NotifiedAlert[]): Steps<Listing> {
+  const kinds = new Map<string, Kind>();
+  for (const alert of alerts) {
+    yield;
+    const { labels } = alert;
+    const kind = kinds.get(kindKey(labels));
+    if (kind !== undefined) {
+      if (++kind.count <= NAMED_MAX) kind.first.push(alert);
+      const model = kind.first[0].labels;
+      kind.context = kind.context.filter(
+        (name) => labelValue(labels, name) === labelValue(model, name),
+      );
+    } else if (kinds.size < NAMED_MAX) {
+      const context = CONTEXT_LABELS.filter((name) => labelValue(labels, name) !== '');
+      kinds.set(kindKey(labels), { first: [alert], count: 1, context });
+    }
+  }
+  return { kinds: [...kinds.values()], count: alerts.length };
+}
+
+function nameOf(labels: Labels): string {
+  return labelValue(labels, 'alertname');
+}
+
+/**
+ * Each page by hand is a kind of its own, because it has its own author. So is each alert that its summary names,
+ * because the alerts of one intake can be about any problem.
+ */
+function kindKey(labels: Labels): string {
+  if (isNamedBySummary(labels)) return labels.join('\n');
+  const name = nameOf(labels);
+  return `${name}\n${name === PAGE_ALERT_NAME ? labelValue(labels, 'id') : severityOf(labels)}`;
+}
+
+/** Returns the names of the labels that the details of an intake's alert leave out: its headline has them, or they are a hash. */
+function needlessLabels(labels: Labels): readonly string[] {
+  if (!isOfIntake(labels)) return [];
+  const id = readableIdOf(labels) === '' ? [INTAKE_ID_LABEL] : [];
+  return [INTAKE_LABEL, ...id, ...(isNamedBySummary(labels) ? ['severity'] : [])];
+}
+
+function shortIdOf(labels: Labels): string {
+  return (
+    readableIdOf(labels) || oneLine(labelValue(labels, INTAKE_ID_LABEL).slice(-SHORT_ID_LENGTH))
+  );
+}
+
+export class Phrases {
+  readonly #delivery: Summarized;
+  /** The names of the labels that make up a place, by alert name. */
+  readonly #placeLabels = new Map<string, readonly string[]>();
+  readonly #problems = new Map<NotifiedAlert, Problem>();
+  /** The names of further labels by which the route groups. They tell this message from the messages of other groups. */
+  readonly #groupedBy: readonly string[];
+  #hasOneKind = false;
+  /** The headlines that several alerts of intakes share. */
+  readonly #sharedHeadlines = new Set<string | undefined>();
+
+  constructor(delivery: Summarized) {
+    this.#delivery = delivery;
+    const { alerts, groupLabels } = delivery.notification;
+    const hidden = isOfIntake(alerts[0]?.labels ?? []) ? [INTAKE_LABEL, INTAKE_ID_LABEL] : [];
+    const names = [...labelPairs(groupLabels)]
+      .map(([name]) => name)
+      .filter(
+        (name) => name !== 'alertname' && !CONTEXT_LABELS.includes(name) && !hidden.includes(name),
+      );
+    this.#groupedBy = names.length > GROUP_LABELS_MAX ? [] : names;
+  }
+
+  /** Chooses the labels that tell apart all alerts that the message names. Call this before any other method. */
+  *prepare(listings: readonly Listing[]): Steps<void> {
+    const named = listings.flatMap(({ kinds }) => kinds.flatMap(({ first }) => first));
+    const all = named.map(({ labels }) => labels);
+    this.#hasOneKind = new Set(all.map(kindKey)).size === 1;
+    for (const name of new Set(all.map(nameOf))) {
+      this.#placeLabels.set(name, placeLabels(all.filter((labels) => nameOf(labels) === name)));
+      yield;
+    }
+    const headlines = new Set<string | undefined>();
+    for (const alert of named.filter(({ labels }) => isNamedBySummary(labels))) {
+      const { headline } = this.#problemOf(alert);
+      (headlines.has(headline) ? this.#sharedHeadlines : headlines).add(headline);
+      yield;
+    }
+  }
+
+  /** Names the alerts of a list. Each alert name comes before a second place of any name. */
+  names({ count, kinds }: Listing, max: number): string {
+    const shown = kinds.slice(0, max);
+    const texts = shown.map((kind) => this.#kindText(kind, Math.floor(max / shown.length)));
+    const rest = shown.reduce((left, kind) => left - kind.count, count);
+    return [...texts, ...(rest > 0 ? [counted(rest, 'more alert')] : [])].join('; ');
+  }
+
+  /** Like {@link names}, for a later sentence of the message. It does not repeat the name that all alerts have. */
+  places(listing: Listing, max: number): string {
+    const [kind] = listing.kinds;
+    const isNameKnown = this.#hasOneKind && kind && !isNamedBySummary(kind.first[0].labels);
+    return (isNameKnown && this.#placesText(kind, max)) || this.names(listing, max);
+  }
+
+  /** Names the alerts of a list on one line, with the problem of the first alert. */
+  line(listing: Listing, extent: Extent): string {
+    const [kind, ...others] = listing.kinds;
+    if (kind === undefined) return '';
+    const problem = this.problemSuffix(kind, extent);
+    if (problem === '' || others.length === 0) return this.names(listing, extent.alerts) + problem;
+    const rest = { kinds: others, count: listing.count - kind.count };
+    const first = this.#kindText(kind, Math.max(1, extent.alerts - others.length));
+    return `${first}${problem}; ${this.names(rest, extent.alerts - 1)}`;
+  }
+
+  /** Returns a line for each kind. A short list has a line for each alert whose problem differs from its kind's. */
+  lines({ count, kinds: all }: Listing, extent: Extent): readonly string[] {
+    const kinds = all.filter(
+      ({ first }, i) => i < extent.alerts || !isNamedBySummary(first[0].labels),
+    );
+    const split = kinds.flatMap((kind): readonly Kind[] =>
+      count > extent.alerts || this.#hasOneProblem(kind)
+        ? [kind]
+        : kind.first.map((alert) => ({ ...kind, first: [alert], count: 1 })),
+    );
+    const rest = kinds.reduce((left, kind) => left - kind.count, count);
+    return [
+      ...split.map((kind) => this.line({ kinds: [kind], count: kind.count }, extent)),
+      ...(rest > 0 ? [`And ${counted(rest, 'more alert')}.`] : []),
+    ];
+  }
+
+  /** Returns the words that follow the names of a kind. If its problems differ, they say whose problem is shown. */
+  problemSuffix(kind: Kind, { characters }: Extent): string {
+    const [alert] = kind.first;
+    const text = oneLine(this.#problemOf(alert).text, characters);
+    if (text === '') return '';
+    const place = this.#placeOf(alert);
+    return text.includes(place) || this.#hasOneProblem(kind) ? `: ${text}` : `. ${place}: ${text}`;
+  }
+
+  /** Returns the description of a kind's first alert if its summary names the alert, and otherwise an empty string. */
+  description({ first: [alert] }: Kind): string {
+    if (!isNamedBySummary(alert.labels)) return '';
+    const { annotations, headline = '' } = this.#problemOf(alert);
+    return descriptionInOneLine(annotations['description'] ?? '', headline, PROBLEM_MAX);
+  }
+
+  /** Returns lines with the annotations and labels of a kind's first alert that no other line shows. */
+  details({ context, first: [alert] }: Kind): readonly string[] {
+    const { annotations, headline } = this.#problemOf(alert);
+    const name = nameOf(alert.labels);
+    const places = this.#placeLabels.get(name) ?? [];
+    const shown = [
+      'alertname',
+      ...needlessLabels(alert.labels),
+      ...(headline === undefined ? [...context, ...this.#groupedBy, ...places] : []),
+    ];
+    const labels = [...labelPairs(name === PAGE_ALERT_NAME ? [] : alert.labels)]
+      .filter(([label]) => !shown.includes(label))
+      .map(([label, value]) => `${label}=${oneLine(value)}`);
+    const lines = [
+      ...Object.entries(annotations).slice(0, ANNOTATIONS_MAX),
+      ['labels', labels.join(', ')] as const,
+    ].flatMap(([key, text]) =>
+      text === '' ? [] : `${oneLine(key)}: ${oneLine(text, PROBLEM_MAX)}`,
+    );
+    if (lines.length === 0 || this.#delivery.notification.alerts.length === 1) return lines;
+    const alone = {
+      kinds: [{ first: [alert], count: 1, context: [] }],
+      count: 1,
+    } satisfies Listing;
+    const isNamed = headline !== undefined && !isNamedBySummary(alert.labels);
+    return [`Details of ${isNamed ? name : this.places(alone, 1)}:`, ...lines];
+  }
+
+  #kindText(kind: Kind, max: number): string {
+    const [alert] = kind.first;
+    const { headline } = this.#problemOf(alert);
+    if (this.#sharedHeadlines.has(headline)) return `${headline} [id ${shortIdOf(alert.labels)}]`;
+    if (headline !== undefined && kind.count === 1) return headline;
+    const name = nameOf(alert.labels);
+    const places = this.#placesText(kind, max);
+    const context = [...kind.context, ...this.#groupedBy]
+      .filter((label) => this.#placeLabels.get(name)?.includes(label) !== true)
+      .flatMap((label) => oneLine(labelValue(alert.labels, label)) || [])
+      .join(', ');
+    return `${nameWithPlace(alert.labels, places)}${context && ` (${context})`}`;
+  }
+
+  #placesText({ count, first }: Kind, max: number): string {
+    // In a list, the last place takes hardly more space than the words "and 1 more".
+    const shown = max > 2 && count === max + 1 ? first : first.slice(0, max);
+    const places = placeTexts(
+      shown.map(({ labels }) => labels),
+      this.#placeLabels.get(nameOf(first[0].labels)) ?? [],
+    );
+    return places.length === 0 ? '' : listText(places, count);
+  }
+
+  #placeOf({ labels }: NotifiedAlert): string {
+    return placeText(labels, this.#placeLabels.get(nameOf(labels)) ?? []);
+  }
+
+  #hasOneProblem({ first }: Kind): boolean {
+    return first.every((alert) => this.#problemOf(alert).text === this.#problemOf(first[0]).text);
+  }
+
+  #problemOf(alert: NotifiedAlert): Problem {
+    const { notification, state } = this.#delivery;
+    const problem =
+      this.#problems.get(alert) ?? problemOf(alert, state?.(), notification.decidedAt);
+    this.#problems.set(alert, problem);
+    return problem;
+  }
+}

@@ -1,0 +1,209 @@
+/** Builds the summary of a notification, which the default texts of all channels that people read are made of. */
+
+import { channelTraits } from '../../../../commands/config/channel-traits.ts';
+import { labelValue } from '../../../../commands/labels.ts';
+import { isNotice } from '../../../../commands/notifications/decisions.ts';
+import { sendsMessages } from '../../../../projections/alerting/notifications/notices.ts';
+import type { Notification, State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { FAILURES_ALERT_NAME } from '../../../../projections/state/tables/failures.ts';
+import { bundleSummaryOf } from './bundle.ts';
+import { NOTE_MIN, withLongestNote } from './notes.ts';
+import { hasAlertWithPolicy } from './paged-alerts.ts';
+import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import type { Summary } from '../template-data.ts';
+import { codeLine, fitsShortSms } from '../twilio/sms.ts';
+import { firstFitting, NAMED_MAX, type Extent } from './phrases.ts';
+import { PROBLEM_MAX } from '../../../base/lib/text/problem-text.ts';
+import type { Summarized } from './sections.ts';
+import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
+import { oneLine, sentence } from '../../../base/lib/text/message-words.ts';
+
+const TITLE: Extent = { alerts: 3, characters: 0 };
+const SUBJECT: Extent = { alerts: 3, characters: 120 };
+const SPEECH: Extent = { alerts: 3, characters: 300 };
+const BODY: Extent = { alerts: NAMED_MAX, characters: PROBLEM_MAX };
+
+/** A body takes the first of these extents with which its lines have at most {@link BODY_MAX} characters. */
+const BODY_EXTENTS: readonly Extent[] = [BODY, { alerts: 10, characters: 300 }, SUBJECT];
+/** Pushover cuts a message at 1,024 characters. This leaves space for the step and the link. */
+const BODY_MAX = 850;
+
+/** An SMS takes the first of these extents that fits, so that it loses hosts and words before it loses a sentence. */
+const SMS_EXTENTS: readonly Extent[] = [
+  ...[5, 3].map((alerts) => ({ alerts, characters: PROBLEM_MAX })),
+  ...[160, 120, 100, 80].map((characters) => ({ alerts: 3, characters })),
+  { alerts: 2, characters: 80 },
+  ...[80, 60, 40].map((characters) => ({ alerts: 1, characters })),
+];
+/** If somebody has the alerts, the problem is known. So the SMS gives up the problem before any host. */
+const OWNED_SMS_EXTENTS: readonly Extent[] = [
+  BODY,
+  ...[NAMED_MAX, 15, 10, 7, 5, 3, 1].map((alerts) => ({ alerts, characters: 0 })),
+];
+
+/** The status that a message with one of these reasons shows, as long as somebody has its alerts. */
+const OWNED_TAGS: Readonly<Partial<Record<Notification['reason'], string>>> = {
+  acknowledged: 'ACKNOWLEDGED',
+  'covered by acknowledgement': 'COVERED',
+  'taken over': 'TAKEN OVER',
+};
+
+/**
+ * Whether the default texts of an integration of this type are made of the summary. A plain receiver keeps
+ * Alertmanager's texts, if Alertmanager has its type and no policy pages an alert of the message.
+ *
+ * Alertmanager's texts would show the hashed id of an intake's alert in place of its summary, so a message with such an
+ * alert is always made of the summary. So is a message with the alert of `delivery_failures`, whose cause
+ * Alertmanager's text for Slack would leave out.
+ */
+export function usesSummary(
+  type: string,
+  notification: Notification,
+  state?: State,
+  test?: Summarized['test'],
+): boolean {
+  const { alerts, onCall = {} } = notification;
+  if (alerts.length === 0 || type === 'webhook') return false;
+  if (alerts.some(({ labels }) => isOfIntake(labels))) return true;
+  if (!sendsMessages(type)) return false;
+  if (alerts.some(({ labels }) => labelValue(labels, 'alertname') === FAILURES_ALERT_NAME))
+    return true;
+  const isOnCall = (onCall.escalation ?? onCall.person ?? onCall.fallbackFor) !== undefined;
+  if (isOnCall || test?.isForPerson || channelTraits(type)?.isTocsinOnly) return true;
+  return state !== undefined && hasAlertWithPolicy(state, notification);
+}
+
+/** Each text is worded only when a template reads it. */
+export function* summaryOf(delivery: Summarized): Steps<Summary> {
+  if (delivery.test !== undefined) return testSummaryOf(delivery.notification);
+  const bundle = delivery.notification.onCall?.bundle;
+  if (bundle !== undefined) return yield* bundleSummaryOf(delivery, bundle);
+  const story = yield* storyOf(delivery);
+  const { firing, leading, notification, phrases, topic } = story;
+  const word = (story.owners && OWNED_TAGS[notification.reason]) || topic.toUpperCase();
+  const tag = topic === 'firing' ? `[${word}:${firing.length}]` : `[${word}]`;
+  const [first] = isNotice(notification.reason) ? [] : leading.kinds;
+  return {
+    tag,
+    title: () => `${tag} ${headline(story, TITLE)}`,
+    subject: () => `${tag} ${inSentences([headline(story, SUBJECT), ...ownerLines(story)])}`,
+    lines: () => bodyLines(story, delivery),
+    details: () => (first === undefined ? [] : phrases.details(first)),
+    sms: () => smsText(story, word, delivery),
+    speech: () => speechText(story),
+    alerts: ['resolved', 'expired', 'ended', 'closed'].includes(topic)
+      ? notification.alerts
+      : firing,
+  };
+}
+
+/** Words the message that tests a channel, so that nobody takes it for a real page. */
+function testSummaryOf({ alerts, firing, receiver }: Notification): Summary {
+  const subject = `test of the channels of ${oneLine(receiver)}`;
+  const news = firing.length > 0 ? `This is a ${subject}` : `The ${subject} is over`;
+  const title = (): string => `[TEST] ${news}`;
+  const text = (): string => `${news}. Nothing is wrong.`;
+  return {
+    tag: '[TEST]',
+    title,
+    subject: title,
+    lines: () => [text()],
+    details: () => [],
+    sms: () => `Tocsin: ${text()}`,
+    speech: text,
+    alerts,
+  };
+}
+
+function inSentences(lines: readonly string[]): string {
+  return lines.map((line, i) => (i < lines.length - 1 ? sentence(line) : line)).join(' ');
+}
+
+/** Returns the sentence that says how to stop the pages of an alert that keeps returning, if the message is such a page. */
+function flappingAdvice({ owners, returned }: Story, { ackUrl }: Summarized): readonly string[] {
+  return returned.count === 0 || owners !== '' || ackUrl === undefined
+    ? []
+    : ['If it flaps, open the link and acknowledge with a duration.'];
+}
+
+function bodyLines(story: Story, delivery: Summarized): readonly string[] {
+  const { alerts, onCall } = story.notification;
+  const isHeld = onCall?.heldUntil !== undefined && story.owners !== '';
+  const textOf = (extent: Extent, note = story.note(NOTE_MIN)): string =>
+    [
+      ...openingLines(story, isHeld ? { ...extent, alerts: NAMED_MAX } : extent),
+      ...ownerLines(story),
+      ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
+      ...note,
+      ...(isHeld
+        ? ['If it still fires then, it pages whoever is on call. Acknowledge it to prevent that.']
+        : []),
+      ...otherLines(story, extent.alerts),
+      ...flappingAdvice(story, delivery),
+    ].join('\n');
+  const extents = alerts.length === 1 ? [BODY] : BODY_EXTENTS;
+  const fits = (text: string): boolean => text.length <= BODY_MAX;
+  const extent = extents.find((each) => fits(textOf(each))) ?? extents.at(-1) ?? BODY;
+  // A long problem may fill the body by itself. The note then still gets its least length.
+  const fitsWithNote = (text: string): boolean =>
+    fits(text) || text.length <= textOf(extent).length;
+  return withLongestNote(story.note, (note) => textOf(extent, note), fitsWithNote).split('\n');
+}
+
+function smsText(story: Story, word: string, delivery: Summarized): string {
+  const { ackUrl, interaction } = delivery;
+  const { firing, notification, owners, topic } = story;
+  const isAck = notification.reason === 'acknowledged';
+  const count = topic === 'firing' && firing.length > 1 ? ` (${firing.length})` : '';
+  const start = isAck ? `${word} by ${owners}:` : word + count;
+  const textOf = (extent: Extent): string =>
+    inSentences([
+      `${start} ${headline(story, extent)}`,
+      ...(isAck ? [] : ownerLines(story)),
+      ...(owners !== '' && extent.characters === 0 ? [] : otherLines(story, extent.alerts)),
+    ]);
+  const { onCall, reason } = notification;
+  const isMarked = reason === 'hand-over' || (onCall?.fallbackFor ?? onCall?.digest) !== undefined;
+  // The template puts a mark before the text, and the link and the code after it.
+  const added = [
+    isMarked ? '[HAND-OVER] ' : '',
+    ackUrl === undefined ? '' : `\nAck: ${ackUrl}`,
+    codeLine(interaction?.code),
+  ].join('');
+  const extents = owners !== '' ? OWNED_SMS_EXTENTS : SMS_EXTENTS;
+  const fits = (text: string): boolean => fitsShortSms(text + added);
+  const shortNote = story.note(NOTE_MIN);
+  const hasSpace = (text: string): boolean => fits(inSentences([text, ...shortNote]));
+  const shortened = firstFitting(extents, textOf, hasSpace);
+  const withNote = withLongestNote(story.note, (note) => inSentences([shortened, ...note]), fits);
+  // If the note does not fit at any length, the hosts and the problem get their space back.
+  const text = withNote === shortened ? firstFitting(extents, textOf, fits) : withNote;
+  // Neither the description nor the advice may crowd out the problem or a host.
+  return [...descriptionLines(story), ...flappingAdvice(story, delivery)].reduce((kept, line) => {
+    const longer = inSentences([kept, line]);
+    return fits(longer) ? longer : kept;
+  }, text);
+}
+
+/** Returns the sender's description, if the message is about a single alert of an intake that nobody has. */
+function descriptionLines({ firing, leading, owners, phrases }: Story): readonly string[] {
+  const [kind] = firing.length === 1 && owners === '' ? leading.kinds : [];
+  const description = kind === undefined ? '' : phrases.description(kind);
+  return description === '' ? [] : [description];
+}
+
+function speechText(story: Story): string {
+  const { firing, topic } = story;
+  const count = `${counted(firing.length, 'alert is', 'alerts are')} firing`;
+  return [
+    ...(topic === 'firing' ? [count] : []),
+    headline(story, SPEECH),
+    ...ownerLines(story),
+    ...story.note(SPEECH.characters),
+    ...otherLines(story, SPEECH.alerts),
+  ]
+    .map(sentence)
+    .join(' ');
+}

@@ -1,0 +1,31 @@
+/** Verifies the token that a link, a button or a call carries. */
+
+import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
+import { LINK_LIFETIME_MS, readToken, type AckLink } from '../../base/lib/ack-links.ts';
+import type { NodeHandle } from '../../base/ports/node.ts';
+import { notificationOf } from './addressee.ts';
+import { isBundleLink } from './bundle-parts.ts';
+
+/**
+ * - `unknown`: this cluster has not signed the token.
+ * - `expired`: the token is older than a day, or its bundle is no longer known.
+ * - `behind`: this member cannot tell yet, because it is catching up or has no leader.
+ */
+export type TokenProblem = 'unknown' | 'expired' | 'behind';
+
+/** Returns the content of a valid token. The node's state then has everything that was committed before this call. */
+export async function verifyToken(
+  node: Pick<NodeHandle, 'linearizableRead' | 'time' | 'view'>,
+  token: string,
+): Promise<AckLink | TokenProblem> {
+  // Wait for this node to catch up, because a notification can reach its reader before its commit reaches a follower.
+  if ((await node.linearizableRead()) !== null) return 'behind';
+  const { index, state } = node.view();
+  const key = linkKeyOf(state);
+  const link = key === undefined ? null : readToken(key, token);
+  if (link === null) return 'unknown';
+  if (link.index > index) return 'behind';
+  // A bundle has no group, so only its row says which alerts it had.
+  if (isBundleLink(link) && notificationOf(state, link) === undefined) return 'expired';
+  return node.time().at - link.decidedAt > LINK_LIFETIME_MS ? 'expired' : link;
+}

@@ -1,0 +1,62 @@
+/** Answers the requests that the configuration thread receives. */
+
+import { alertmanagerConfig } from '../../../config/alertmanager-text.ts';
+import { writtenDefinitions } from '../../../config/definitions/written.ts';
+import { globalIn } from '../../../config/read.ts';
+import { redactSecrets } from '../../../config/redact.ts';
+import type { Environment } from '../../../config/secrets-of-environment.ts';
+import type { WrittenDefinitions } from '../../../base/ports/definitions.ts';
+import type { GlobalSettings } from '../../../base/schema/global.ts';
+import { inParts, type ConfigInParts } from './config-parts.ts';
+import {
+  readConfiguration,
+  type ConfigurationOptions,
+  type ReadConfiguration,
+} from './configuration.ts';
+
+/** The answer to each kind of request. */
+export interface Answers {
+  /** The configuration file and all files that it refers to, ready for a reload to apply. */
+  readonly read: ReadConfiguration<ConfigInParts>;
+  /** The text of the configuration with its secrets removed. */
+  readonly redact: string;
+  /** The part of the configuration that Alertmanager supports, with its secrets removed. */
+  readonly alertmanager: string;
+  readonly definitions: WrittenDefinitions;
+  readonly global: GlobalSettings;
+}
+
+export interface Subjects {
+  readonly read: ConfigurationOptions;
+  readonly redact: string;
+  readonly alertmanager: string;
+  readonly definitions: string;
+  readonly global: { readonly source: string; readonly environment: Environment };
+}
+
+export type ConfigRequest = {
+  readonly [Kind in keyof Subjects]: { readonly kind: Kind; readonly about: Subjects[Kind] };
+}[keyof Subjects];
+
+export type ConfigAnswer = { readonly value: Answers[keyof Answers] } | { readonly error: string };
+
+export async function answerTo({ about, kind }: ConfigRequest): Promise<ConfigAnswer> {
+  try {
+    switch (kind) {
+      case 'read': {
+        const read = await readConfiguration(about);
+        return { value: read.ok ? { ...read, command: inParts(read.command) } : read };
+      }
+      case 'redact':
+        return { value: redactSecrets(about) };
+      case 'definitions':
+        return { value: writtenDefinitions(about) };
+      case 'global':
+        return { value: globalIn(about.source, about.environment) };
+      case 'alertmanager':
+        return { value: alertmanagerConfig(about) };
+    }
+  } catch (error) {
+    return { error: (error as Error).message };
+  }
+}

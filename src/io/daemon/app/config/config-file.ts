@@ -1,0 +1,413 @@
+/**
+ * Manages the configuration file of a running daemon: reads it at startup, and applies each reload.
+ *
+ * The node announces the content that it last applied to the cluster. Each refusal is logged, and shown in the metrics
+ * and the status. If the file read at startup needs a newer reducer version than the cluster has, it is held back and
+ * applied once the cluster switches to that version.
+ */
+
+import type { Actor } from '../../../../commands/actor.ts';
+import type { ApplyConfig, Config, MetricPrefix } from '../../../../commands/config/config.ts';
+import { encodeConfig, keepEncoded } from '../../../../log/codec.ts';
+import { replacementWarnings } from '../../../../projections/views/replacement-warnings.ts';
+import { REPLACED_NAMED_MAX } from '../../../../projections/admin/definitions/claims.ts';
+import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import { jsonOf } from '../../../config/files/json.ts';
+import { missingRuleWarnings, ruleFilePaths } from '../../../config/rule-files/rule-files.ts';
+import { isOtherServerWarning } from '../../../config/warnings/other-servers.ts';
+import type { FailedReload, Reloaded } from '../../http/modules.ts';
+import type { Metrics } from '../../metrics/metrics.ts';
+import type { NodeConfiguration } from '../../node/options.ts';
+import { runInTurns } from '../../../base/lib/turns.ts';
+import type { AppliedEntry, NodeHandle } from '../../../base/ports/node.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
+import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
+import { movedShiftWarnings } from '../../../service/queries/on-call/moved-shifts.ts';
+import { newOwnBackupWarnings } from '../../../service/queries/on-call/own-backups.ts';
+import {
+  lostCoverWarnings,
+  shiftWhileAwayWarnings,
+} from '../../../service/queries/on-call/absences.ts';
+import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
+import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../../base/schema/global.ts';
+import { fromParts } from './config-parts.ts';
+import type { ConfigThread } from './config-thread.ts';
+import {
+  asReadBy,
+  commandFor,
+  configHash,
+  isOutdated,
+  readConfiguration,
+  type ConfigurationOptions,
+  type ReadConfiguration,
+  type ReadDetails,
+} from './configuration.ts';
+import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
+import { movedTopicWarnings } from './moved-topics.ts';
+import { otherServerWarningsOfApi } from './other-servers.ts';
+import { strandedOverrideWarnings } from './stranded-overrides.ts';
+import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
+import { StartupError } from '../process/startup-error.ts';
+
+export interface ConfigFileModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Pick<Metrics, 'configReloaded'>;
+  readonly thread: Pick<ConfigThread, 'ask'>;
+}
+
+/** How long a reload waits for the node to become ready. A proposal waits equally long for a leader. */
+const READY_TIMEOUT_MS = 10_000;
+const READY_CHECK_MS = 50;
+const NOT_READY =
+  'this node is not ready: it is replaying its log or has no leader; retry the reload';
+
+/** The error codes of a proposal that do not mean that the file is invalid. */
+const TEMPORARY: readonly string[] = ['busy', 'stopping', 'not-leader', 'indeterminate'];
+
+const OUTDATED =
+  'this file is not applied, because the cluster has another configuration, which may be newer ' +
+  '(hint: copy the current file to this member, or run `tocsin reload` on this member to apply its file)';
+
+const HELD_BACK =
+  'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
+
+const BLOCKS_START =
+  'the running configuration stays, but this node cannot start again until the file is fixed';
+
+/** How many outcomes of `config` entries are kept for reloads that still wait for their result. */
+const OUTCOMES_KEPT = 16;
+
+/** What the fold did with a file. The warnings about on-call are computed in turns, so they come later. */
+interface Outcome {
+  readonly reloaded: Reloaded;
+  readonly onCallWarnings: Promise<readonly string[]>;
+}
+
+export class ConfigFile implements NodeConfiguration {
+  readonly #options: ConfigurationOptions;
+  readonly #modules: ConfigFileModules;
+  /** The content of the file as read at startup, or as last applied by a reload. */
+  #command: ApplyConfig;
+  /** True until the file read at startup is accepted, or is replaced by a reload. */
+  #isStartOpen = true;
+  #failedReload: FailedReload | null = null;
+  /**
+   * Settles when the node is ready or the wait times out. All reloads await this one promise, so they keep their order.
+   */
+  #waiting: Promise<void> | null = null;
+  readonly #details = new WeakMap<Config, ReadDetails>();
+  /** The outcomes of the latest `config` entries, by log index. */
+  readonly #outcomes = new Map<number, Outcome>();
+  /** The parsed `global` sections of recent configuration texts, newest first. */
+  #globals: readonly (readonly [source: string, global: Promise<GlobalSettings>])[] = [];
+
+  private constructor(
+    command: ApplyConfig,
+    options: ConfigurationOptions,
+    modules: ConfigFileModules,
+  ) {
+    this.#command = command;
+    this.#options = options;
+    this.#modules = modules;
+  }
+
+  /** Reads the file at startup. Rejects with a StartupError if it is invalid. */
+  static async open(
+    options: ConfigurationOptions,
+    modules: ConfigFileModules,
+  ): Promise<ConfigFile> {
+    const config = await readConfiguration(options);
+    if (!config.ok) throw new StartupError(config.message);
+    for (const warning of config.warnings) modules.logger.warn('configuration', { warning });
+    // Report no failure while the node waits for a leader. Report no time of success either, because the cluster may
+    // still refuse the file.
+    modules.metrics.configReloaded(true, null);
+    // Encode the configuration now, while nothing else needs the event loop.
+    const encoded = keepEncoded(encodeConfig(config.command.config));
+    const file = new ConfigFile({ ...config.command, config: encoded }, options, modules);
+    file.#keep(file.#command, config.details);
+    return file;
+  }
+
+  /** The content of the file as read at startup, or as last applied by a reload. */
+  get config(): Config {
+    return this.#command.config;
+  }
+
+  get metricPrefix(): MetricPrefix | undefined {
+    return this.#command.config.hostedGraphite?.prefix;
+  }
+
+  /** The latest failed reload, or null if a later reload has succeeded. */
+  get failedReload(): FailedReload | null {
+    return this.#failedReload;
+  }
+
+  /**
+   * Returns the paths of the sharding file and of the files that currently match `rule_files` of the last applied
+   * configuration.
+   */
+  async otherFiles(): Promise<readonly string[]> {
+    const { file, shardingFile } = this.#options;
+    const ruleFiles = await ruleFilePaths(this.#command.config, file);
+    return shardingFile === undefined ? ruleFiles : [shardingFile, ...ruleFiles];
+  }
+
+  /**
+   * Returns the `global` section of the configuration text `source`. A text that another member applied is parsed once,
+   * in the configuration thread.
+   */
+  globalOf(source: string): Promise<GlobalSettings> {
+    const known = this.#globals.find(([text]) => text === source);
+    if (known !== undefined) return known[1];
+    if (!source.includes('global')) return Promise.resolve(GLOBAL_DEFAULTS);
+    const { environment } = this.#options;
+    const global = this.#modules.thread.ask('global', { source, environment });
+    this.#keepGlobal(source, global);
+    global.catch(() => (this.#globals = this.#globals.filter((each) => each[1] !== global)));
+    return global;
+  }
+
+  readonly refusalOf = (command: ApplyConfig, state: State): Steps<string | null> =>
+    this.#refusalOf(command, state);
+
+  *#refusalOf(command: ApplyConfig, state: State): Steps<string | null> {
+    const details = this.#details.get(command.config);
+    if (details === undefined) return null;
+    const isOwnApplied = state.config?.command.source === this.#command.source;
+    const before = isOwnApplied ? this.#details.get(this.#command.config) : undefined;
+    const masks = refusalOfMasks(details, state);
+    if (masks !== null || (before && jsonOf(before.global) === jsonOf(details.global)))
+      return masks;
+    return yield* refusalOfGlobal(command, details, state, this.#options.classicNames);
+  }
+
+  #keep({ config, source }: ApplyConfig, details: ReadDetails): void {
+    this.#details.set(config, details);
+    this.#keepGlobal(source, Promise.resolve(details.global));
+  }
+
+  /** Caches `global` for two files: the applied file, and a file that is about to be applied. */
+  #keepGlobal(source: string, global: Promise<GlobalSettings>): void {
+    const others = this.#globals.filter(([text]) => text !== source);
+    this.#globals = [[source, global], ...others.slice(0, 1)];
+  }
+
+  hash(state: State): string {
+    return configHash(this.#command, state);
+  }
+
+  commandFor(state: State, announced: string | null, isUpgraded = false): ApplyConfig | null {
+    const command = commandFor(this.#command, state, announced);
+    if (command === null) return null;
+    return isUpgraded && isOutdated(this.#command, state, announced) ? null : command;
+  }
+
+  /**
+   * Whether the file read at startup can no longer change the cluster's configuration, because the cluster has recorded
+   * the file for this node, or the file was refused or replaced.
+   */
+  isSettledIn(state: State, nodeId: string): boolean {
+    const isRecorded = get(state.members, nodeId)?.configHash === this.hash(state);
+    return isRecorded || !this.#isStartOpen || this.#failedReload !== null;
+  }
+
+  onRefused(message: string): void {
+    this.#refuse(message);
+  }
+
+  onAnnounced(state: State): void {
+    if (!this.#isStartOpen) return;
+    const needs = heldBackBy(this.#command, state);
+    if (needs.length === 0) {
+      // The node has joined the cluster with another file, or it has missed a reload on another member.
+      if (state.config?.command.source !== this.#command.source) this.#warn([OUTDATED]);
+      this.#warn(ignoredWarnings(this.#command, state));
+      this.#accept();
+    } else if (this.#failedReload === null) {
+      this.#refuse([...needs, HELD_BACK].join('\n'));
+    }
+  }
+
+  /**
+   * Called with each applied entry, and the state before that entry. Every member logs the warnings, whichever
+   * member made the change: about running shifts that a file or a definition moved, about firing alerts that lost their
+   * escalation policy, about API definitions that a file replaced, and about on-call overrides whose schedule or person
+   * a file removed.
+   */
+  applied(
+    { batch, index, transitions }: AppliedEntry,
+    before: State | undefined,
+    node: Pick<NodeHandle, 'time' | 'view'>,
+  ): void {
+    if (!batch.commands.some(({ kind }) => kind === 'config' || kind === 'define')) return;
+    const { state } = node.view();
+    const onCallWarnings = this.#warnOfOnCallChanges(
+      before,
+      state,
+      batch.at + node.time().offsetMs,
+    );
+    if (!batch.commands.some(({ kind }) => kind === 'config')) return;
+    const replaced = transitions.flatMap((each) =>
+      each.kind === 'definition' && each.isReplaced ? { kind: each.of, name: each.name } : [],
+    );
+    const warnings = [
+      ...replacementWarnings(replaced.slice(0, REPLACED_NAMED_MAX), replaced.length),
+      ...strandedOverrideWarnings(state, batch.at),
+    ];
+    this.#warn(warnings);
+    // The fold may have ignored the file: a change of a definition that was committed first can make the file invalid.
+    const [message] = transitions.flatMap((each) =>
+      each.kind === 'ignored' && each.command === 'config' ? each.why : [],
+    );
+    const isApplied = message === undefined || transitions.some(({ kind }) => kind === 'config');
+    const reloaded: Reloaded = isApplied ? { ok: true, warnings } : { ok: false, message };
+    this.#outcomes.set(index, { reloaded, onCallWarnings });
+    const [oldest = 0] = this.#outcomes.keys();
+    if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
+  }
+
+  /** Logs and returns the warnings about alerts that no longer wake anybody, and about shifts and topics that have moved. */
+  async #warnOfOnCallChanges(
+    before: State | undefined,
+    after: State,
+    now: number,
+  ): Promise<readonly string[]> {
+    if (before === undefined || before.config === null || after.config === null) return [];
+    const { clock } = this.#modules;
+    const [from, to] = [before.config.command.config, after.config.command.config];
+    const lost = await runInTurns(clock, quietedAlertWarnings(before, after));
+    const moved =
+      from.schedules === undefined
+        ? []
+        : await runInTurns(clock, movedShiftWarnings(from, to, now));
+    const ownBackups = await runInTurns(clock, newOwnBackupWarnings(from, to, now));
+    const stored = storedIn(after);
+    const absent = [
+      ...(await runInTurns(clock, lostCoverWarnings(to, stored, now))),
+      ...(await runInTurns(
+        clock,
+        shiftWhileAwayWarnings({ before: from, after: to }, stored, to.schedules ?? [], now),
+      )),
+    ];
+    const steps = await runInTurns(clock, movedStepWarnings(before, after, now));
+    const unrouted = await runInTurns(clock, lostPolicyWarnings(before, after));
+    const { source } = after.config.command;
+    const global =
+      source === before.config.command.source
+        ? null
+        : await this.globalOf(source).catch(() => null);
+    const topics =
+      global === null ? [] : await runInTurns(clock, movedTopicWarnings(before, after, global));
+    const warnings = [
+      ...lost,
+      ...unrouted,
+      ...absent,
+      ...moved,
+      ...ownBackups,
+      ...steps,
+      ...topics,
+    ];
+    this.#warn(warnings);
+    return warnings;
+  }
+
+  /**
+   * Reads the file again and proposes it to the cluster. The timers of alert groups restart even if nothing changed.
+   */
+  async reload(
+    node: Pick<NodeHandle, 'linearizableRead' | 'propose' | 'ready' | 'view'>,
+    actor: Actor,
+  ): Promise<Reloaded> {
+    const { logger } = this.#modules;
+    const config = await this.#read().catch(({ message }: Error): ReadConfiguration => ({
+      ok: false,
+      message,
+    }));
+    this.#isStartOpen = false;
+    if (!config.ok) {
+      const refusal = this.#refuse(`${config.message}\n${BLOCKS_START}`);
+      logger.warn('configuration', { warning: BLOCKS_START });
+      return refusal;
+    }
+    // Catch up with the leader first. The state determines which fields every member can read and whether the new
+    // groups fit, and a stale state could be wrong about both.
+    if (!node.ready()) this.#waiting ??= this.#waitFor(node);
+    if (this.#waiting !== null) await this.#waiting;
+    if (!node.ready() || (await node.linearizableRead()) !== null) {
+      return { ...this.#refuse(NOT_READY), isTemporary: true };
+    }
+    const { state } = node.view();
+    const tooNew = versionRefusal(config.command, this.#command, state);
+    if (tooNew !== null) {
+      // If the file read at startup is held back, it is still applied when the reducer version switches. That clears
+      // this failure.
+      this.#isStartOpen = heldBackBy(this.#command, state).length > 0;
+      return this.#refuse(tooNew);
+    }
+    this.#keep(config.command, config.details);
+    const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
+    if (!result.ok) {
+      const refusal = this.#refuse(result.message, result.code === 'indeterminate');
+      return TEMPORARY.includes(result.code) ? { ...refusal, isTemporary: true } : refusal;
+    }
+    const outcome = this.#outcomes.get(result.index);
+    const reloaded = outcome?.reloaded ?? { ok: true };
+    if (!reloaded.ok) return this.#refuse(reloaded.message);
+    this.#accept();
+    this.#command = config.command;
+    this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
+    logger.info('configuration applied', { file: this.#options.file });
+    const missing = missingRuleWarnings(config.command.config, config.warnings);
+    const ofApi = otherServerWarningsOfApi(node.view().state, config.details.global);
+    const warnings = [
+      ...((await outcome?.onCallWarnings) ?? []),
+      ...(reloaded.warnings ?? []),
+      ...missing,
+      ...config.warnings.filter(isOtherServerWarning),
+      ...(await runInTurns(this.#modules.clock, ofApi)),
+    ];
+    return warnings.length === 0 ? reloaded : { ok: true, warnings };
+  }
+
+  async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {
+    const { clock } = this.#modules;
+    const untilMs = clock.monotonicMs() + READY_TIMEOUT_MS;
+    do await new Promise<void>((resolve) => clock.after(READY_CHECK_MS, resolve));
+    while (!node.ready() && clock.monotonicMs() < untilMs);
+    this.#waiting = null;
+  }
+
+  async #read(): Promise<ReadConfiguration> {
+    const { clock, thread } = this.#modules;
+    const read = await thread.ask('read', this.#options);
+    if (!read.ok) return read;
+    return { ...read, command: await runInTurns(clock, fromParts(read.command)) };
+  }
+
+  #warn(warnings: readonly string[]): void {
+    for (const warning of warnings) this.#modules.logger.warn('configuration', { warning });
+  }
+
+  #accept(): void {
+    this.#isStartOpen = false;
+    this.#failedReload = null;
+    this.#modules.metrics.configReloaded(true, this.#modules.clock.now());
+  }
+
+  #refuse(message: string, isOpen = false): Extract<Reloaded, { readonly ok: false }> {
+    const { clock, logger, metrics } = this.#modules;
+    const at = clock.now();
+    const result = isOpen ? 'unconfirmed' : 'refused';
+    this.#failedReload = { file: 'config', at, result, problems: message };
+    metrics.configReloaded(false, at);
+    const what = isOpen ? 'not confirmed: it may be applied yet' : 'refused: the running one stays';
+    logger.error(`configuration ${what}`, { problems: message });
+    return { ok: false, message };
+  }
+}

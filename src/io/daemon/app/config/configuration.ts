@@ -1,0 +1,135 @@
+/**
+ * Reads the configuration file of this process, and compares it with the configuration in the log.
+ *
+ * An invalid file changes nothing, and every problem is reported with its position in the file.
+ */
+
+import { createHash } from 'node:crypto';
+import type { ApplyConfig } from '../../../../commands/config/config.ts';
+import { labelPairs, labelsFrom } from '../../../../commands/labels.ts';
+import { encodeBatch } from '../../../../log/codec.ts';
+import { fileCommandOf } from '../../../../projections/state/config/lists.ts';
+import { withoutRule } from '../../../../projections/decisions/readable-commands.ts';
+import { hasRule } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { MaskedSecret } from '../../../config/definitions/masks.ts';
+import { readConfigFile } from '../../../config/files/file.ts';
+import type { Environment } from '../../../config/secrets-of-environment.ts';
+import { problemText } from '../../../config/problems.ts';
+import type { GlobalSettings } from '../../../base/schema/global.ts';
+import { earlierForms, heldBackBy, withoutIgnored } from './versioned-settings.ts';
+
+export interface ConfigurationOptions {
+  readonly file: string;
+  readonly shardingFile?: string | undefined;
+  readonly externalUrl: string | null;
+  readonly classicNames: boolean;
+  readonly environment: Environment;
+}
+
+/** The parts of a file that are needed to validate API definitions, but are not included in the `config` command. */
+export interface ReadDetails {
+  readonly global: GlobalSettings;
+  readonly masked: readonly MaskedSecret[];
+}
+
+export type ReadConfiguration<Content = ApplyConfig> =
+  | {
+      readonly ok: true;
+      readonly command: Content;
+      readonly details: ReadDetails;
+      readonly warnings: readonly string[];
+    }
+  | { readonly ok: false; readonly message: string };
+
+export async function readConfiguration(options: ConfigurationOptions): Promise<ReadConfiguration> {
+  const read = await readConfigFile({ ...options, needsKeys: true, now: Date.now() });
+  if (!read.ok) return { ok: false, message: read.problems.map(problemText).join('\n') };
+  return {
+    ok: true,
+    command: { kind: 'config', ...read.command },
+    details: { global: read.global, masked: read.masked },
+    warnings: read.warnings.map(problemText),
+  };
+}
+
+/**
+ * Returns `command` in a form that every member can read. Until an upgrade is finalized, empty annotations and the
+ * settings that earlier releases ignore are left out. A new cluster has no older members, so nothing is left out for
+ * it.
+ */
+export function asReadBy(command: ApplyConfig, state: State): ApplyConfig {
+  const readable = withoutIgnored(command, state);
+  const isRead = state.config === null || hasRule(state, 'emptyAnnotations');
+  return isRead ? readable : withoutEmptyAnnotations(readable);
+}
+
+function withoutEmptyAnnotations(command: ApplyConfig): ApplyConfig {
+  const checks = command.config.checks.map((check) => {
+    return { ...check, annotations: labelsFrom(labelPairs(check.annotations)) };
+  });
+  return { ...command, config: { ...command.config, checks } };
+}
+
+/**
+ * Returns the command that applies this node's `file`, or null if there is nothing to apply now. `announced` is the
+ * hash that the log holds for this node's file.
+ */
+export function commandFor(
+  file: ApplyConfig,
+  state: State,
+  announced: string | null,
+): ApplyConfig | null {
+  const said = asReadBy(file, state);
+  if (heldBackBy(file, state).length > 0 || isApplied(said, state)) return null;
+  if (state.config === null) return said;
+  // The file may be unchanged, with a new hash only because the cluster now supports more of its fields. If a reload on
+  // another member has replaced the file meanwhile, do not apply it again.
+  const form = earlierForms(file, state).find(({ command }) => hashOf(command) === announced);
+  if (form === undefined) return said;
+  const applied = form.ignored.reduce(withoutRule<ApplyConfig>, fileCommandOf(state.config));
+  const hash = hashOf(applied);
+  return hash === announced || hash === hashOf(withoutEmptyAnnotations(form.command)) ? said : null;
+}
+
+/**
+ * Whether a member that has just been upgraded must keep its file to itself. A new release can read the same text
+ * differently, so the file's new hash does not show that anybody has edited it. If the cluster had already replaced the
+ * member's earlier file, applying this file could undo that reload. `announced` is the hash of the earlier file.
+ */
+export function isOutdated(file: ApplyConfig, state: State, announced: string | null): boolean {
+  if (state.config === null || state.config.command.source === file.source) return false;
+  // Members may have the same file under different paths, and with different URLs.
+  const { origin, externalUrl } = file;
+  const applied = fileCommandOf(state.config);
+  return [applied, { ...applied, origin, externalUrl }].every((each) => hashOf(each) !== announced);
+}
+
+/** Whether `command` is byte for byte the configuration that the cluster has applied. */
+function isApplied(command: ApplyConfig, { config }: State): boolean {
+  return config !== null && hashOf(fileCommandOf(config)) === hashOf(command);
+}
+
+/**
+ * Returns the SHA-256 of a file's content in hex. Equal configurations have equal hashes.
+ *
+ * Newer fields enter the hash only once the cluster can apply them, and a file that is held back has a different hash
+ * until then. So the hash changes when the upgrade is finalized, which makes each member apply its file.
+ */
+export function configHash(file: ApplyConfig, state: State): string {
+  const hash = hashOf(withoutIgnored(file, state));
+  if (heldBackBy(file, state).length === 0) return hash;
+  return createHash('sha256').update(`held back ${hash}`).digest('hex');
+}
+
+/** Caches the hashes, because the node asks for one on every tick and a file may be long. */
+const hashes = new WeakMap<ApplyConfig, string>();
+
+function hashOf(command: ApplyConfig): string {
+  const known = hashes.get(command);
+  if (known !== undefined) return known;
+  const bytes = encodeBatch({ at: 0, commands: [command] });
+  const hash = createHash('sha256').update(bytes).digest('hex');
+  hashes.set(command, hash);
+  return hash;
+}

@@ -1,0 +1,399 @@
+/**
+ * Changes the definitions that the API owns: runs the caller's plan, validates the result and commits a `define`
+ * command.
+ *
+ * The command carries the versions that the plan saw, so it never overwrites a concurrent change. If a definition goes
+ * to another team meanwhile, the fold ignores the command, and the next attempt asks `mayAct` again. The plan runs on
+ * this node's state, so the node must be the leader or have caught up with the leader.
+ */
+
+import type { Receiver } from '../../../../commands/config/config.ts';
+import {
+  definitionKey,
+  hasIntegrations,
+  ON_CALL_KINDS,
+  singular,
+  type Define,
+  type DefinitionChange,
+} from '../../../../commands/config/definitions.ts';
+import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
+import {
+  changedLists,
+  fileConfigOf,
+  isInFile,
+  withLists,
+} from '../../../../projections/state/config/lists.ts';
+import {
+  definitionsIn,
+  refusalOfDefine,
+} from '../../../../projections/admin/definitions/refusals.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
+import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { runToCompletion, type Steps } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import { mayAct } from '../../../service/actions/may-act.ts';
+import { jsonOf } from '../../../config/files/json.ts';
+import {
+  comingOf,
+  readDefinition,
+  refusedDefinition,
+  warningSentenceOf,
+  type DefinitionContext,
+  type ReadDefinition,
+} from '../../../config/definitions/read.ts';
+import { withStoredSecrets } from '../../../config/definitions/secrets.ts';
+import { withHashedKey } from '../../../config/definitions/stored-keys.ts';
+import { faultOfJson } from '../../../config/definitions/tree.ts';
+import { pathText } from '../../../config/problems.ts';
+import { providersIn } from '../../../config/providers.ts';
+import { checkTemplateFiles, type ReceiverText } from '../../../config/sections/templates.ts';
+import type { WebSettings } from '../../http/auth/web-settings.ts';
+import { isPrivateUrl } from '../../../base/lib/net/private-hosts.ts';
+import { runInTurns } from '../../../base/lib/turns.ts';
+import type { Principal } from '../../../base/ports/principal.ts';
+import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
+import { draftsIn } from '../../../../projections/state/match/draft-subscriptions.ts';
+import { countTakenOverAlerts } from '../../../service/queries/notifications/taken-over-alerts.ts';
+import { yieldWarnings } from '../../../config/warnings/yielding.ts';
+import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
+import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
+import type {
+  Declined,
+  Definitions,
+  DefinitionsChanged,
+  Plan,
+  ValidatedDraft,
+  WantedChange,
+} from '../../../base/ports/definitions.ts';
+import { NO_PROVIDERS, type Providers } from '../../../base/ports/forms.ts';
+import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { Clock, Random } from '../../../base/ports/system.ts';
+import type { GlobalSettings } from '../../../base/schema/global.ts';
+import {
+  deletedCoverWarnings,
+  refusalOfOverrides,
+  scheduleWarnings,
+} from './on-call-definitions.ts';
+import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
+import { tokenTeamWarnings } from './token-teams.ts';
+import { definitionRefusal } from './versioned-settings.ts';
+
+/**
+ * The most changes in progress at once. This is far below the number of requests whose outcome the fold remembers,
+ * which all members share.
+ */
+const OPEN_MAX = 16;
+const WAITING_MAX = 1_024;
+/** How often a change is attempted. A retry is only needed when another member has changed the same definition. */
+const ATTEMPTS_MAX = 32;
+
+export interface DefinitionsModules {
+  readonly node: Pick<NodeHandle, 'propose' | 'time' | 'view'>;
+  readonly clock: Clock;
+  readonly random: Pick<Random, 'uuid'>;
+  readonly classicNames: boolean;
+  /** Returns the `global` section of the configuration text `source`. Rejects if this member cannot read it. */
+  readonly globalOf: (source: string) => Promise<GlobalSettings>;
+  /** Returns the web configuration of this node, which has the users that people name, and the teams of tokens. */
+  readonly webSettings: () => WebSettings;
+}
+
+type Refused = Extract<DefinitionsChanged, { readonly ok: false }>;
+
+interface Prepared {
+  readonly ok: true;
+  readonly changes: readonly DefinitionChange[];
+  readonly warnings: readonly string[];
+}
+
+export class DefinitionChanges implements Definitions {
+  readonly #modules: DefinitionsModules;
+  readonly #waiting: (() => void)[] = [];
+  #open = 0;
+  /**
+   * For each definition key, a promise that settles when the attempt to change it ends. Other changes of that key wait,
+   * because the fold would refuse them.
+   */
+  readonly #busy = new Map<string, Promise<unknown>>();
+
+  constructor(modules: DefinitionsModules) {
+    this.#modules = modules;
+  }
+
+  async change<Own = never>(
+    plan: Plan<Own>,
+    principal: Principal,
+    { isDryRun } = { isDryRun: false },
+  ): Promise<DefinitionsChanged | Declined<Own>> {
+    if (this.#waiting.length >= WAITING_MAX) {
+      return { ok: false, code: 'busy', message: `${WAITING_MAX} changes of definitions wait` };
+    }
+    if (this.#open < OPEN_MAX) this.#open++;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await this.#untilDecided(plan, principal, isDryRun);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#open--;
+      else next();
+    }
+  }
+
+  async validate(draft: WantedChange): Promise<ValidatedDraft> {
+    const prepared = await this.#prepare(this.#modules.node.view().state, [draft]);
+    if (!prepared.ok) return prepared;
+    const { model = {}, routes = [] } = prepared.changes[0]?.definition ?? {};
+    return { ok: true, model, routes, warnings: prepared.warnings };
+  }
+
+  async providers(): Promise<Providers> {
+    const { globalOf, node } = this.#modules;
+    const { config } = node.view().state;
+    if (config === null) return NO_PROVIDERS;
+    // A member that cannot read `global` cannot save a channel either, and tells the client why at that time.
+    return globalOf(config.command.source).then(providersIn, () => NO_PROVIDERS);
+  }
+
+  async #untilDecided<Own>(
+    plan: Plan<Own>,
+    principal: Principal,
+    isDryRun: boolean,
+  ): Promise<DefinitionsChanged | Declined<Own>> {
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      const result = await this.#attempt(plan, principal, isDryRun);
+      if (result !== null) return result;
+    }
+    return { ok: false, code: 'busy', message: 'other changes keep coming between' };
+  }
+
+  /** Plans and commits the change once. Returns null if the fold ignored the command, so the caller should retry. */
+  async #attempt<Own>(
+    plan: Plan<Own>,
+    principal: Principal,
+    isDryRun: boolean,
+  ): Promise<DefinitionsChanged | Declined<Own> | null> {
+    for (;;) {
+      const { state } = this.#modules.node.view();
+      const wanted = state.config === null ? [] : await plan(state);
+      if ('declined' in wanted) return wanted;
+      const denied = mayAct(principal, 'define', { state, definitions: wanted });
+      if (denied !== null) return { ok: false, code: 'forbidden', message: denied.message };
+      const keys = wanted.map(({ kind, name }) => definitionKey(kind, name));
+      const other = keys.find((key) => this.#busy.has(key));
+      if (other !== undefined) {
+        await this.#busy.get(other);
+        continue;
+      }
+      const outcome = this.#commit(state, wanted, principal, isDryRun).finally(() => {
+        for (const key of keys) this.#busy.delete(key);
+      });
+      const ended = outcome.catch(() => undefined);
+      for (const key of keys) this.#busy.set(key, ended);
+      return outcome;
+    }
+  }
+
+  async #commit(
+    before: State,
+    wanted: readonly WantedChange[],
+    { actor }: Principal,
+    isDryRun: boolean,
+  ): Promise<DefinitionsChanged | null> {
+    const { clock, node, random } = this.#modules;
+    const prepared = await this.#prepare(before, wanted);
+    if (!prepared.ok) return prepared;
+    const { changes } = prepared;
+    const { at, offsetMs } = node.time();
+    const now = at + offsetMs;
+    const warnings = [
+      ...(await runInTurns(clock, deletedCoverWarnings(before, changes, now))),
+      ...(await scheduleWarnings(before, changes, now, clock)),
+      ...prepared.warnings,
+      ...teamGroupWarnings(
+        changes.flatMap(({ definition }) => definition?.model.teams ?? []),
+        this.#modules.webSettings(),
+      ),
+      ...loginWarnings(
+        changes.map(({ definition }) => definition?.model.receivers),
+        this.#modules.webSettings(),
+      ),
+    ];
+    const [[first], { config }] = [wanted, configOf(before).command];
+    const done = {
+      ok: true,
+      before,
+      warnings,
+      definitions: changes.map((c) => c.definition),
+    } as const;
+    if (changes.length === 0) {
+      const version = first === undefined ? 0 : versionOf(before, first);
+      return { ...done, consequences: [], version, state: before, config };
+    }
+    const readWith = wanted.some(needsGlobal) ? (before.config?.index ?? null) : null;
+    const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
+    const refusal = await runInTurns(clock, refusalOfDefine(definitionsIn(before), command));
+    if (refusal !== null) return { ok: false, ...refusal };
+    const inUse = await runInTurns(clock, refusalOfOverrides(before, changes, now));
+    if (inUse !== null) return { ok: false, code: 'in-use', message: inUse };
+    const tooEarly = definitionRefusal(changes, before);
+    if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
+    if (isDryRun) {
+      const changed = withLists(config, changedLists(config, changes));
+      return { ...done, consequences: [], version: 0, state: before, config: changed };
+    }
+    const proposed = await node.propose([command]);
+    if (!proposed.ok) return proposed;
+    const { state } = node.view();
+    if (!wasDefined(state, command)) return null;
+    const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
+    const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
+    const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
+    const ofTokens = tokenTeamWarnings(changes, this.#modules.webSettings());
+    const consequences = [...lost, ...unrouted, ...moved, ...ofTokens];
+    return {
+      ...done,
+      consequences,
+      warnings: [...consequences, ...warnings],
+      version: proposed.index,
+      state,
+      config: configOf(state).command.config,
+    };
+  }
+
+  async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {
+    const { classicNames, clock, globalOf, node } = this.#modules;
+    if (state.config === null) {
+      return { ok: false, code: 'not-ready', message: 'the cluster has no configuration yet' };
+    }
+    // Report a wrong owner or a version conflict before any mistake in the request body.
+    const file = fileConfigOf(state.config.command.config);
+    for (const each of wanted) {
+      const { expected = versionOf(state, each), kind, name } = each;
+      if (!isInFile(file, kind, name) && expected === versionOf(state, each)) continue;
+      const removal = { changes: [{ kind, name, expected, definition: null }], readWith: null };
+      const refusal = runToCompletion(refusalOfDefine(definitionsIn(state), removal));
+      if (refusal !== null) return { ok: false, ...refusal };
+    }
+    const tooEarly = wanted.some(({ kind }) => ON_CALL_KINDS.includes(kind))
+      ? ruleRefusal(state, 'onCallDefinitions', 'a person, schedule or policy of the API')
+      : ruleRefusal(state, 'definitions', 'a definition of the API');
+    if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
+    const applied = state.config.command;
+    const coming = comingOf(wanted.filter(({ value }) => value !== null));
+    const going = comingOf(wanted.filter(({ value }) => value === null));
+    const global = wanted.some(needsGlobal)
+      ? await globalOf(applied.source).catch((error: Error) => error)
+      : undefined;
+    if (global instanceof Error) return { ok: false, code: 'failed', message: global.message };
+    const shouldHashKey = hasRule(state, 'hashedKeys');
+    const isUrlPublic = applied.externalUrl !== null && !isPrivateUrl(applied.externalUrl);
+    const context = {
+      applied,
+      classicNames,
+      coming,
+      going,
+      shouldHashKey,
+      ...(global && { global }),
+      ...(hasRule(state, 'answersByDefault') && { answers: { isUrlPublic } }),
+    };
+    const read = await runInTurns(clock, readChanges(state, wanted, context));
+    if (!read.ok) return read;
+    if (read.texts.length === 0) {
+      const [draft] = read.changes.length === 1 ? draftsIn(read.changes) : [];
+      const takenOver = await runInTurns(clock, countTakenOverAlerts(state, draft, node.time().at));
+      const yields = yieldWarnings(state, read.changes, takenOver);
+      return { ...read, warnings: [...read.warnings, ...yields] };
+    }
+    const found = await checkTemplateFiles(applied.templates ?? [], read.texts, applied.origin);
+    if (found.problems.length > 0) {
+      const { message } = refusedDefinition('receivers', found.problems);
+      return { ok: false, code: 'invalid', message };
+    }
+    const own = found.warnings.filter(({ path }) => path !== '');
+    const warnings = [...read.warnings, ...own.map((each) => warningSentenceOf('receivers', each))];
+    return { ...read, warnings };
+  }
+}
+
+function needsGlobal({ kind, value }: WantedChange): boolean {
+  return hasIntegrations(kind) && value !== null;
+}
+
+function versionOf(state: State, { kind, name }: WantedChange): number {
+  return get(state.definitions, definitionKey(kind, name))?.version ?? 0;
+}
+
+function* readChanges(
+  state: State,
+  wanted: readonly WantedChange[],
+  context: DefinitionContext,
+): Steps<(Prepared & { readonly texts: readonly ReceiverText[] }) | Refused> {
+  const changes: DefinitionChange[] = [];
+  const [warnings, texts]: [string[], ReceiverText[]] = [[], []];
+  for (const each of wanted) {
+    yield;
+    const { kind, name, successor, value } = each;
+    const row = get(state.definitions, definitionKey(kind, name));
+    const expected = row?.version ?? 0;
+    if (value === null) {
+      changes.push({
+        kind,
+        name,
+        expected,
+        definition: null,
+        ...(successor !== undefined && { successor }),
+      });
+      continue;
+    }
+    const read = readValue(each, row?.text, linkKeyOf(state), context);
+    if (!read.ok) {
+      const which = wanted.length === 1 ? '' : `${singular(kind)} ${JSON.stringify(name)}: `;
+      return { ok: false, code: 'invalid', message: which + read.message };
+    }
+    // Only Tocsin's own API can change `team`. That edit must not take the definition away from Hosted Graphite's API.
+    const kept = row?.team === read.definition.team ? '' : (row?.attachment ?? '');
+    const definition = { ...read.definition, attachment: each.attachment ?? kept };
+    warnings.push(...read.warnings.map((warning) => warningSentenceOf(kind, warning)));
+    texts.push(...read.texts);
+    const contentOf = (text: string): string => jsonOf(JSON.parse(withHashedKey(kind, text)));
+    const isSame =
+      each.onlyIfChanged === true &&
+      row !== undefined &&
+      row.attachment === (each.attachment ?? row.attachment) &&
+      contentOf(row.text) === contentOf(definition.text) &&
+      (!hasIntegrations(kind) || isApplied(state, definition.model.receivers));
+    if (!isSame) changes.push({ kind, name, expected, definition });
+  }
+  return { ok: true, changes, warnings, texts };
+}
+
+const receiversByName = new WeakMap<readonly Receiver[], ReadonlyMap<string, Receiver>>();
+
+/**
+ * Whether the applied configuration has exactly this `receiver`. Comparing texts is not enough, because the model of a
+ * receiver also depends on `global`.
+ */
+function isApplied({ config }: State, receiver: Receiver | undefined): boolean {
+  const all = config?.command.config.receivers ?? [];
+  const byName = receiversByName.get(all) ?? new Map(all.map((each) => [each.name, each]));
+  receiversByName.set(all, byName);
+  return jsonOf(byName.get(receiver?.name ?? '') ?? null) === jsonOf(receiver);
+}
+
+function readValue(
+  { kind, name, value }: WantedChange,
+  storedText: string | undefined,
+  tagKey: string | undefined,
+  context: DefinitionContext,
+): ReadDefinition {
+  const fault = faultOfJson(value);
+  if (fault !== null) {
+    return refusedDefinition(kind, [{ ...fault, path: pathText(fault.path), hint: '' }]);
+  }
+  const kept = withStoredSecrets(kind, value, storedText, tagKey);
+  if (kept.problems.length > 0) return refusedDefinition(kind, kept.problems);
+  const read = readDefinition(kind, name, JSON.stringify(kept.value), context);
+  return read.ok ? { ...read, warnings: [...kept.warnings, ...read.warnings] } : read;
+}

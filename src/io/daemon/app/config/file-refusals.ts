@@ -1,0 +1,53 @@
+/**
+ * Refuses a configuration file that would break definitions of the API. The fold cannot make these checks, because only
+ * the node that read the file has the details.
+ */
+
+import type { ApplyConfig } from '../../../../commands/config/config.ts';
+import { definitionKey, singular } from '../../../../commands/config/definitions.ts';
+import { definedRecipients, isInFile } from '../../../../projections/state/config/lists.ts';
+import { withRemaining } from '../../../../projections/admin/definitions/refusals.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import { readDefinition } from '../../../config/definitions/read.ts';
+import { problemText } from '../../../config/problems.ts';
+import type { ReadDetails } from './configuration.ts';
+
+/**
+ * Refuses a file in which the placeholder `<secret>` would replace a real secret of an API definition. An export
+ * contains that placeholder, and the API's definition is dropped once the file defines the same name. Returns null if
+ * there is no such case.
+ */
+export function refusalOfMasks({ masked }: ReadDetails, state: State): string | null {
+  const lines = masked.flatMap(({ kind, name, problem }) => {
+    if (get(state.definitions, definitionKey(kind, name)) === undefined) return [];
+    const message = `${problem.message}, and would replace the secret of the ${singular(kind)} ${JSON.stringify(name)} of the API`;
+    return problemText({ ...problem, message });
+  });
+  return lines.length === 0 ? null : lines.join('\n');
+}
+
+/**
+ * Returns a refusal that names the first receiver or person of the API that needs a `global` setting which the file no longer has.
+ * Returns null if there is none.
+ */
+export function* refusalOfGlobal(
+  file: ApplyConfig,
+  { global }: ReadDetails,
+  state: State,
+  classicNames: boolean,
+): Steps<string | null> {
+  const config = state.config?.command.config;
+  if (config?.defined === undefined) return null;
+  const applied = { ...file, config: withRemaining(file.config, config) };
+  for (const { kind, name } of definedRecipients(config)) {
+    yield;
+    const row = get(state.definitions, definitionKey(kind, name));
+    if (row === undefined || isInFile(file.config, kind, name)) continue;
+    const read = readDefinition(kind, name, row.text, { applied, classicNames, global });
+    if (read.ok) continue;
+    return `with this configuration the ${singular(kind)} ${JSON.stringify(name)} of the API is not valid: ${read.message}; first change or delete that definition`;
+  }
+  return null;
+}

@@ -1,0 +1,75 @@
+/**
+ * Warns of a person's `login`, or a team's `groups`, that do not suit the web configuration of this node. They are in
+ * different files, and either file can change while the node runs.
+ */
+
+import type { Config, Receiver } from '../../../../commands/config/config.ts';
+import { whyGroupNeverArrives } from '../../../config/web-sign-in.ts';
+import type { WebSettings } from '../../http/auth/web-settings.ts';
+import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
+
+const CHECK_EVERY_MS = 1_000;
+
+/** Returns a warning for each person whose `login` names no user, or names a user who is an admin only by default. */
+export function loginWarnings(
+  people: readonly (Receiver | undefined)[],
+  { users }: Pick<WebSettings, 'users'>,
+): readonly string[] {
+  return people.flatMap((person) => {
+    if (person?.login === undefined) return [];
+    const [user, name] = [users.get(person.login), JSON.stringify(person.login)];
+    const place = `login of the person ${JSON.stringify(person.name)}`;
+    if (user === undefined)
+      return `${place}: basic_auth_users of this node has no user ${name} (hint: add the user to the file of --web-config, or correct the login)`;
+    if (user.hasDefaultScopes !== true) return [];
+    return `${place}: the user ${name} is an admin, because basic_auth_scopes does not list that user (hint: add ${name}: [read, silence] to basic_auth_scopes)`;
+  });
+}
+
+/** Returns a warning for each group of a team that the proxy can never name. With `oidc`, the provider may name it. */
+export function teamGroupWarnings(
+  teams: Config['teams'] = [],
+  { oidc, proxyAuth }: Pick<WebSettings, 'oidc' | 'proxyAuth'>,
+): readonly string[] {
+  if (proxyAuth === null || oidc !== null) return [];
+  return teams.flatMap(({ groups, name }) =>
+    groups.flatMap((group) => {
+      const reason = whyGroupNeverArrives(group, proxyAuth);
+      const place = `the group ${JSON.stringify(group)} of the team ${JSON.stringify(name)}`;
+      return reason === undefined ? [] : `${place} never matches, because ${reason}`;
+    }),
+  );
+}
+
+interface Modules {
+  readonly node: Pick<NodeHandle, 'view'>;
+  readonly clock: Pick<Clock, 'after'>;
+  readonly logger: Pick<Logger, 'warn'>;
+}
+
+/** Logs each warning once, when it becomes true. Returns a function that stops the watch. */
+export function watchLogins(
+  webSettings: () => WebSettings,
+  { clock, logger, node }: Modules,
+): () => void {
+  let cancel = (): void => undefined;
+  let checked: readonly unknown[] = [];
+  let logged = new Set<string>();
+  const check = (): void => {
+    const { receivers: people, teams } = node.view().state.config?.command.config ?? {};
+    const settings = webSettings();
+    if (people !== checked[0] || settings !== checked[1] || teams !== checked[2]) {
+      const warnings = new Set([
+        ...loginWarnings(people ?? [], settings),
+        ...teamGroupWarnings(teams, settings),
+      ]);
+      for (const warning of warnings)
+        if (!logged.has(warning)) logger.warn('configuration', { warning });
+      [checked, logged] = [[people, settings, teams], warnings];
+    }
+    cancel = clock.after(CHECK_EVERY_MS, check);
+  };
+  check();
+  return () => cancel();
+}

@@ -1,0 +1,133 @@
+/**
+ * Checks changes of people and schedules against the present time. The fold cannot make these checks, because they need
+ * the clock and the time zones.
+ */
+
+import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
+import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
+import { changedLists, withLists } from '../../../../projections/state/config/lists.ts';
+import { titleOf } from '../../../../projections/admin/definitions/references.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
+import {
+  overridesOf,
+  storedIn,
+} from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import { newName, pairingOf } from '../../../../projections/alerting/reload/pairing.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { warningSentenceOf } from '../../../config/definitions/read.ts';
+import { warnOfGaps } from '../../../config/schedule-gaps.ts';
+import { warnOfRotations } from '../../../config/warnings/rotations.ts';
+import { runInTurns } from '../../../base/lib/turns.ts';
+import type { Clock } from '../../../base/ports/system.ts';
+import {
+  lostCoverWarnings,
+  shiftWhileAwayWarnings,
+} from '../../../service/queries/on-call/absences.ts';
+import { movedShiftWarnings } from '../../../service/queries/on-call/moved-shifts.ts';
+import { newOwnBackupWarnings } from '../../../service/queries/on-call/own-backups.ts';
+import { withReplacedPeople } from '../../../service/queries/on-call/resulting-shifts.ts';
+
+/**
+ * Returns why a person cannot be deleted, if an override that has not ended puts that person on call. Otherwise returns
+ * null. A renamed person does not count, nor does a person with a successor, because the fold changes their overrides.
+ */
+export function* refusalOfOverrides(
+  state: State,
+  changes: readonly DefinitionChange[],
+  now: number,
+): Steps<string | null> {
+  const deleted = namesOf(
+    changes.filter(({ definition, successor }) => definition === null && successor === undefined),
+    'people',
+  );
+  if (deleted.size === 0) return null;
+  const before = configOf(state).command.config;
+  const renames = (yield* pairingOf(before, withLists(before, changedLists(before, changes))))
+    .receivers;
+  for (const { name } of before.schedules ?? []) {
+    yield;
+    for (const override of overridesOf(state, name)) {
+      if (override.endsAt <= now) continue;
+      const person = peopleOfOverride(override).find(
+        (each) => deleted.has(each) && !renames.has(each),
+      );
+      if (person === undefined) continue;
+      const user = `the override ${override.id} of ${titleOf('schedules', name)}`;
+      return `${titleOf('people', person)} is used by ${user}: remove that override first`;
+    }
+  }
+  return null;
+}
+
+/**
+ * Returns the warnings of absences, moved shifts, own backups, gaps and suspicious rotations that a reload would get. They
+ * cover the changed schedules, and the schedules that use a changed time interval.
+ */
+export async function scheduleWarnings(
+  state: State,
+  changes: readonly DefinitionChange[],
+  now: number,
+  clock: Clock,
+): Promise<readonly string[]> {
+  const [changed, intervals] = [namesOf(changes, 'schedules'), namesOf(changes, 'time_intervals')];
+  if (changed.size + intervals.size === 0) return [];
+  const before = configOf(state).command.config;
+  const after = withLists(before, changedLists(before, changes));
+  const schedules = (after.schedules ?? []).filter(
+    ({ name, rotations }) =>
+      changed.has(name) ||
+      rotations.some(({ activeIntervals, muteIntervals }) =>
+        [...activeIntervals, ...muteIntervals].some((each) => intervals.has(each)),
+      ),
+  );
+  if (schedules.length === 0) return [];
+  const config = { ...after, schedules };
+  const places = schedules.map(({ name }) => ({
+    file: '',
+    line: 1,
+    column: 1,
+    // `warningSentenceOf` removes the prefix `schedules[0]`, which leaves a path within the changed definition.
+    path: changed.has(name) ? 'schedules[0]' : `schedules.${name}`,
+  }));
+  const warnings = [
+    ...(await warnOfGaps(config, places, now)),
+    ...(await warnOfRotations(config, places, now)),
+  ];
+  const moved = await runInTurns(clock, movedShiftWarnings(before, after, now));
+  const ownBackups = await runInTurns(clock, newOwnBackupWarnings(before, after, now));
+  const absent = await runInTurns(
+    clock,
+    shiftWhileAwayWarnings({ before, after }, storedIn(state), schedules, now),
+  );
+  return [
+    ...absent,
+    ...moved,
+    ...ownBackups,
+    ...warnings.map((warning) => warningSentenceOf('schedules', warning)),
+  ];
+}
+
+/** Returns the warnings of the absences that are left without a cover, if the changes delete a person. */
+export function* deletedCoverWarnings(
+  state: State,
+  changes: readonly DefinitionChange[],
+  now: number,
+): Steps<readonly string[]> {
+  const isDeletion = changes.some(
+    ({ definition, kind }) => kind === 'people' && definition === null,
+  );
+  if (!isDeletion || overridesOf(state, ABSENCES).length === 0) return [];
+  const before = configOf(state).command.config;
+  const after = withLists(before, changedLists(before, changes));
+  const { receivers } = yield* pairingOf(before, after);
+  const stored = withReplacedPeople(storedIn(state), (person) => newName(receivers, person));
+  return yield* lostCoverWarnings(after, stored, now);
+}
+
+function namesOf(
+  changes: readonly DefinitionChange[],
+  wanted: DefinitionChange['kind'],
+): ReadonlySet<string> {
+  return new Set(changes.filter(({ kind }) => kind === wanted).map(({ name }) => name));
+}

@@ -1,0 +1,128 @@
+/** Finds the incidents that get a note, or lose a note. It looks back only as far as these incidents lie. */
+
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import {
+  AMENDED_INCIDENTS_MAX,
+  withRepetitions,
+  type NotedIncident,
+  type WantedIncidents,
+} from '../../../base/ports/noted-incidents.ts';
+import { readIncidents } from '../../../replay/incidents/read.ts';
+import type { Question } from '../../../replay/reader/question.ts';
+import { BelievedClock } from '../../../replay/recording/believed-clock.ts';
+import type { Point } from '../../../replay/recording/point.ts';
+import type { Recording } from '../../../replay/recording/recording.ts';
+import { AlertFilter } from '../../../replay/timeline/alert-filter.ts';
+import type { Work } from './event-queries.ts';
+
+/** Each try looks back this far. */
+const LOOK_BACK_MS = [DAY_MS, 8 * DAY_MS, 64 * DAY_MS, Infinity];
+/** Up to this look back, a withdrawal reads the incidents of all alerts. */
+const UNFILTERED_MS = 8 * DAY_MS;
+/** A given time may lie this long after the end of its incident, if no wanted alert fired at that time. */
+const TOLERANCE_MS = MINUTE_MS;
+
+export async function notedIncidents(recording: Recording, work: Work): Promise<Response> {
+  const wanted = JSON.parse(work.query.get('query') ?? '') as WantedIncidents;
+  const { alerts, firedAt, withdrawal } = wanted;
+  const { appliedAt } = work.asked.present;
+  const at = firedAt === undefined ? appliedAt : recording.clock.logTimeOf(firedAt);
+  const to = at + MINUTE_MS < appliedAt ? pointAt(at + MINUTE_MS) : work.range.to;
+  const wantedCount = 'fingerprints' in alerts ? alerts.fingerprints.length : 1;
+  let found: readonly NotedIncident[] = [];
+  for (const ms of LOOK_BACK_MS) {
+    // A note may have been written before an edit, on other labels. A filter would hide such a note.
+    const alertFilter = withdrawal && ms <= UNFILTERED_MS ? null : filterOf(alerts);
+    const range = { from: ms === Infinity ? null : pointAt(Math.min(at, appliedAt) - ms), to };
+    found = await nearestIncidents(
+      recording,
+      { range, alertFilter, onProgress: work.asked.onProgress },
+      wanted,
+    );
+    // A carried incident began before this try's range, and its beginning may have the note.
+    const mayFindMore =
+      found.length < wantedCount && (firedAt === undefined || withdrawal !== undefined);
+    if (!mayFindMore && !found.some(({ isCarried }) => isCarried)) break;
+  }
+  // Matchers select the newest incident, and the incidents that went on at the same time.
+  const newestAt = found.reduce((most, { startedAt }) => Math.max(most, startedAt), 0);
+  if ('matchers' in alerts && firedAt === undefined)
+    found = found.filter(({ endedAt }) => (endedAt ?? Infinity) >= newestAt);
+  return Response.json(found.slice(0, AMENDED_INCIDENTS_MAX + 1));
+}
+
+/** How well an incident fits the given time. A lower number is a better fit. */
+const FIT = { beganThen: 0, firedThen: 1, endedJustBefore: 2 } as const;
+
+/** Returns a value of {@link FIT}, or null if the incident does not fit. The times are times of the wall clock. */
+function fitOf(
+  { firedAt, precisionMs = 1 }: WantedIncidents,
+  startedAt: number,
+  endedAt: number,
+): number | null {
+  if (firedAt === undefined) return FIT.firedThen;
+  if (startedAt >= firedAt + precisionMs || endedAt < firedAt - TOLERANCE_MS) return null;
+  if (startedAt >= firedAt && precisionMs < MINUTE_MS) return FIT.beganThen;
+  return endedAt >= firedAt ? FIT.firedThen : FIT.endedJustBefore;
+}
+
+/** Returns the incidents that fit the given time best. If an alert has several such incidents, the newest is returned. */
+async function nearestIncidents(
+  recording: Recording,
+  question: Pick<Question, 'alertFilter' | 'onProgress' | 'range'>,
+  wanted: WantedIncidents,
+): Promise<readonly NotedIncident[]> {
+  const { alerts, text, withdrawal } = wanted;
+  const { clock } = recording;
+  const named = new Set('fingerprints' in alerts ? alerts.fingerprints : []);
+  const nearest = new Map<string, NotedIncident>();
+  let bestFit = Infinity;
+  // A clock without corrections leaves all times in log time, which the commands need.
+  await readIncidents(
+    { ...recording, clock: new BelievedClock() },
+    {
+      ...question,
+      isQuick: true,
+      wantsCarried: true,
+      onIncident({ end, fingerprint, isCarried, labels, notes: all, startedAt }) {
+        if (!('matchers' in alerts ? matchesAll(alerts.matchers, labels) : named.has(fingerprint)))
+          return;
+        // An incident without the note counts here too, so that a withdrawal never falls back on an incident that fits worse.
+        const fit = fitOf(
+          wanted,
+          clock.wallTimeOf(startedAt),
+          end ? clock.wallTimeOf(end.at) : Infinity,
+        );
+        if (fit === null || fit > bestFit) return;
+        if (fit < bestFit) nearest.clear();
+        bestFit = fit;
+        const withText = all.filter((note) => note.text.trim() === text.trim());
+        const notes = withRepetitions(
+          withText,
+          (note) =>
+            withdrawal?.writtenAt === undefined ||
+            withdrawal.writtenAt === clock.wallTimeOf(note.at),
+        );
+        if (withdrawal && notes.length === 0) return;
+        const startText = timeText(clock.wallTimeOf(startedAt));
+        const times = { startedAt, startText, endedAt: end?.at ?? null };
+        const incident = { fingerprint, labels, isCarried, ...times, notes };
+        if (startedAt >= (nearest.get(fingerprint)?.startedAt ?? 0))
+          nearest.set(fingerprint, incident);
+      },
+    },
+  );
+  return [...nearest.values()];
+}
+
+function filterOf(alerts: WantedIncidents['alerts']): AlertFilter | null {
+  if ('matchers' in alerts) return new AlertFilter({ kind: 'matchers', ...alerts });
+  const [fingerprint = '', ...others] = alerts.fingerprints;
+  return others.length === 0 ? new AlertFilter({ kind: 'fingerprint', fingerprint }) : null;
+}
+
+function pointAt(at: number): Point {
+  return { kind: 'time', at };
+}

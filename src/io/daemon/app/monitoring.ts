@@ -1,0 +1,93 @@
+/**
+ * Runs this member's share of the configured monitors.
+ *
+ * A monitor that runs on the leader starts on a new leader only after the previous leader has stopped it. A monitor
+ * with `poll_from` keeps running through an election, and stops on a member that has had no leader for a few seconds.
+ */
+
+import { asyncScheduler } from 'rxjs';
+import { readingConditionsOf } from '../../../projections/views/conditions/reading-conditions.ts';
+import { monitorsOf, needsPollers, shareOf } from '../../../projections/state/config/placement.ts';
+import type { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
+import { Monitors } from '../../connectors/monitors/monitors.ts';
+import { parseAddress } from '../../base/lib/net/addresses.ts';
+import type { NodeHandle } from '../../base/ports/node.ts';
+import type { MonitorReport } from '../../base/ports/status.ts';
+import type { Logger } from '../../base/ports/system.ts';
+import { senderClock } from './sender-clock.ts';
+import { realClock, realRandom } from './process/system-ports.ts';
+
+export interface MonitoringOptions {
+  /** The name of this member. */
+  readonly member: string;
+  readonly version: string;
+  /** Where this node listens for carbon lines, as HOST:PORT. */
+  readonly carbon: string;
+  readonly lateAfterMs: number;
+  readonly ingestCounters: IngestCounters;
+  readonly logger: Logger;
+}
+
+/**
+ * How often a member checks that it has a leader. It needs a timer, because a partitioned member applies no entries.
+ */
+const CHECK_EVERY_MS = 1_000;
+/** Polling stops after this many checks without a leader, which is longer than an election takes. */
+const LEADERLESS_CHECKS_MAX = 5;
+
+/** Starts and stops monitors as the configuration, the leader and the list of pollers change. */
+export function runMonitors(
+  node: NodeHandle,
+  { carbon, lateAfterMs, ingestCounters, logger, member, version }: MonitoringOptions,
+): { reports(): readonly MonitorReport[]; stop(): Promise<void> } {
+  const { host = '', port = 0 } = parseAddress(carbon) ?? {};
+  const monitors = new Monitors(
+    { member, version, carbon: { host: reachable(host), port }, lateAfterMs },
+    {
+      clock: senderClock(node, realClock),
+      conditionsOf: (series) => readingConditionsOf(node.view().state, series),
+      ingest: node,
+      ingestCounters,
+      logger,
+      node,
+      random: realRandom,
+      scheduler: asyncScheduler,
+    },
+  );
+  let applied: readonly unknown[] = [];
+  // Do not poll before the node is first ready, because its state may be stale.
+  let leaderlessChecks = Infinity;
+  let cancelCheck: (() => void) | null = null;
+  const follow = (): void => {
+    const { state } = node.view();
+    if (node.ready()) leaderlessChecks = 0;
+    const all = monitorsOf(state);
+    const leader = node.isServing() ? member : null;
+    const pollers = leaderlessChecks > LEADERLESS_CHECKS_MAX ? undefined : state.facts.pollers;
+    if (needsPollers(state)) cancelCheck ??= realClock.after(CHECK_EVERY_MS, check);
+    const wanted = [all, leader, pollers];
+    if (wanted.every((each, i) => each === applied[i])) return;
+    applied = wanted;
+    monitors.apply(shareOf(member, all.values(), { leader, pollers }));
+  };
+  const check = (): void => {
+    cancelCheck = null;
+    leaderlessChecks++;
+    follow();
+  };
+  const unfollow = node.onApplied(follow);
+  return {
+    reports: () => monitors.reports(),
+    async stop() {
+      unfollow();
+      cancelCheck?.();
+      monitors.stop();
+    },
+  };
+}
+
+/** Returns the host to connect to: loopback for a wildcard address, otherwise `host` itself. */
+function reachable(host: string): string {
+  if (host === '0.0.0.0') return '127.0.0.1';
+  return host === '::' ? '::1' : host;
+}

@@ -1,0 +1,317 @@
+/**
+ * Owns the older log of a running node: the copies of entries that were written before the node joined, or while it was
+ * away. It fetches the copies in the background, newest first, and keeps them within the limits of retention.
+ *
+ * Raft and the node's own stores never see a copy. No fault here stops the node, or delays its readiness.
+ */
+
+import { performance } from 'node:perf_hooks';
+import type { HistoryRange, OlderLogReach } from '../../../service/api/status.ts';
+import { LogLimiter } from '../../../base/lib/log-limiter.ts';
+import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { pause, unlessAborted } from '../../../base/lib/time/within.ts';
+import { hex } from '../../node/storage/restore.ts';
+import type {
+  OlderLogKeeper,
+  OlderLogLimits,
+  OlderLogPeers,
+  OlderLogPiece,
+  OlderLogRequest,
+} from '../../../base/ports/older-log.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { diskSpaceOf } from '../journal/limits.ts';
+import { Copies, type Copy } from './copies.ts';
+import { CopyFetcher, type FetchModules, type Gap } from './fetch.ts';
+import { OlderLogServer, type OwnData } from './serve.ts';
+
+/** How often the node looks for work. Looking reads no file. */
+const ROUND_MS = 500;
+/** The wait before a gap is tried again. It doubles with each attempt that brings nothing, unless a member is silent. */
+const RETRY = { firstMs: 2_000, maxMs: 5 * MINUTE_MS } as const;
+/** The files of each copy are verified after a start, and then this often. */
+const SCRUB_MS = DAY_MS;
+/** A copy takes at most about this part of the size in `--retention`, so that retention can delete in small steps. */
+const COPY_PART = 1 / 32;
+/**
+ * After each step the copy rests for `factor` times the length of that step, multiplied by how busy the event loop was
+ * during the previous rest. So a quiet node copies at nearly full speed, and a saturated node a ninth of the time.
+ */
+const REST = { factor: 8, minMs: 10, maxMs: 10_000 } as const;
+/**
+ * The free space that the copies leave on the disk, in multiples of the space that the journal leaves. Copies are deleted
+ * below the first figure, and fetched only above the second, so that no copy is fetched and deleted in turn.
+ */
+const RESERVES = { toKeep: 2, toFetch: 4 } as const;
+
+const SILENT_MEMBER = 'a member that may have it is down, does not answer, or runs release 0.5.0';
+
+/** An attempt that brought no copy, for the gap that ends at `to`. */
+interface Failure {
+  readonly to: number;
+  readonly waitMs: number;
+  readonly dueAtMs: number;
+  /** Null if every member lacks the entry `to`. */
+  readonly problem: string | null;
+  /** The members that have said that they lack the entry `to`, in this attempt or in an earlier attempt. */
+  readonly lacking: ReadonlySet<string>;
+}
+
+export interface OlderLogModules extends Pick<FetchModules, 'storeSegment'> {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly diskSpace: () => ReturnType<typeof diskSpaceOf>;
+}
+
+export class OlderLog implements OlderLogKeeper {
+  readonly #retentionBytes: number;
+  readonly #modules: OlderLogModules;
+  readonly #copies: Copies;
+  readonly #warnings: LogLimiter;
+  readonly #stopping = new AbortController();
+  #node: { own: OwnData; peers: () => OlderLogPeers; server: OlderLogServer } | null = null;
+  #rounds: Promise<void> = Promise.resolve();
+  /** Null until the node's retention has run for the first time. */
+  #limits: OlderLogLimits | null = null;
+  /** Entries up to this index are not fetched, because retention would delete them. */
+  #unwantedUpTo = 0;
+  #failure: Failure | null = null;
+  /** When each copy is verified next, in monotonic milliseconds. */
+  readonly #scrubAtMs = new WeakMap<Copy, number>();
+  #pace = { stepFromMs: 0, busyPart: 0 };
+
+  constructor(
+    options: { readonly dataDirectory: string; readonly retentionBytes: number },
+    modules: OlderLogModules,
+  ) {
+    this.#retentionBytes = options.retentionBytes;
+    this.#modules = modules;
+    this.#copies = new Copies(options.dataDirectory, modules.logger);
+    this.#warnings = new LogLimiter(modules);
+  }
+
+  /** Lists the copies on the disk, and starts the background work. */
+  async open(own: OwnData, peers: () => OlderLogPeers): Promise<void> {
+    await this.#copies.load(own.log.identity.clusterId).catch((error: Error) => this.#warn(error));
+    this.#node = { own, peers, server: new OlderLogServer(own, this.#copies, this.#modules.clock) };
+    this.#rounds = this.#runRounds(own, peers);
+  }
+
+  /** Ends the background work. An unfinished copy is deleted. */
+  close(): Promise<void> {
+    this.#stopping.abort();
+    return this.#rounds;
+  }
+
+  async serve(member: string, request: OlderLogRequest): Promise<OlderLogPiece> {
+    return this.#node?.server.serve(member, request) ?? { size: 0, bytes: new Uint8Array(0) };
+  }
+
+  async retain(limits: OlderLogLimits): Promise<void> {
+    this.#limits = limits;
+    await this.#deleteExcess(limits).catch((error: Error) => this.#warn(error));
+  }
+
+  /** Reads no file. `ownFromAt` is the log time of the first entry of the node's own log, or 0 if it is unknown. */
+  reach(ownFromAt: number): OlderLogReach {
+    const [{ all }, log] = [this.#copies, this.#node?.own.log];
+    const failure = this.#failure?.to === this.#gap()?.to ? this.#failure : null;
+    const hasOthers = (this.#node?.peers().members().length ?? 0) > 0;
+    return {
+      logFrom: timeOrNull(all.find(({ firstAt }) => firstAt > 0)?.firstAt ?? ownFromAt),
+      ...(log && this.#limits && { logRanges: this.#ranges(log, ownFromAt) }),
+      olderLogBytes: bytesOf(all),
+      isCopyingLog: hasOthers && this.#gap() !== null && failure === null,
+      ...(failure?.problem && { logCopyProblem: failure.problem }),
+    };
+  }
+
+  /** Returns the unbroken ranges that can be replayed. Each begins at the first entry, or after a snapshot. */
+  #ranges(log: OwnData['log'], ownFromAt: number): HistoryRange[] {
+    const { firstIndex, lastIndex } = log;
+    const runs: Pick<Copy, 'firstAt' | 'firstIndex' | 'lastAt' | 'lastIndex'>[] = [];
+    for (const piece of [
+      ...this.#copies.all,
+      { firstIndex, lastIndex, firstAt: ownFromAt, lastAt: 0 },
+    ]) {
+      const before = runs.at(-1)?.lastIndex === piece.firstIndex - 1 ? runs.pop() : undefined;
+      runs.push({ ...piece, ...before, lastIndex: piece.lastIndex, lastAt: piece.lastAt });
+    }
+    const snapshots = this.#snapshots();
+    return runs.flatMap((run) => {
+      const base =
+        run.firstIndex === 1
+          ? { index: 0, at: run.firstAt }
+          : snapshots.find(({ index }) => index >= run.firstIndex - 1 && index <= run.lastIndex);
+      if (base === undefined) return [];
+      const [from, to] = [timeOrNull(base.at), timeOrNull(run.lastAt)];
+      return { fromIndex: base.index + 1, toIndex: run.lastIndex, from, to };
+    });
+  }
+
+  /** Returns the snapshots of the copies and the node's own snapshots, oldest first. */
+  #snapshots(): readonly { readonly index: number; readonly at: number }[] {
+    const copied = this.#copies.all.flatMap(({ snapshots }) => snapshots);
+    return [...copied, ...(this.#limits?.snapshots ?? [])].sort((a, b) => a.index - b.index);
+  }
+
+  async #deleteExcess({ bytesMax, expiredAt }: OlderLogLimits): Promise<void> {
+    // As in the node's own log, the history begins at the newest snapshot that is older than the age limit.
+    const base = this.#snapshots().findLast(({ at }) => at <= expiredAt);
+    this.#unwantedUpTo = Math.max(this.#unwantedUpTo, base?.index ?? 0);
+    if (this.#copies.all.length === 0) return;
+    let spareBytes = await this.#spareBytes(RESERVES.toKeep);
+    for (const copy of this.#copies.all) {
+      if (bytesOf(this.#copies.all) > bytesMax)
+        this.#unwantedUpTo = Math.max(this.#unwantedUpTo, copy.lastIndex);
+      if (copy.lastIndex > this.#unwantedUpTo && spareBytes >= 0) return;
+      await this.#copies.remove(copy);
+      spareBytes += copy.bytes;
+      this.#modules.logger.debug('copy of the older log deleted', { folder: copy.folder });
+    }
+  }
+
+  /** Returns the newest gap that retention would keep, or null if there is none. `next` is the copy after the gap. */
+  #gap(): { readonly from: number; readonly to: number; readonly next: Copy | null } | null {
+    const log = this.#node?.own.log;
+    // If a node has deleted the start of its own log, its retention has no room for anything older.
+    if (log === undefined || log.isPruned) return null;
+    let [to, next]: [number, Copy | null] = [log.firstIndex - 1, null];
+    for (const copy of [...this.#copies.all.toReversed(), null]) {
+      const from = (copy?.lastIndex ?? 0) + 1;
+      if (from <= to) return to > this.#unwantedUpTo ? { from, to, next } : null;
+      [to, next] = [(copy?.firstIndex ?? 1) - 1, copy];
+    }
+    return null;
+  }
+
+  async #runRounds(own: OwnData, peers: () => OlderLogPeers): Promise<void> {
+    const [{ clock }, { signal }] = [this.#modules, this.#stopping];
+    while (!signal.aborted) {
+      this.#pace.stepFromMs = clock.monotonicMs();
+      const hasWorked = await this.#round(own, peers).catch((error: Error) => this.#warn(error));
+      await (hasWorked ? this.#rest() : pause(ROUND_MS, signal, clock)).catch(() => undefined);
+    }
+  }
+
+  /** Fetches or verifies one copy. Returns false if there was nothing to do. */
+  async #round({ log }: OwnData, peers: () => OlderLogPeers): Promise<boolean> {
+    // The log of a new member is empty until the leader's snapshot has arrived.
+    if (this.#limits === null || log.lastIndex === 0) return false;
+    const { firstIndex } = log;
+    const previousChain = hex((await log.chainAt(firstIndex - 1)) ?? new Uint8Array(0));
+    await this.#discardContradictions({ firstIndex, previousChain });
+    const [gap, nowMs] = [this.#gap(), this.#modules.clock.monotonicMs()];
+    if (log.firstIndex !== firstIndex) return true;
+    if (gap !== null && (this.#failure?.to !== gap.to || this.#failure.dueAtMs <= nowMs)) {
+      const { from, next, to } = gap;
+      const toAt = next?.firstAt ?? this.#snapshots().find(({ index }) => index >= to)?.at;
+      const chain = next?.previousChain ?? previousChain;
+      // Retention has not yet reported the snapshot after which the node's own log begins.
+      if (toAt === undefined || peers().members().length === 0) return this.#scrub(nowMs);
+      await this.#fill({ from, to, toAt, chain }, log.identity.clusterId, peers());
+      await this.retain(this.#limits);
+      const { all } = this.#copies;
+      if (this.#gap() === null && all.length > 0)
+        this.#modules.logger.info('older log copied', {
+          firstIndex: all[0]?.firstIndex,
+          bytes: bytesOf(all),
+        });
+      return true;
+    }
+    return this.#scrub(nowMs);
+  }
+
+  /** Discards the copies that the node's own log overlaps, or whose hash chain the next piece does not continue. */
+  async #discardContradictions(own: Pick<Copy, 'firstIndex' | 'previousChain'>): Promise<void> {
+    let next = own;
+    for (const copy of this.#copies.all.toReversed()) {
+      const isJoined = copy.lastIndex === next.firstIndex - 1;
+      if (copy.lastIndex >= next.firstIndex) await this.#copies.remove(copy);
+      else if (isJoined && copy.lastChain !== next.previousChain)
+        await this.#copies.discard(copy, 'it does not lead into the log of this node');
+      else next = copy;
+    }
+  }
+
+  async #scrub(nowMs: number): Promise<boolean> {
+    const copy = this.#copies.all.findLast((each) => (this.#scrubAtMs.get(each) ?? 0) <= nowMs);
+    if (copy === undefined) return false;
+    this.#scrubAtMs.set(copy, nowMs + SCRUB_MS);
+    await this.#copies.scrub(copy);
+    return true;
+  }
+
+  /** Fetches the newest copy of a gap from the first member that can supply it. */
+  async #fill(gap: Gap, clusterId: string, peers: OlderLogPeers): Promise<void> {
+    const { clock, storeSegment } = this.#modules;
+    const { signal } = this.#stopping;
+    const modules: FetchModules = {
+      clusterId,
+      copies: this.#copies,
+      askOlderLog: (member, request) => unlessAborted(peers.askOlderLog(member, request), signal),
+      storeSegment: (order) => unlessAborted(storeSegment(order), signal),
+      rest: () => this.#rest().then(() => this.#checkDisk(0)),
+    };
+    const before = this.#failure?.to === gap.to ? this.#failure : null;
+    const [members, lacking] = [peers.members(), new Set(before?.lacking)];
+    let problem: string | null = null;
+    for (const member of members) {
+      try {
+        const fetcher = new CopyFetcher(member, gap, modules);
+        const plan = await fetcher.plan(Math.floor(this.#retentionBytes * COPY_PART));
+        if (plan === 'lacking') lacking.add(member);
+        if (typeof plan === 'string') continue;
+        // Copies before the gap do not count, because they are older, and retention deletes them first.
+        const newer = this.#copies.all.filter(({ firstIndex }) => firstIndex > gap.to);
+        if (bytesOf(newer) + plan.bytes > (this.#limits?.bytesMax ?? 0)) {
+          this.#unwantedUpTo = Math.max(this.#unwantedUpTo, gap.to);
+        } else {
+          await this.#checkDisk(plan.bytes);
+          await fetcher.fetch(plan);
+        }
+        this.#failure = null;
+        return;
+      } catch (error) {
+        problem = (error as Error).message;
+        this.#warn(error as Error, member);
+        await this.#copies.abandon();
+      }
+    }
+    const isWaiting = problem === null && members.some((member) => !lacking.has(member));
+    if (isWaiting) problem = SILENT_MEMBER;
+    const waitedMs = isWaiting ? 0 : (before?.waitMs ?? 0);
+    const waitMs = Math.min(RETRY.maxMs, Math.max(RETRY.firstMs, 2 * waitedMs));
+    this.#failure = { to: gap.to, waitMs, dueAtMs: clock.monotonicMs() + waitMs, problem, lacking };
+  }
+
+  /** Returns the free bytes of the disk beyond a multiple of the journal's reserve. The result may be negative. */
+  async #spareBytes(reserves: number): Promise<number> {
+    const { freeBytes, reserveBytes } = await this.#modules.diskSpace();
+    return freeBytes - reserves * reserveBytes;
+  }
+
+  async #checkDisk(bytes: number): Promise<void> {
+    if ((await this.#spareBytes(RESERVES.toFetch)) < bytes)
+      throw new Error('the disk is nearly full: enlarge it, or lower the size in --retention');
+  }
+
+  async #rest(): Promise<void> {
+    const { clock } = this.#modules;
+    const stepMs = clock.monotonicMs() - this.#pace.stepFromMs;
+    const restMs = Math.min(REST.maxMs, REST.minMs + stepMs * REST.factor * this.#pace.busyPart);
+    const before = performance.eventLoopUtilization();
+    await pause(restMs, this.#stopping.signal, clock);
+    const { utilization } = performance.eventLoopUtilization(before);
+    this.#pace = { stepFromMs: clock.monotonicMs(), busyPart: utilization || 0 };
+  }
+
+  #warn({ message: problem }: Error, member?: string): void {
+    if (!this.#stopping.signal.aborted)
+      this.#warnings.warn('older log not copied', { ...(member && { member }), problem });
+  }
+}
+
+function bytesOf(copies: readonly Copy[]): number {
+  return copies.reduce((sum, { bytes }) => sum + bytes, 0);
+}

@@ -1,0 +1,114 @@
+/**
+ * Renders the page behind the link of a bundle. It lists all alerts of the bundle in one set for each problem, with a
+ * button to acknowledge all of them, one set, or one alert. Each set and each alert links to the ordinary page, which
+ * has the other actions.
+ */
+
+import { labelValue, type Labels } from '../../../../commands/labels.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { existing } from '../../../../projections/state/store/table.ts';
+import { ALL_ALERTS, setsAmong } from '../../answers/bundle-parts.ts';
+import { CONTEXT_LABELS } from '../../../base/lib/text/alert-places.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { oneLine } from '../../../base/lib/text/message-words.ts';
+import { ackInForce } from '../../../service/queries/on-call/acks.ts';
+import { html, type Markup } from '../../../base/template/markup.ts';
+import { summaryOf } from './alert-item.ts';
+import { newerWarning, outcomeLine, page, type PageData } from './page.ts';
+import { seenField } from './seen-alerts.ts';
+
+/** The most alerts that the page lists singly, and the most sets. The buttons of a set and of all alerts cover the rest. */
+const LISTED_MAX = { alerts: 2_000, sets: 500 };
+/** The alerts of a set are told apart by the labels in which this many of them differ. */
+const COMPARED_MAX = 20;
+
+export function* bundlePage(data: PageData): Steps<string> {
+  const { alerts, author, newer, now, outcome, state } = data;
+  // The sets with open alerts come first, so that nobody has to scroll past the acknowledged sets.
+  const [openItems, doneItems]: [Markup[], Markup[]] = [[], []];
+  let [open, listed, unlisted] = [0, 0, 0];
+  for (const [part, members] of yield* setsAmong(state, alerts)) {
+    const compared = members.slice(0, COMPARED_MAX).map((each) => existing(state.alerts, each));
+    const isListed = openItems.length + doneItems.length < LISTED_MAX.sets;
+    const lines: Markup[] = [];
+    let openInSet = 0;
+    for (const fingerprint of members) {
+      yield;
+      const ack = ackInForce(state, now, fingerprint);
+      const isOpen = ack === undefined || ack.isHeld === true;
+      if (isOpen) openInSet++;
+      if (!isListed || (lines.length > 0 && listed >= LISTED_MAX.alerts)) continue;
+      listed++;
+      const text = summaryOf(state, existing(state.alerts, fingerprint), compared, now);
+      const status = isOpen
+        ? button(fingerprint, 'Acknowledge')
+        : html`<p class="good">Acknowledged by ${oneLine(ack.author)}</p>`;
+      lines.push(html`<li><a href="?part=${fingerprint}">${text}</a>${status}</li>`);
+    }
+    open += openInSet;
+    const items = openInSet > 0 ? openItems : doneItems;
+    if (!isListed) unlisted += members.length;
+    else if (members.length === 1) items.push(...lines);
+    else {
+      const first = existing(state.alerts, members[0] ?? '');
+      const texts = {
+        name: setName(first.labels),
+        example: summaryOf(state, first, compared, now),
+      };
+      items.push(setItem(part, texts, { all: members.length, open: openInSet }, lines));
+    }
+  }
+  const done =
+    newer === 0
+      ? 'All alerts are acknowledged'
+      : `${counted(newer, 'newer alert')} not acknowledged`;
+  const heading = open === 0 ? done : `${counted(open, 'alert')} to acknowledge`;
+  const all = html`<button class="go" name="part" value="${ALL_ALERTS}">
+    Acknowledge all as ${author}
+  </button>`;
+  return page(
+    heading,
+    html`<h1 class="${open + newer === 0 ? 'good' : ''}">${heading}</h1>
+      ${newerWarning(data)} ${outcomeLine(outcome)}
+      <form method="post" class="bundle">
+        ${seenField(data)} ${open === 0 ? '' : all}
+        <p><a href="?part=${ALL_ALERTS}">Escalate all, or add a comment or a duration</a></p>
+        <ul>
+          ${openItems} ${doneItems}
+        </ul>
+        ${unlisted === 0 ? '' : html`<p>and ${unlisted} more</p>`}
+      </form>`,
+  );
+}
+
+/** Names a set by what its alerts share, such as `HostDown (critical, prod)`. */
+function setName(labels: Labels): string {
+  const context = CONTEXT_LABELS.flatMap((name) => oneLine(labelValue(labels, name)) || []).join(
+    ', ',
+  );
+  return `${oneLine(labelValue(labels, 'alertname')) || 'Alert'}${context && ` (${context})`}`;
+}
+
+function setItem(
+  part: string,
+  { example, name }: Readonly<Record<'example' | 'name', string>>,
+  { all, open }: Readonly<Record<'all' | 'open', number>>,
+  lines: readonly Markup[],
+): Markup {
+  return html`<li>
+    <a href="?part=${part}">${all} alerts: ${name}</a>
+    <p>For example: ${example}</p>
+    ${open === 0 ? html`<p class="good">Acknowledged</p>` : button(part, `Acknowledge ${counted(open, 'alert')}`)}
+    <details>
+      <summary>Show each alert</summary>
+      <ul>
+        ${lines}
+      </ul>
+      ${all > lines.length ? html`<p>and ${all - lines.length} more</p>` : ''}
+    </details>
+  </li>`;
+}
+
+function button(part: string, label: string): Markup {
+  return html`<button name="part" value="${part}">${label}</button>`;
+}

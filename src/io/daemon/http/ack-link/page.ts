@@ -1,0 +1,381 @@
+/**
+ * Renders the web page behind an acknowledgement link: the buttons Acknowledge, Take over, Escalate, Silence 1h and
+ * Close, a field for a comment or a note, and the alerts. The page needs no login, so it shows no earlier firing.
+ *
+ * The page has no script and loads no other resource. All text is escaped, and the size of the page has a limit
+ * that does not depend on the group.
+ */
+
+import { createHash } from 'node:crypto';
+import type { Labels } from '../../../../commands/labels.ts';
+import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
+import { byAlertLabels } from '../../../../projections/views/alert-order.ts';
+import { DIP_MS_MAX } from '../../../../projections/alerting/on-call/dips.ts';
+import { hasRule } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import { existing } from '../../../../projections/state/store/table.ts';
+import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
+import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
+import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
+import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';
+import { listText } from '../../../base/lib/text/message-words.ts';
+import { durationText, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import type { NextSteps } from '../../../service/queries/on-call/next-steps.ts';
+import { ackInForce } from '../../../service/queries/on-call/acks.ts';
+import { canClose } from '../../../service/queries/alerts/closing.ts';
+import { ackSentence } from '../../../service/queries/wording/sentences.ts';
+import { html, Markup } from '../../../base/template/markup.ts';
+import type { Coverage } from '../../answers/coverage.ts';
+import { endingText, HELD_RETURN, reassignedText } from '../../answers/wording.ts';
+import { ackFields, chosenEnd, readerTimeText, type ReaderClock } from './ack-form.ts';
+import { alertItem, cut, notesList, summaryOf, webLink, type ActiveSilence } from './alert-item.ts';
+import { seenField } from './seen-alerts.ts';
+
+const ALERTS_SHOWN = 20;
+const NAMES_SHOWN = 3;
+
+const STYLE = `
+:root{color-scheme:light dark;--page:#fff;--text:#16181d;--dim:#565c68;--line:#c9cdd6;--go:#0b57d0;--on-go:#fff;--good:#146c2e;--bad:#b3261e}
+@media (prefers-color-scheme:dark){:root{--page:#14161a;--text:#e8eaee;--dim:#a6adba;--line:#454b57;--go:#a8c7fa;--on-go:#062e6f;--good:#6dd58c;--bad:#f2b8b5}}
+*{box-sizing:border-box}
+body{margin:0 auto;padding:1rem;max-width:36rem;background:var(--page);color:var(--text);font:1rem/1.4 system-ui,sans-serif;overflow-wrap:anywhere}
+h1{font-size:1.4rem;margin:0 0 .5rem}
+p{margin:.25rem 0}
+ul{list-style:none;margin:1rem 0;padding:0}
+li{padding:.75rem 0;border-top:1px solid var(--line)}
+label{display:block;margin-top:.75rem;color:var(--dim)}
+button,input,select{display:block;width:100%;min-height:3rem;padding:.5rem;font:inherit;color:var(--text);background:var(--page);border:1px solid var(--line);border-radius:.5rem}
+input[hidden]{display:none}
+button{margin:1rem 0;min-height:4rem;font-size:1.25rem;font-weight:600}
+.go{color:var(--on-go);background:var(--go);border:0}
+.minor{min-height:3rem;font-size:1rem}
+.others{display:flex;gap:.5rem}.others button{margin:1rem 0 .5rem;min-height:3rem;font-size:1rem}
+a{color:var(--go)}
+.comment{display:flex;gap:.5rem}.comment button{flex:none;width:auto;margin:0;padding:0 .75rem;min-height:3rem;font-size:1rem}
+.note{margin:.75rem 0;padding:.1rem .75rem;border-left:3px solid var(--go)}.text{white-space:pre-wrap}
+.story{list-style:none;margin:.5rem 0 0;padding:0}.story li{padding:.1rem 0;border:0}.story span{white-space:nowrap}
+.story li::first-letter,.note .dim::first-letter{text-transform:uppercase}
+.links{display:flex;flex-wrap:wrap;gap:0 1.25rem}.links>*{padding:.6rem 0}
+.bundle li button{margin:.5rem 0 0;min-height:3rem;font-size:1rem}summary{padding:.75rem 0;color:var(--dim)}details ul{margin:0 0 0 1rem}
+.dim{color:var(--dim)}.good{color:var(--good)}.bad{color:var(--bad)}
+`;
+
+export const POLICY = [
+  "default-src 'none'",
+  `style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'`,
+  "base-uri 'none'",
+  "form-action 'self'",
+  "frame-ancestors 'none'",
+].join('; ');
+
+/**
+ * What the request did: it only viewed the page (`asked`), acknowledged (`posted`), took over, escalated, silenced or
+ * closed (`done`), or failed (`problem`).
+ */
+export type Outcome = 'asked' | 'posted' | { readonly done: string } | { readonly problem: string };
+
+export interface PageData extends Coverage {
+  readonly state: State;
+  readonly now: number;
+  readonly clock: ReaderClock;
+  readonly outcome: Outcome;
+  /** The log index of `state`. A form sends it back, so that a form which is submitted twice takes effect once. */
+  readonly index: number;
+  /** What Escalate would do. If it would notify nobody, the page has no such button. */
+  readonly next: NextSteps;
+  /** The comment that the request has posted, if it was not saved. The page shows it in its field again. */
+  readonly draft: string;
+}
+
+export function* ackPage(data: PageData): Steps<string> {
+  const { alerts, author, clock, hasReplaced, newer, next, now } = data;
+  const { othersInBundle, outcome, reached, reassigned, state, tried } = data;
+  const silencedBy = yield* activeSilences(state, alerts, now);
+  const [open, held, silenced, taken]: [string[], string[], string[], string[]] = [[], [], [], []];
+  const [holders, others] = [new Set<string>(), new Set<string>()];
+  let own: Ack | undefined;
+  let closable = 0;
+  const labelsOf = (fingerprint: string): Labels => existing(state.alerts, fingerprint).labels;
+  const sorted = yield* sortInSteps(alerts, (a, b) => byAlertLabels(labelsOf(a), labelsOf(b)));
+  for (const fingerprint of sorted) {
+    yield;
+    if (canClose(existing(state.alerts, fingerprint))) closable++;
+    const ack = ackInForce(state, now, fingerprint);
+    if (ack === undefined) {
+      (silencedBy.has(fingerprint) ? silenced : open).push(fingerprint);
+      continue;
+    }
+    (ack.isHeld === true ? held : taken).push(fingerprint);
+    if (ack.author !== author) others.add(ack.author);
+    if (ack.isHeld === true) holders.add(ack.author);
+    else if (ack.author === author) own ??= ack;
+  }
+  const shown = [...open, ...held, ...silenced, ...taken].slice(0, ALERTS_SHOWN);
+  const shownAlerts = shown.map((each) => existing(state.alerts, each));
+  const summaries = shownAlerts.map((each) => summaryOf(state, each, shownAlerts, now));
+  // The first line continues the heading, so it counts only the kind of alerts that the heading counts.
+  const rest = ([open, held, silenced].find(({ length }) => length > 0) ?? taken).length - 1;
+  const names = namesText([...others]);
+  // With several alerts, the list gives the end of each acknowledgement.
+  const end = alerts.length === 1 ? chosenEnd(own, now, clock) : null;
+  let heading = `Acknowledged by ${author}${end === null ? '' : ` ${end.text}`}`;
+  if (own === undefined) heading = `Already acknowledged by ${names}`;
+  if (open.length > 0) heading = `${counted(open.length, 'alert')} to acknowledge`;
+  else if (newer > 0) heading = `${counted(newer, 'newer alert')} not acknowledged`;
+  else if (held.length > 0)
+    heading = `${counted(held.length, 'alert')} held by ${namesText([...holders])}`;
+  else if (silenced.length > 0)
+    heading = `${counted(silencedBy.size, 'alert')} silenced by ${namesText([...new Set([...silencedBy.values()].map((each) => each.author))])}`;
+  const items = shown.map((fingerprint, i) =>
+    alertItem(data, {
+      fingerprint,
+      summary: summaries[i] ?? '',
+      ack: ackInForce(state, now, fingerprint),
+      silence: silencedBy.get(fingerprint),
+      count: shown.length,
+    }),
+  );
+  const canAcknowledge = open.length + held.length + silenced.length > 0;
+  const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
+  const hasForm = canAcknowledge || own !== undefined;
+  const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
+  const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
+    ${newerWarning(data)} ${outcomeLine(outcome)}
+    ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')}</a> to acknowledge</p>` : ''}
+    <p>${lead}</p>
+    ${hasReplaced ? replacementLine(state, shown) : ''}
+    ${reassigned.length > 0 ? html`<p class="dim">This page leaves out ${counted(reassigned.length, 'reassigned alert')}.</p>` : ''}
+    ${notesList(data, shown)}
+    ${hasForm ? ackFields({ ...data, alerts: shown, hasOpen: canAcknowledge, own }, commentField(data)) : commentField(data)}
+    ${canTakeOver ? takeOverButton(author, names) : ''} ${otherActions(escalateLabel(next, author))}
+    ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
+    ${tried.length > 0 ? html`<p class="dim">The escalation has tried ${namesText(tried)}, without a confirmed delivery.</p>` : ''}
+    <ul>
+      ${items}
+    </ul>
+    ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}
+    ${closable > 0 ? closeButton(closable, alerts.length) : ''}`;
+  return page(heading, answerForm(data, hasForm, body));
+}
+
+/** Says why the page has other alerts than the message had. `shown` has the fingerprints of the alerts on the page. */
+function replacementLine(state: State, shown: readonly string[]): Markup {
+  const text = shown.some((each) => severityBeforeRise(state, each) !== null)
+    ? 'The severity has risen since this message.'
+    : 'An edit has replaced alerts of this message. This page has their successors.';
+  return html`<p class="dim">${text}</p>`;
+}
+
+/** Returns an active silence for each of the `alerts` that is silenced, by the alert's fingerprint. */
+function* activeSilences(
+  state: State,
+  alerts: readonly string[],
+  now: number,
+): Steps<ReadonlyMap<string, ActiveSilence>> {
+  const silences = yield* matchingSilences(state.silences, now);
+  const found = new Map<string, ActiveSilence>();
+  for (const fingerprint of alerts) {
+    yield;
+    const { labels } = existing(state.alerts, fingerprint);
+    yield* silences.lookInto(labels);
+    const active = silences.of(labels).find(([, each]) => silenceStatus(each, now) === 'active');
+    if (active === undefined) continue;
+    const [, silence] = active;
+    const [startsAt, endsAt] = [
+      logTimeOf(silence.startsAt, silence),
+      logTimeOf(silence.endsAt, silence),
+    ];
+    found.set(fingerprint, { author: cut(silence.createdBy), startsAt, endsAt });
+  }
+  return found;
+}
+
+export function outcomeLine(outcome: Outcome): Markup | string {
+  if (typeof outcome === 'string') return '';
+  return 'done' in outcome
+    ? html`<p class="good" role="status"><strong>${outcome.done}</strong></p>`
+    : html`<p class="bad" role="alert">${outcome.problem}</p>`;
+}
+
+/**
+ * Puts the page into one form, so that every button sends the comment. The form has no `action`, so it posts to the
+ * page's own URL, which also works behind a proxy.
+ *
+ * Enter in the comment presses the form's first button, which is hidden. It acknowledges if the page offers that, and
+ * otherwise adds a note. So Enter never escalates, takes over or closes.
+ */
+function answerForm(data: PageData, canAcknowledge: boolean, content: Markup): Markup {
+  return html`<form method="post">
+    <input type="submit" name="action" value="${canAcknowledge ? 'acknowledge' : 'note'}" hidden />
+    <input type="hidden" name="shown" value="${data.index}" />
+    ${seenField(data)} ${content}
+  </form>`;
+}
+
+function commentField({ draft, state }: PageData): Markup {
+  const button = html`<button name="action" value="note">Add note</button>`;
+  const hasNotes = hasRule(state, 'notes');
+  return html`<label for="comment">Comment (optional)</label>
+    <div class="comment">
+      <input id="comment" name="comment" maxlength="${ACK_COMMENT_MAX}" value="${draft}" />
+      ${hasNotes ? button : ''}
+    </div>
+    ${draft === '' ? '' : html`<p class="bad">This comment is not saved.</p>`}
+    ${hasNotes ? html`<p class="dim">Every button saves your comment as a note.</p>` : ''}`;
+}
+
+function takeOverButton(author: string, formerAuthors: string): Markup {
+  return html`<button name="action" value="take">Take over as ${author}</button>
+    <p class="dim">Take over if you handle this in place of ${formerAuthors}.</p>`;
+}
+
+/** Renders Escalate and Silence 1h. */
+function otherActions(label: string): Markup {
+  const escalate = html`<button name="action" value="escalate">${label}</button>`;
+  return html`<div class="others">
+    ${label === '' ? '' : escalate}
+    <button name="action" value="silence">Silence 1h</button>
+  </div>`;
+}
+
+/** Renders Close. It is below the alerts and far from Acknowledge, because nothing pages for a closed alert again. */
+function closeButton(closable: number, all: number): Markup {
+  const label = all === 1 ? 'Close' : `Close ${counted(closable, 'alert')}`;
+  return html`<p class="dim">
+      Close an alert when its problem is over. A closed alert pages nobody.
+    </p>
+    <div class="others"><button name="action" value="close">${label}</button></div>`;
+}
+
+/** Returns the label of the button Escalate, or an empty string if the button would notify nobody. */
+function escalateLabel(next: NextSteps, reader: string): string {
+  if (!next.canEscalate || next.notifies.length === 0) return '';
+  const others = next.notifies.filter((name) => name !== reader);
+  const hasReader = others.length < next.notifies.length;
+  const whom = hasReader
+    ? `you again${others.length > 0 ? `, and ${namesText(others)}` : ''}`
+    : namesText(others);
+  if (next.startsNewRound) return `Escalate: start a new round and page ${whom}`;
+  return hasReader ? `Escalate: page ${whom}` : `Escalate to ${whom}`;
+}
+
+function namesText(names: readonly string[]): string {
+  return listText(names.slice(0, NAMES_SHOWN), names.length);
+}
+
+export function newerWarning({
+  isEscalating,
+  newer,
+}: Pick<Coverage, 'isEscalating' | 'newer'>): Markup | string {
+  if (newer === 0) return '';
+  return html`<p class="bad" role="alert">
+    This link does not cover ${counted(newer, 'newer alert')} of the same group, which nobody has
+    acknowledged. ${isEscalating ? 'The escalation goes on.' : ''} Use the link of a newer message
+    if you have one, or else the web interface.
+  </p>`;
+}
+
+/** The effect of acknowledging alerts that are in a dip, that is, resolved but possibly about to fire again. */
+export interface AnswerInDip {
+  readonly hasEndedPause: boolean;
+  readonly durationMs: number | null;
+}
+
+/** Renders the page for a link whose alerts have all resolved or expired. */
+export function endedPage(data: PageData, answer: AnswerInDip | undefined): string {
+  const { draft, inDip, isPaused, outcome, reassigned, resolved, state } = data;
+  const [title, text] = answer === undefined ? endedTexts(data) : answeredTexts(data, answer);
+  const alerts = inDip.slice(0, ALERTS_SHOWN);
+  const noted = [...reassigned, ...resolved].slice(0, ALERTS_SHOWN);
+  const hasField = draft !== '' || (noted.length > 0 && hasRule(state, 'notes'));
+  const field = hasField ? commentField(data) : '';
+  const body = html`<h1>${title}</h1>
+    ${outcomeLine(outcome)}
+    <p>${text}</p>
+    ${newerWarning(data)} ${notesList(data, noted)}
+    ${isPaused ? ackFields({ ...data, alerts, hasOpen: true, own: undefined }, commentField(data)) : field}
+    ${noted[0] === undefined ? '' : html`<p class="links">${webLink(noted[0])}</p>`}`;
+  return page(title, isPaused || hasField ? answerForm(data, isPaused, body) : body);
+}
+
+type TitleAndText = readonly [title: string, text: string];
+
+const DIP_TEXT = durationText(DIP_MS_MAX);
+
+function answeredTexts(
+  { author, isReturnHeld }: Coverage,
+  { durationMs, hasEndedPause }: AnswerInDip,
+): TitleAndText {
+  const done = hasEndedPause ? ' Your acknowledgement has ended their paused escalation.' : '';
+  const withoutDuration = isReturnHeld
+    ? HELD_RETURN
+    : 'If they fire again, they are not acknowledged, and people are paged again.';
+  const onReturn =
+    durationMs === null
+      ? withoutDuration
+      : `If they fire again within ${DIP_TEXT}, they stay acknowledged until ${roundedText(durationMs)} from now.`;
+  return [
+    hasEndedPause ? 'Escalation ended' : `Acknowledged by ${author}`,
+    `The alerts of this message are not firing now.${done} ${onReturn}`,
+  ];
+}
+
+function endedTexts(coverage: PageData): TitleAndText {
+  const { clock, ending, hasFiredAgain, isPaused, newer, now, reassigned, waitingAck } = coverage;
+  if (reassigned.length > 0 && !isPaused) {
+    const text = reassignedText(coverage.state, reassigned);
+    return ['Reassigned', `${text} This link can only add a note.`];
+  }
+  if (isPaused) {
+    return [
+      ending === 'closed' ? 'Closed' : 'Escalation paused',
+      `${endingText(coverage)} If the alerts return soon, their escalation resumes, unless you acknowledge now. With a duration, your acknowledgement also covers their return.`,
+    ];
+  }
+  if (hasFiredAgain) {
+    return [
+      'Firing again',
+      'An alert of this message has fired again, and this link does not cover it.',
+    ];
+  }
+  const ended = newer > 0 ? 'This link covers no alert that fires now.' : endingText(coverage);
+  const onReturn =
+    waitingAck === undefined
+      ? ''
+      : ` An acknowledgement still covers a return after less than ${DIP_TEXT}: ${ackSentence(waitingAck, (at) => readerTimeText(at, now, clock))}.`;
+  return ['Nothing to acknowledge', ended + onReturn];
+}
+
+/** Words a duration, rounded up to whole minutes. */
+function roundedText(ms: number): string {
+  return durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
+}
+
+export function noticePage(title: string, text: string): string {
+  return page(
+    title,
+    html`<h1>${title}</h1>
+      <p>${text}</p>`,
+  );
+}
+
+export function page(title: string, body: Markup): string {
+  // The style is kept out of the template below, where the code formatter would indent it and so break its hash in
+  // {@link POLICY}.
+  const style = new Markup(`<style>${STYLE}</style>`);
+  return html`<!doctype html>
+    <html lang="en">
+      <head>
+        <meta charset="utf-8" />
+        <meta name="viewport" content="width=device-width, initial-scale=1" />
+        <title>${title} · Tocsin</title>
+        ${style}
+      </head>
+      <body>
+        <main>${body}</main>
+      </body>
+    </html>`.text;
+}

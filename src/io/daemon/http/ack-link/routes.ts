@@ -1,0 +1,205 @@
+/**
+ * Serves `/ack/TOKEN`, the acknowledgement link in a notification.
+ *
+ * Only POST changes anything, because mail scanners fetch links with GET. The token is the only credential, so the link
+ * works from any origin and under any host name. The token never appears in a response or a log line.
+ */
+
+import { Hono, type Context } from 'hono';
+import type { ContentfulStatusCode } from 'hono/utils/http-status';
+import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
+import { notesOf } from '../../../../projections/alerting/on-call/work/notes.ts';
+import { hasRule } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
+import { takeAnswer, type Answer } from '../../answers/answer.ts';
+import { ALL_ALERTS, isBundleLink } from '../../answers/bundle-parts.ts';
+import { verifyToken } from '../../answers/verify.ts';
+import type { AckLink } from '../../../base/lib/ack-links.ts';
+import { nextSteps } from '../../../service/queries/on-call/next-steps.ts';
+import { stateAtTime } from '../alertmanager/routes.ts';
+import { onlyMethods, refusalResponse } from '../body/answers.ts';
+import { formBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';
+import { pageHeaders } from '../page.ts';
+import { coverageOf, type Coverage } from '../../answers/coverage.ts';
+import { bundlePage } from './bundle-page.ts';
+import { readAckForm, zoneOfRecipient } from './ack-form.ts';
+import { answerCall } from './call.ts';
+import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
+import { readSeen, SEEN_DIGITS, SEEN_MAX } from './seen-alerts.ts';
+
+/** The maximum size of the form, enough for the longest new and former comment in any alphabet, and the seen alerts. */
+const FORM_BYTES_MAX = 20_480 + SEEN_MAX * (SEEN_DIGITS + 1);
+
+export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
+  const app = new Hono<HttpEnv>();
+  app.use(pageHeaders(POLICY), (c, next) => {
+    c.header('Cache-Control', 'no-store');
+    c.header('X-Robots-Tag', 'noindex');
+    // The web application of ntfy posts from its own origin.
+    c.header('Access-Control-Allow-Origin', '*');
+    return next();
+  });
+  app.on(['GET', 'POST'], '/:token', (c) => answer(c, modules));
+  app.post('/:token/call', (c) => answerCall(c, modules));
+  onlyMethods(app, { '/:token': 'GET, HEAD, POST', '/:token/call': 'POST' });
+  app.all('/*', unknownLink);
+  return app;
+}
+
+async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node } = modules;
+  const verified = await verifyToken(node, c.req.param('token') ?? '');
+  if (verified === 'unknown') return unknownLink(c);
+  if (verified === 'behind') {
+    c.header('Retry-After', '1');
+    return notice(c, 503, 'Try again', 'This node is catching up, or has no leader.');
+  }
+  if (verified === 'expired') {
+    return notice(c, 410, 'This link has expired', 'It works for 24 hours. Use a newer message.');
+  }
+  let link: AckLink = { ...verified, part: c.req.query('part') };
+  const listsBundle = isBundleLink(link) && link.part === undefined;
+  const covered = (part = link.part): Promise<Coverage> =>
+    c.get('work').steps(coverageOf(node.view().state, logTimeNow(node), { ...link, part }));
+  let answerInDip: AnswerInDip | undefined = undefined;
+  let comment = '';
+  const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
+    const coverage = await covered(listsBundle ? ALL_ALERTS : link.part);
+    if (coverage.hasLeft) return notice(c, 410, 'This link no longer works', HAS_LEFT_TEXT);
+    if (coverage.alerts.length === 0 && coverage.hasReplaced) {
+      const text =
+        'An edit has replaced the alerts of this message, and their check has not been evaluated since. Try again later.';
+      return notice(c, 410, 'Nothing to acknowledge yet', text);
+    }
+    const [{ index }, moment] = [node.view(), stateAtTime(modules)];
+    const next = await c
+      .get('work')
+      .steps(nextSteps(moment, coverage.alerts, coverage.before, 'later'));
+    const clock = {
+      at: clientTime(node),
+      zone: zoneOfRecipient(moment.state, link, coverage.author),
+    };
+    const draft = (await c.get('work').steps(isSaved(moment.state, coverage, comment)))
+      ? ''
+      : comment;
+    const shown = { ...moment, clock, draft, index, next, outcome, ...coverage };
+    if (coverage.alerts.length === 0)
+      return c.html(
+        endedPage(shown, answerInDip),
+        hasTakenEffect(outcome, answerInDip) ? 200 : 410,
+      );
+    return c.html(await c.get('work').steps((listsBundle ? bundlePage : ackPage)(shown)), status);
+  };
+  if (c.req.method !== 'POST') return show('asked');
+  const form = await formBody(c, FORM_BYTES_MAX);
+  if (!form.ok) return show({ problem: form.message }, form.status);
+  // The button of ntfy posts no part, and so answers only what the bundle has named.
+  if (listsBundle) link = { ...link, part: form.value('part') || undefined };
+  const action = form.value('action');
+  comment = form.value('comment').trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
+  const isSeen = readSeen((field) => form.value(field), node.view().state);
+  const { alerts, inDip, isPaused } = await covered();
+  if (isSeen !== undefined && alerts.length > 0 && !alerts.some(isSeen))
+    return show(
+      { problem: 'Nothing changed: the alerts have changed since you opened this page.' },
+      409,
+    );
+  const posted = { link, comment, isSeen, shown: form.value('shown') };
+  if (action === 'take' || action === 'escalate' || action === 'silence' || action === 'note')
+    return show(...(await takeOtherAction(c, modules, action, posted)));
+  if (action === 'close') {
+    const [outcome, status] = await takeOtherAction(c, modules, action, posted);
+    const isAllClosed = 'done' in outcome && (await covered()).alerts.length === 0;
+    const losesComment = comment !== '' && !hasRule(node.view().state, 'notes');
+    return isAllClosed && !losesComment
+      ? notice(c, 200, 'Closed', outcome.done)
+      : show(outcome, status);
+  }
+  if (action !== '' && action !== 'acknowledge')
+    return show(
+      { problem: 'action must be acknowledge, take, escalate, silence, close or note' },
+      400,
+    );
+  const terms = readAckForm((field) => form.value(field), clientTime(node));
+  if (!terms.ok) return show({ problem: terms.message }, 400);
+  const { isOutdated, refusal, text } = await takeAnswer(modules, {
+    link,
+    isSeen,
+    action: 'acknowledge',
+    channel: 'link',
+    terms: terms.value,
+    formerActor: c.get('actor'),
+  });
+  if (refusal !== undefined) {
+    const { status } = refusalResponse(c, refusal);
+    return show({ problem: `${refusal.message}; try again` }, status as ContentfulStatusCode);
+  }
+  if (isOutdated) return show({ problem: text }, 409);
+  if (inDip.length > 0)
+    answerInDip = { hasEndedPause: isPaused, durationMs: terms.value.durationMs };
+  return show(listsBundle ? { done: text } : 'posted');
+}
+
+/** Whether a request has changed something although none of the link's alerts fires, as an answer during a dip does. */
+function hasTakenEffect(outcome: Outcome, answer: AnswerInDip | undefined): boolean {
+  if (answer !== undefined) return answer.hasEndedPause || answer.durationMs !== null;
+  return typeof outcome !== 'string' && 'done' in outcome;
+}
+
+/** Whether one of the link's alerts has the comment as a note, or in its acknowledgement. An empty comment counts as saved. */
+function* isSaved(state: State, coverage: Coverage, comment: string): Steps<boolean> {
+  if (comment === '') return true;
+  for (const each of [...coverage.alerts, ...coverage.resolved, ...coverage.reassigned]) {
+    const texts = [get(state.acks, each)?.comment, ...notesOf(state, each).map(({ text }) => text)];
+    if (texts.some((text) => text?.trim() === comment)) return true;
+    yield;
+  }
+  return false;
+}
+
+/**
+ * Takes over, escalates, silences or closes the alerts of a link, or only adds a note. `shown` identifies the page on which the button was
+ * pressed. Without it, reloading the page after Escalate would submit the form again, and wake another person.
+ */
+async function takeOtherAction(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  action: 'take' | 'escalate' | 'silence' | 'close' | 'note',
+  {
+    comment,
+    shown,
+    ...answered
+  }: Pick<Answer, 'isSeen' | 'link'> & Readonly<Record<'comment' | 'shown', string>>,
+): Promise<readonly [Exclude<Outcome, string>, ContentfulStatusCode]> {
+  const { link } = answered;
+  const id = `${link.notification} ${link.decidedAt} ${action} ${shown}${link.part ?? ''}${action === 'note' ? ` ${comment}` : ''}`;
+  const { refusal, result, text } = await takeAnswer(modules, {
+    ...answered,
+    action,
+    channel: 'link',
+    terms: { comment, durationMs: null },
+    ...(hasRule(modules.node.view().state, 'answers') && { id }),
+    formerActor: c.get('actor'),
+  });
+  if (refusal !== undefined)
+    return [{ problem: text }, refusalResponse(c, refusal).status as ContentfulStatusCode];
+  return result === 'unchanged' ? [{ problem: text }, 409] : [{ done: text }, 200];
+}
+
+function unknownLink(c: Context<HttpEnv>): Response {
+  return notice(c, 404, 'This link is not valid', 'Check that it was copied whole.');
+}
+
+function notice(
+  c: Context<HttpEnv>,
+  status: ContentfulStatusCode,
+  title: string,
+  text: string,
+): Response {
+  return c.html(noticePage(title, text), status);
+}

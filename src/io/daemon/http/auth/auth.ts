@@ -1,0 +1,389 @@
+/**
+ * Authenticates and authorises every request, against the web settings. A client is identified by a bearer token, a
+ * password, the headers of a proxy or the cookie of a session.
+ *
+ * No route runs unless the client has its scope, and a route without a listed scope requires `admin`. Password guessing
+ * is rate-limited for each address and never blocks the event loop. Valid credentials that were used before keep
+ * working during such an attack.
+ */
+
+import { createHash } from 'node:crypto';
+import type { Context, MiddlewareHandler } from 'hono';
+import { matchedRoutes } from 'hono/route';
+import { actorOf, actorText, type Actor } from '../../../../commands/actor.ts';
+import { hasScope } from '../../../base/ports/principal.ts';
+import type { Grant } from '../../../base/ports/sign-in.ts';
+import { problem, refusalResponse, type RefusedProposal } from '../body/answers.ts';
+import { FailureLimit } from './auth-failures.ts';
+import { Passwords, DigestCache } from './auth-passwords.ts';
+import { routeKey, ROUTES } from '../route-table.ts';
+import type { TrustedProxies } from '../server/client-address.ts';
+import { LogLimiter } from '../../../base/lib/log-limiter.ts';
+import { HTTP_LIMITS, WARN_INTERVAL_MS } from '../limits.ts';
+import type { HttpEnv } from '../env.ts';
+import { HOSTED_GRAPHITE_API } from '../hosted-graphite/scopes.ts';
+import { intakeRootOf } from '../intakes/paths.ts';
+import type { HttpModules } from '../modules.ts';
+import { ProxyAuth } from '../sign-in/proxy-auth.ts';
+import { NO_GRANT, refusalFields } from '../sign-in/refusals.ts';
+import { findSession, liveSession } from '../sign-in/sessions.ts';
+import { grantedScopes, type User } from '../sign-in/users.ts';
+import { REFUSAL } from './origins.ts';
+import { requiresAuthentication, OPEN, type Scope, type WebSettings } from './web-settings.ts';
+
+type Modules = Pick<HttpModules, 'clock' | 'logger' | 'node' | 'webApp'>;
+
+type SignedIn = NonNullable<HttpEnv['Variables']['signedIn']>;
+
+interface Caller {
+  readonly actor: Actor;
+  /**
+   * Returns the caller's scopes under the current settings, or null if a reload has removed or changed its credentials,
+   * or if its session has ended.
+   */
+  readonly scopes: () => readonly Scope[] | null;
+  readonly signedIn?: SignedIn;
+  /** The user's name in `basic_auth_users`, if the caller has given a password. */
+  readonly login?: string;
+  readonly tokenTeams?: readonly string[] | undefined;
+}
+
+type Identified =
+  | { readonly ok: true; readonly caller: Caller }
+  | { readonly ok: false; readonly why: 'nobody' | 'wrong' | 'limited' | 'busy' | RefusedProposal };
+
+export class Access {
+  readonly #modules: Modules;
+  readonly #proxies: TrustedProxies;
+  readonly #failures: FailureLimit;
+  readonly #limitedLog: LogLimiter;
+  /** For the lines that anonymous clients can cause, so that they cannot use up the keys of {@link #limitedLog}. */
+  readonly #failureLog: LogLimiter;
+  readonly #passwords = new Passwords();
+  readonly #wrongTokens = new DigestCache();
+  #settings: WebSettings = OPEN;
+  #proxyAuth: ProxyAuth | null = null;
+  #headers: readonly (readonly [name: string, value: string])[] = [];
+  #requestsLeft = 0;
+  #requestAtMs = -Infinity;
+
+  constructor(modules: Modules, proxies: TrustedProxies) {
+    this.#modules = modules;
+    this.#proxies = proxies;
+    this.#failures = new FailureLimit(modules.clock);
+    this.#limitedLog = new LogLimiter(modules, WARN_INTERVAL_MS);
+    this.#failureLog = new LogLimiter(modules, WARN_INTERVAL_MS);
+  }
+
+  /** Replaces the settings. They apply from the next request on. */
+  use(settings: WebSettings): void {
+    this.#settings = settings;
+    this.#headers = Object.entries(settings.headers);
+    this.#proxyAuth = settings.proxyAuth === null ? null : new ProxyAuth(settings.proxyAuth);
+  }
+
+  get settings(): WebSettings {
+    return this.#settings;
+  }
+
+  needsCredentials(): boolean {
+    return requiresAuthentication(this.#settings);
+  }
+
+  close(): Promise<void> {
+    return this.#passwords.close();
+  }
+
+  /**
+   * Middleware that adds the response headers from the web configuration file. They override the headers that a route
+   * sets.
+   */
+  readonly headers: MiddlewareHandler<HttpEnv> = async (c, next) => {
+    const headers = this.#headers;
+    if (headers.length === 0) return next();
+    await next();
+    for (const [name, value] of headers) c.header(name, value);
+  };
+
+  /** Middleware that enforces the file's `rate_limit`, which applies to all clients together. */
+  readonly rate: MiddlewareHandler<HttpEnv> = async (c, next) => {
+    const { rateLimit } = this.#settings;
+    if (rateLimit === null) return next();
+    const nowMs = this.#modules.clock.monotonicMs();
+    const earned = (nowMs - this.#requestAtMs) / rateLimit.intervalMs;
+    this.#requestsLeft = Math.min(rateLimit.burst, this.#requestsLeft + earned);
+    this.#requestAtMs = nowMs;
+    if (this.#requestsLeft < 1) {
+      c.header('Retry-After', String(Math.ceil(rateLimit.intervalMs / 1_000)));
+      return problem(
+        c,
+        429,
+        'too many requests: rate_limit in the web configuration file is exceeded',
+      );
+    }
+    this.#requestsLeft -= 1;
+    return next();
+  };
+
+  /**
+   * Returns the middleware that checks credentials and scopes, and sets the request's `actor`. `prefix` is the server's
+   * path prefix.
+   */
+  guard(prefix: string): MiddlewareHandler<HttpEnv> {
+    return async (c, next) => {
+      const address = this.#proxies.clientOf(c.env.incoming);
+      c.set('clientAddress', address);
+      c.set('actor', actorOf('address', address));
+      c.set('mayStay', () => !requiresAuthentication(this.#settings));
+      c.set('scopes', ['admin']);
+      if (!requiresAuthentication(this.#settings) || isPreflight(c)) return next();
+      if (c.get('ping')?.isKey === true || intakeRootOf(prefix, c.req.path) !== undefined)
+        return next();
+      const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
+      // An unknown path needs any valid credential, so that only authenticated clients learn that it does not exist. A
+      // ping needs `push` even without a matching route, because pings are accepted with every method.
+      const withoutRoute = c.get('ping') === undefined ? 'any' : 'push';
+      const scope =
+        route === undefined
+          ? withoutRoute
+          : (ROUTES[routeKey(prefix, route.method, route.path)]?.scope ?? 'admin');
+      if (scope === 'public') return next();
+      // Clients of Hosted Graphite send their API key as the user name, with an empty password.
+      const takesKey = c.req.path.startsWith(`${prefix}${HOSTED_GRAPHITE_API}/`);
+      const identified = await this.#identify(c, takesKey);
+      if (!identified.ok) {
+        // An old cookie must not hide the page while there is no leader, because the page also accepts a token.
+        const why =
+          scope === 'page' && typeof identified.why === 'object' ? 'nobody' : identified.why;
+        const refusal = this.#refuse(c, why, takesKey, scope === 'page');
+        if (scope !== 'page' || refusal.status !== 401) return refusal;
+        c.set('refusedWith', 401);
+        return next();
+      }
+      const needed = scope === 'page' ? 'read' : scope;
+      const { actor, login, scopes, signedIn, tokenTeams } = identified.caller;
+      const known = scopes();
+      // A reload has removed the credentials while the password was being checked.
+      if (known === null) return this.#refuse(c, 'wrong', takesKey);
+      c.set('actor', actor);
+      // Any change of the scopes ends an event stream. The web interface then connects again, and reads its new scopes.
+      c.set('mayStay', () => scopes()?.join() === known.join());
+      c.set('scopes', known);
+      if (login !== undefined) c.set('login', login);
+      if (tokenTeams !== undefined) c.set('tokenTeams', tokenTeams);
+      if (signedIn !== undefined) {
+        c.set('signedIn', signedIn);
+        // A browser adds the cookie to the requests of other sites too. A ping is a change, whatever its method.
+        const isChange = !['GET', 'HEAD'].includes(c.req.method) || c.get('ping') !== undefined;
+        if (isChange && !c.get('mayChange')) return problem(c, 403, REFUSAL);
+      }
+      if (grants(known, needed)) return next();
+      const explanation = known.length === 0 ? this.#explainToProxyUser(c) : '';
+      if (signedIn !== undefined && scope === 'page' && this.#modules.webApp !== null) {
+        c.set('refusedWith', 403);
+        return next();
+      }
+      if (known.length === 0) {
+        return problem(
+          c,
+          403,
+          `${actorText(actor)} is not authorized: no grant matches this user${explanation}`,
+        );
+      }
+      return problem(c, 403, `${actorText(actor)} is not authorized: scope ${needed} is required`);
+    };
+  }
+
+  /** Logs why no grant matches the proxy's user, and returns the sentences for the response. '' for any other caller. */
+  #explainToProxyUser(c: Context<HttpEnv>): string {
+    const signedIn = c.get('signedIn');
+    if (signedIn?.by !== 'proxy' || this.#proxyAuth === null) return '';
+    const { name } = signedIn.user;
+    const refusal = this.#proxyAuth.refusalOf(signedIn.user, c.env.incoming);
+    this.#limitedLog.warn(
+      NO_GRANT,
+      { name, reported: refusal.summary, ...refusalFields(refusal) },
+      `${name} ${refusal.summary}`,
+    );
+    const { advice, claims, shownGrants, summary } = refusal;
+    const facts = [...claims, `Grants that were tried: ${shownGrants}`].map((line) => `${line}.`);
+    return `. ${[summary, ...facts, ...advice].join(' ')}`;
+  }
+
+  async #identify(c: Context<HttpEnv>, takesKey: boolean): Promise<Identified> {
+    const [written, credentials] = schemeAndCredentials(c.req.header('authorization') ?? '');
+    const scheme = written.toLowerCase();
+    const address = c.get('clientAddress');
+    const proxied = this.#byProxy(c);
+    // A proxy may pass on its own password or ID token. So only a token of this node outranks the proxy's user.
+    const hasToken = scheme === 'bearer' && this.#settings.tokens.has(tokenDigest(credentials));
+    if (proxied !== null && !hasToken) return proxied;
+    if (scheme === 'bearer') return this.#byToken(address, credentials);
+    if (scheme === 'basic') return this.#byPassword(address, credentials, takesKey);
+    return this.#bySession(c);
+  }
+
+  /** Returns null unless the request comes from the proxy of `proxy_auth` and names a user. */
+  #byProxy(c: Context<HttpEnv>): Identified | null {
+    const { incoming } = c.env;
+    const user = this.#proxyAuth?.userOf(incoming) ?? null;
+    if (user === null) return null;
+    return signedInCaller('proxy', user, () =>
+      this.#proxyAuth?.userOf(incoming)?.name === user.name
+        ? this.#proxyAuth.settings.grants
+        : null,
+    );
+  }
+
+  async #bySession(c: Context<HttpEnv>): Promise<Identified> {
+    const { node } = this.#modules;
+    const issuer = this.#settings.oidc?.issuer;
+    if (issuer === undefined) return { ok: false, why: 'nobody' };
+    const id = await findSession(c, this.#modules, issuer);
+    if (typeof id !== 'string') return { ok: false, why: id ?? 'nobody' };
+    const session = liveSession(node, id, issuer);
+    if (session === undefined) return { ok: false, why: 'nobody' };
+    return signedInCaller('oidc', session, () => {
+      const { oidc } = this.#settings;
+      return oidc !== null && liveSession(node, id, oidc.issuer) !== undefined ? oidc.grants : null;
+    });
+  }
+
+  /**
+   * Identifies the caller by a token. A token is too long to guess, so a fast hash is enough and bcrypt is not needed.
+   */
+  #byToken(address: string, token: string): Identified {
+    const digest = tokenDigest(token);
+    const known = this.#settings.tokens.get(digest);
+    if (known !== undefined) {
+      const scopes = () => this.#settings.tokens.get(digest)?.scopes ?? null;
+      const actor = actorOf('token', known.name);
+      return { ok: true, caller: { actor, scopes, tokenTeams: known.teams } };
+    }
+    // As with passwords, repeating a token that is known to be wrong does not count as another guess.
+    if (this.#wrongTokens.has(digest)) return { ok: false, why: 'wrong' };
+    if (!this.#failures.take(address)) return { ok: false, why: 'limited' };
+    this.#wrongTokens.add(digest);
+    return { ok: false, why: 'wrong' };
+  }
+
+  async #byPassword(address: string, credentials: string, takesKey: boolean): Promise<Identified> {
+    const text = Buffer.from(credentials, 'base64').toString('utf8');
+    const colon = text.indexOf(':');
+    const name = text.slice(0, Math.max(colon, 0));
+    const password = text.slice(colon + 1);
+    if (takesKey && password === '') return this.#byToken(address, name);
+    const user = this.#settings.users.get(name);
+    const remembered = this.#passwords.known(name, password, user?.hash);
+    // Repeating credentials that are known to be wrong does not count as a guess. Otherwise a client with an old
+    // password would lock out the other clients at its address.
+    if (remembered === 'wrong' || colon < 0) return { ok: false, why: 'wrong' };
+    if (remembered !== 'right') {
+      // Credentials that are already being checked do not count as another guess.
+      const isGuess = remembered === null;
+      if (isGuess && !this.#failures.take(address)) return { ok: false, why: 'limited' };
+      const result = await this.#passwords.compare(name, password, user?.hash);
+      if (isGuess && result !== 'wrong') this.#failures.giveBack(address);
+      if (result !== 'right') return { ok: false, why: result };
+    }
+    if (user === undefined) return { ok: false, why: 'wrong' };
+    const scopes = (): readonly Scope[] | null => {
+      const current = this.#settings.users.get(name);
+      return current?.hash === user.hash ? current.scopes : null;
+    };
+    return { ok: true, caller: { actor: actorOf('user', name), scopes, login: name } };
+  }
+
+  #refuse(
+    c: Context<HttpEnv>,
+    why: Extract<Identified, { readonly ok: false }>['why'],
+    takesKey: boolean,
+    isPage = false,
+  ): Response {
+    if (typeof why === 'object') return refusalResponse(c, why);
+    if (why === 'busy') {
+      c.header('Retry-After', '1');
+      return problem(c, 503, 'too many password checks in progress; retry later');
+    }
+    if (why !== 'nobody') this.#warn(c.get('clientAddress'), why);
+    if (why === 'limited') {
+      c.header('Retry-After', String(HTTP_LIMITS.failureEveryMs / 1_000));
+      return problem(c, 429, 'too many failed authentication attempts from this address');
+    }
+    const { oidc, tokens, users } = this.#settings;
+    // A Basic challenge makes a browser prompt for a password. So it is omitted if the web interface has sent a token.
+    const hasToken = /^\s*bearer\b/i.test(c.req.header('authorization') ?? '');
+    // With `oidc`, the web interface offers all ways to sign in, and a user who chooses the password gets `?password`.
+    const isWebApp = isPage || c.req.header('x-requested-with') === 'tocsin';
+    const offersChoice = oidc !== null && isWebApp && c.req.query('password') === undefined;
+    if ((users.size > 0 || takesKey) && !(hasToken && tokens.size > 0) && !offersChoice)
+      c.header('WWW-Authenticate', 'Basic realm="tocsin", charset="UTF-8"');
+    if (tokens.size > 0) c.header('WWW-Authenticate', 'Bearer realm="tocsin"', { append: true });
+    const message = why === 'nobody' ? 'authentication required' : 'invalid credentials';
+    const reason = this.#proxyAuth?.problemOf(c.env.incoming) ?? null;
+    if (reason === null) return problem(c, 401, message);
+    this.#failureLog.warn(
+      'sign-in refused: the headers of a proxy are not believed',
+      { reason },
+      reason,
+    );
+    return problem(c, 401, `${message}: ${reason}`);
+  }
+
+  /**
+   * Logs a failed authentication without the user name, because users sometimes type their password into that field.
+   */
+  #warn(address: string, why: 'wrong' | 'limited'): void {
+    const fields = why === 'limited' ? { address, rateLimited: true } : { address };
+    this.#limitedLog.warn('authentication failed', fields);
+  }
+}
+
+/**
+ * Splits an `Authorization` header into its scheme and its credentials.
+ *
+ * A single regular expression is avoided on purpose. Any unauthenticated client can send this header, and with
+ * thousands of spaces the match would take a third of a second.
+ */
+export function schemeAndCredentials(header: string): readonly [string, string] {
+  const text = header.trim();
+  const end = text.search(/\s/);
+  return end < 0 ? [text, ''] : [text.slice(0, end), text.slice(end).trim()];
+}
+
+function tokenDigest(token: string): string {
+  return createHash('sha256').update(token).digest('hex');
+}
+
+/** `currentGrants` returns the grants to look the user up in, or null once the user is no longer signed in. */
+function signedInCaller(
+  by: SignedIn['by'],
+  user: User,
+  currentGrants: () => readonly Grant[] | null,
+): Identified {
+  // An event stream asks for the scopes before each event, so they are computed again only after a reload.
+  let last: { readonly grants: readonly Grant[]; readonly scopes: readonly Scope[] } | undefined;
+  const scopes = (): readonly Scope[] | null => {
+    const current = currentGrants();
+    if (current === null) return null;
+    if (last?.grants !== current) last = { grants: current, scopes: grantedScopes(user, current) };
+    return last.scopes;
+  };
+  return {
+    ok: true,
+    caller: { actor: actorOf('user', user.name), scopes, signedIn: { by, user } },
+  };
+}
+
+function grants(scopes: readonly Scope[], needed: Scope | 'any'): boolean {
+  return needed === 'any' ? scopes.length > 0 : hasScope(scopes, needed);
+}
+
+/**
+ * Whether a request is a CORS preflight. It needs no credential, because browsers send none and the response reveals
+ * nothing.
+ */
+export function isPreflight(c: Context<HttpEnv>): boolean {
+  const asked = c.req.header('access-control-request-method');
+  return c.req.method === 'OPTIONS' && asked !== undefined && c.req.header('origin') !== undefined;
+}

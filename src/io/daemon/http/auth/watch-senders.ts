@@ -1,0 +1,71 @@
+/** Tells {@link RefusedSenders} which requests with input were refused for their credentials, and which were accepted. */
+
+import type { Context, MiddlewareHandler } from 'hono';
+import { matchedRoutes } from 'hono/route';
+import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { TOCSIN_API } from '../../../service/api/operation.ts';
+import { API } from '../../../service/api/operations.ts';
+import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { HttpEnv } from '../env.ts';
+import { HOSTED_GRAPHITE_API, HOSTED_GRAPHITE_ROUTES } from '../hosted-graphite/scopes.ts';
+import { intakeRootOf } from '../intakes/paths.ts';
+import { routeKey } from '../route-table.ts';
+import type { Input, Reason, RefusedSenders } from './refused-senders.ts';
+
+/** The routes that take input with a token or a password. Pings and intakes are recognized by their paths. */
+const INPUT_ROUTES = new Map<string, Input>([
+  ['POST /api/v2/alerts', 'alerts'],
+  [`POST ${TOCSIN_API}${API.administration.observe.path}`, 'readings'],
+  ...HOSTED_GRAPHITE_ROUTES.filter(([method]) => method !== 'GET').map(
+    ([method, path]) => [`${method} ${HOSTED_GRAPHITE_API}${path}`, 'hosted-graphite'] as const,
+  ),
+]);
+
+/** Returns the middleware, which must come before the check of credentials. `prefix` is the server's path prefix. */
+export function watchSenders(
+  prefix: string,
+  senders: RefusedSenders,
+  node: Pick<NodeHandle, 'view'>,
+): MiddlewareHandler<HttpEnv> {
+  return async (c, next) => {
+    await next();
+    const { ok } = c.res;
+    if (ok && senders.isEmpty) return;
+    const input = inputOf(c, prefix);
+    if (input === undefined || isFromBrowser(c)) return;
+    const [program = ''] = /^[\w.-]{0,32}/.exec(c.req.header('user-agent') ?? '') ?? [];
+    const sender = { input, program, address: c.get('clientAddress') };
+    const reason = reasonOf(c, input, node.view().state);
+    if (ok) senders.noteAccepted(sender, c.get('login') !== undefined);
+    else if (reason !== null) senders.noteRefused(sender, reason);
+  };
+}
+
+function inputOf(c: Context<HttpEnv>, prefix: string): Input | undefined {
+  if (c.get('ping') !== undefined) return 'ping';
+  if (intakeRootOf(prefix, c.req.path) !== undefined) return 'intake';
+  const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
+  return route && INPUT_ROUTES.get(routeKey(prefix, route.method, route.path));
+}
+
+/**
+ * A person at a browser sees the refusal. `Accept` does not tell a browser from a program, because Java's HTTP client
+ * also asks for HTML.
+ */
+function isFromBrowser({ req }: Context<HttpEnv>): boolean {
+  return ['origin', 'sec-fetch-site', 'upgrade-insecure-requests'].some(
+    (name) => req.header(name) !== undefined,
+  );
+}
+
+/** Returns why the request was refused. Returns null if its credentials were not the reason, or if it has no target. */
+function reasonOf(c: Context<HttpEnv>, input: Input, state: State): Reason | null {
+  const { status } = c.res;
+  if (input === 'intake') return c.get('hasUnknownKey') === true ? 'key' : null;
+  const ping = c.get('ping');
+  if (ping?.heartbeat === null)
+    return status === 404 && ping.isKey && heartbeatsOf(state).size > 0 ? 'name' : null;
+  if (status === 401) return c.req.header('authorization') === undefined ? 'missing' : 'wrong';
+  return status === 403 ? 'scope' : null;
+}

@@ -1,0 +1,114 @@
+/**
+ * Serves history queries: `?at=POINT` on the routes that show the state, and the routes below `/history`.
+ *
+ * The work does not run on the node's event loop. A worker thread reads the node's log and snapshots, and interleaves
+ * the queries. A query is cancelled when its client disconnects.
+ */
+
+import type { Context, MiddlewareHandler } from 'hono';
+import { rowAt } from '../../../projections/state/store/pages.ts';
+import type { TableName } from '../../../projections/state/tables.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { ALERTMANAGER_PAST, API, OPERATIONS } from '../../service/api/operations.ts';
+import { hasScope } from '../../base/ports/principal.ts';
+import type { Scope } from './auth/web-settings.ts';
+import { problem } from './body/answers.ts';
+import type { HttpEnv } from './env.ts';
+import type { History, HistoryQuery } from './history-port.ts';
+import type { HttpModules } from './modules.ts';
+import type { Serve } from './serve.ts';
+
+/**
+ * Returns the middleware that sends reads with `at=POINT` to the history thread. It responds with 400 if the route does
+ * not support `at`.
+ */
+export function pastAnswers(
+  prefix: string,
+  { history }: Pick<HttpModules, 'history'>,
+): MiddlewareHandler<HttpEnv> {
+  return async (c, next) => {
+    const isRead = c.req.method === 'GET' || c.req.method === 'HEAD';
+    if (!isRead || c.req.query('at') === undefined) return next();
+    const path = c.req.path.slice(prefix.length);
+    if (HAS_PAST.some((pattern) => pattern.test(path))) return fromHistory(c, prefix, history);
+    return problem(c, 400, `${path} serves the current state only: remove at=…`);
+  };
+}
+
+const HAS_PAST = [
+  ...ALERTMANAGER_PAST,
+  ...OPERATIONS.filter(({ hasPast }) => hasPast).map(({ path }) => TOCSIN_API + path),
+].map((path) => new RegExp(`^${path.replaceAll(/\{\w+\}/g, '[^/]+')}$`));
+
+/**
+ * The tables that need more than the scope `read`, each with the scope of the route that lists its rows. No route shows
+ * the pending code of another person, so that table needs `admin`.
+ */
+const TABLE_SCOPES: Readonly<Partial<Record<TableName, Scope>>> = {
+  audit: API.administration.audit.scope,
+  sessions: API.sessions.list.scope,
+  channelCodes: 'admin',
+};
+
+/** Adds the routes below {@link TOCSIN_API} that can be answered only from the journal or the log. */
+export function historyRoutes(
+  serve: Serve,
+  prefix: string,
+  { history, node, normalSeriesName }: HttpModules,
+): void {
+  serve(API.history.timeline, (c) => fromHistory(c, prefix, history));
+  serve(API.history.incidents, (c) => fromHistory(c, prefix, history));
+  serve(API.history.explain, (c) => fromHistory(c, prefix, history));
+  serve(API.history.pages, (c) => fromHistory(c, prefix, history));
+  serve(API.history.review, (c) => fromHistory(c, prefix, history));
+  serve(API.history.output, async (c) => {
+    // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
+    const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;
+    const closed = Object.entries(TABLE_SCOPES)
+      .flatMap(([table, scope]) => (hasScope(c.get('scopes'), scope) ? [] : table))
+      .join();
+    return fromHistory(c, prefix, history, { behind: refusal?.message ?? '', closed });
+  });
+  serve(API.history.readings, (c) => {
+    const series = normalSeriesName(c.req.query('series') ?? '');
+    if (series === null)
+      return problem(c, 400, 'series=… is missing or is not a valid series name');
+    // Pass the series' id along, because a new series may not be in the newest snapshot yet.
+    const id = node.seriesId(series);
+    const isReused = id >= 0 && rowAt(node.view().state.generations, id) !== undefined;
+    const known = { series, id: String(id), reused: isReused ? '1' : '0' };
+    return fromHistory(c, prefix, history, known);
+  });
+}
+
+/** Forwards the request to the history thread, with `parameters` added to its query. */
+async function fromHistory(
+  c: Context<HttpEnv>,
+  prefix: string,
+  history: History,
+  parameters: Readonly<Record<string, string>> = {},
+): Promise<Response> {
+  const { searchParams } = new URL(c.req.url);
+  // In the router's path, the slashes of a name are escaped even if a proxy has decoded them. Each `%` begins an escape.
+  const pathname = encodeURI(c.req.path).replaceAll('%25', '%');
+  for (const [name, value] of Object.entries(parameters)) searchParams.set(name, value);
+  const url = `${pathname.slice(prefix.length)}?${searchParams.toString()}`;
+  const isAdmin = hasScope(c.get('scopes'), 'admin');
+  return askHistory(c, history, { url, ...(isAdmin && { isAdmin }) });
+}
+
+/** Responds with the history thread's answer. The query is cancelled if the client disconnects. */
+export async function askHistory(
+  c: Context<HttpEnv>,
+  history: History,
+  query: HistoryQuery,
+): Promise<Response> {
+  const answer = await history.ask(query, c.get('exchange').endSignal());
+  c.header('Cache-Control', 'no-store');
+  if (answer.ok) {
+    for (const [name, value] of Object.entries(answer.headers)) c.header(name, value);
+    return c.newResponse(answer.body, answer.status as 200);
+  }
+  c.header('Retry-After', '5');
+  return problem(c, answer.status, answer.message);
+}

@@ -1,0 +1,55 @@
+/** Describes a user who has signed in with a provider or through a proxy, and looks up the user's scopes and person. */
+
+import type { State } from '../../../../projections/state/state.ts';
+import { lowerAscii } from '../../../../projections/state/store/lower-ascii.ts';
+import { SCOPES, type Grant, type OidcSettings, type Scope } from '../../../base/ports/sign-in.ts';
+
+export interface User {
+  /** The name under which the audit records the user. */
+  readonly name: string;
+  /** The user's e-mail address, or null if no address is verified. */
+  readonly email: string | null;
+  readonly groups: readonly string[];
+}
+
+/** Returns the scopes of all grants that match the user. */
+export function grantedScopes({ email, groups }: User, grants: readonly Grant[]): readonly Scope[] {
+  const address = email === null ? null : lowerAscii(email);
+  const own = { email: address, domain: address === null ? null : domainOf(address) };
+  const memberOf = new Set(groups);
+  const matching = grants.filter(({ by, value }) =>
+    by === 'group' ? memberOf.has(value) : own[by] === lowerAscii(value),
+  );
+  return SCOPES.filter((scope) => matching.some(({ scopes }) => scopes.includes(scope)));
+}
+
+/** Returns the name of the person who has the user's verified e-mail address, or null if there is no such person. */
+export function personOf({ config }: State, { email }: User): string | null {
+  if (email === null) return null;
+  const address = lowerAscii(email);
+  const receivers = config?.command.config.receivers ?? [];
+  return receivers.find((each) => each.email === address)?.name ?? null;
+}
+
+/** Returns the name of the person whose `login` is this user of `basic_auth_users`, or null if there is no such person. */
+export function personWithLogin({ config }: State, login: string): string | null {
+  return config?.command.config.receivers.find((each) => each.login === login)?.name ?? null;
+}
+
+/** Returns the groups that have a grant. */
+export function grantedGroups(grants: readonly Grant[]): ReadonlySet<string> {
+  return new Set(grants.filter(({ by }) => by === 'group').map(({ value }) => value));
+}
+
+/** Whether a user's groups matter, because a grant or a team names a group. */
+export function needsGroups({ grants, teamGroups = [] }: OidcSettings): boolean {
+  return teamGroups.length > 0 || grantedGroups(grants).size > 0;
+}
+
+export function domainOf(address: string): string {
+  return lowerAscii(address.slice(address.lastIndexOf('@') + 1));
+}
+
+export function isEmailAddress(text: string): boolean {
+  return /^[^\s@,]+@[^\s@,]+$/.test(text);
+}

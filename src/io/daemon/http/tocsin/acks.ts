@@ -1,0 +1,228 @@
+/**
+ * Serves `/acks` and `/escalations`: acknowledges alerts, and lists acknowledgements and running escalations.
+ *
+ * A write is validated against a state that includes everything committed before the request. Its response shows the
+ * acknowledgements that are in force after the commit.
+ */
+
+import type { Context } from 'hono';
+import type { ZodType } from 'zod';
+import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
+import { LIMITS } from '../../../../commands/limits.ts';
+import type { Matcher } from '../../../../commands/matchers.ts';
+import type { Alert, State } from '../../../../projections/state/state.ts';
+import { isFiring } from '../../../../projections/views/views.ts';
+import { acknowledge, type AckTerms } from '../../../service/actions/acknowledge.ts';
+import type { SelectedAlerts } from '../../../service/actions/action.ts';
+import { unacknowledge } from '../../../service/actions/unacknowledge.ts';
+import {
+  ackRequestSchema,
+  ACKS_PER_REQUEST,
+  type AckAnswer,
+  type AckRequest,
+} from '../../../service/api/acks.ts';
+import { API } from '../../../service/api/operations.ts';
+import { bad } from '../../../base/lib/parsed.ts';
+import { isObject } from '../../../base/lib/text/json-values.ts';
+import { parseDuration, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import type { Principal } from '../../../base/ports/principal.ts';
+import {
+  ackRow,
+  ackRows,
+  escalationRows,
+  firingAmong,
+  matchingAlerts,
+  suspendedAckRow,
+} from '../../../service/queries/on-call/acks.ts';
+import { ackRefusal } from '../../../service/queries/shards/shard-writes.ts';
+import { matchersOf, type Query } from '../alertmanager/query.ts';
+import { stateAtTime } from '../alertmanager/routes.ts';
+import { jsonList, problem, refusalResponse, refusedAction } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import type { Serve } from '../serve.ts';
+import { compileRegexesInTurn } from '../server/work-middleware.ts';
+import { principalOf, withSignedInAuthor } from './identity.ts';
+
+/** The maximum number of fingerprints in one request. A filter can select more alerts. */
+const NAMED_MAX = 10_000;
+
+const FINGERPRINT = /^[0-9a-f]{16}$/;
+
+interface Asked<Body> {
+  readonly body: Body;
+  readonly author: string;
+  readonly terms: AckTerms;
+  readonly selected:
+    | { readonly fingerprints: readonly string[] }
+    | { readonly matchers: readonly Matcher[] };
+}
+
+interface AlertRequest<Body> {
+  readonly body: Body;
+  readonly principal: Principal;
+  readonly selected: Asked<Body>['selected'];
+  readonly target: SelectedAlerts;
+  readonly terms: AckTerms;
+}
+
+export function ackRoutes(serve: Serve, modules: HttpModules): void {
+  const { node } = modules;
+  serve(API.acks.list, (c) =>
+    jsonList(c, ackRows(node.view().state, logTimeNow(node), c.req.query('suspended') === 'true')),
+  );
+  serve(API.acks.create, postAcks);
+  serve(API.acks.delete, deleteAck);
+  serve(API.acks.listEscalations, (c) => {
+    const group = c.req.query('group');
+    const listsAlerts = group !== undefined || c.req.query('alerts') === 'true';
+    return jsonList(c, escalationRows(stateAtTime(modules), group, undefined, listsAlerts));
+  });
+}
+
+async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node } = modules;
+  const request = await readAlertRequest(c, modules, ackRequestSchema, isFiring);
+  if (request instanceof Response) return request;
+  const [{ principal, target, terms }, work] = [request, c.get('work')];
+  const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
+  const planned = acknowledge(principal, { ...target, alerts }, terms);
+  if (!planned.ok) return refusedAction(c, planned);
+  const useless = await work.steps(ackRefusal(target.state, alerts));
+  if (useless !== null) return problem(c, 400, useless);
+  const proposed = await proposeInTurn(node, planned.commands);
+  if (proposed?.ok === false) return refusalResponse(c, proposed);
+  // Use the time of the commit, so that an acknowledgement with a short duration has not expired yet.
+  const [after, at] = [node.view().state, proposed?.at ?? target.now];
+  const left = await work.steps(firingAmong(after, at, alerts, target.before));
+  if (left.length === 0) return problem(c, 404, 'none of these alerts is firing');
+  return jsonList(c, rowsOf(after, at, left));
+}
+
+/**
+ * Reads a request that names alerts by their fingerprints or by a filter. A filter selects only among the alerts for
+ * which `isEligible` holds.
+ */
+export async function readAlertRequest<Body extends AckRequest>(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  schema: ZodType<Body>,
+  isEligible: (alert: Alert, now: number) => boolean,
+): Promise<AlertRequest<Body> | Response> {
+  const asked = await compileRegexesInTurn(c, () =>
+    readBody(schema, withSignedInAuthor(c, modules, c.get('body')), modules),
+  );
+  if (!asked.ok) return problem(c, 400, asked.message);
+  const { author, body, selected, terms } = asked.value;
+  const target = selectNow(modules, []);
+  const alerts =
+    'fingerprints' in selected
+      ? selected.fingerprints
+      : await c
+          .get('work')
+          .steps(matchingAlerts(target.state, target.now, selected.matchers, isEligible));
+  if (alerts.length > ACKS_PER_REQUEST) {
+    const message = `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`;
+    return problem(c, 400, message);
+  }
+  return {
+    principal: principalOf(c, modules, author),
+    target: { ...target, alerts },
+    terms,
+    body,
+    selected,
+  };
+}
+
+/** Selects these alerts in the current state. */
+export function selectNow(modules: HttpModules, alerts: readonly string[]): SelectedAlerts {
+  return { ...stateAtTime(modules), alerts, before: modules.node.view().index + 1 };
+}
+
+function* rowsOf(
+  state: State,
+  now: number,
+  alerts: readonly string[],
+): Generator<AckAnswer | null> {
+  for (const fingerprint of alerts) yield ackRow(state, now, fingerprint);
+}
+
+async function deleteAck(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const fingerprint = c.req.param('fingerprint') ?? '';
+  const target = selectNow(modules, [fingerprint]);
+  const planned = await c.get('work').steps(unacknowledge(principalOf(c, modules), target));
+  if (!planned.ok) return refusedAction(c, planned);
+  const proposed = await modules.node.propose(planned.commands);
+  if (!proposed.ok) return refusalResponse(c, proposed);
+  const { now, state } = target;
+  return c.json([ackRow(state, now, fingerprint) ?? suspendedAckRow(state, now, fingerprint)]);
+}
+
+const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';
+
+function readBody<Body extends AckRequest>(
+  schema: ZodType<Body>,
+  body: unknown,
+  modules: HttpModules,
+): Query<Asked<Body>> {
+  if (!isObject(body)) return bad(`the body is not an object: ${SHAPE}`);
+  // Drop null values, which clients in Go and Python write for an absent field.
+  const given = Object.fromEntries(Object.entries(body).filter(([, value]) => value !== null));
+  const parsed = schema.safeParse(given);
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    return bad(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`);
+  }
+  const { alerts, author = '', comment = '', duration, filter, take } = parsed.data;
+  if (author.trim() === '') return bad('author is required: say who makes this request');
+  if (author.length > LIMITS.name) return bad(`author is longer than ${LIMITS.name} characters`);
+  // An acknowledgement stores its comment whole. Any other comment is only a note, which may be cut.
+  const isAck = Object.is(schema, ackRequestSchema);
+  const terms = readTerms(isAck ? comment : comment.slice(0, ACK_COMMENT_MAX), duration);
+  if (!terms.ok) return terms;
+  const selected = readSelection(alerts, filter, modules);
+  if (!selected.ok) return selected;
+  return {
+    ok: true,
+    value: {
+      body: parsed.data,
+      author,
+      selected: selected.value,
+      terms: { ...terms.value, ...(take === true && { take }) },
+    },
+  };
+}
+
+function readSelection(
+  alerts: readonly string[] | undefined,
+  filter: string | undefined,
+  modules: HttpModules,
+): Query<Asked<unknown>['selected']> {
+  if ((alerts === undefined) === (filter === undefined)) {
+    return bad(`give exactly one of alerts and filter: ${SHAPE}`);
+  }
+  if (alerts === undefined) {
+    const matchers = matchersOf(filter ?? '', modules);
+    if (!matchers.ok) return bad(`filter: ${matchers.message}`);
+    if (matchers.value.length === 0) return bad('filter has no matcher: write {a="b"}');
+    return { ok: true, value: { matchers: matchers.value } };
+  }
+  if (alerts.length === 0 || alerts.length > NAMED_MAX) {
+    return bad(`alerts must have 1 to ${NAMED_MAX} fingerprints; a filter selects more`);
+  }
+  const wrong = alerts.findIndex((each) => !FINGERPRINT.test(each));
+  if (wrong >= 0) return bad(`alerts[${wrong}] is not a fingerprint of 16 hexadecimal digits`);
+  return { ok: true, value: { fingerprints: alerts } };
+}
+
+export function readTerms(comment: string, duration: string | undefined): Query<AckTerms> {
+  if (comment.length > ACK_COMMENT_MAX) {
+    return bad(`comment is longer than ${ACK_COMMENT_MAX} characters`);
+  }
+  if (duration === undefined) return { ok: true, value: { comment, durationMs: null } };
+  const parsed = parseDuration(duration);
+  return parsed.ok && parsed.value >= SECOND_MS
+    ? { ok: true, value: { comment, durationMs: parsed.value } }
+    : bad('duration must be 1s or longer, written like 30m, 2h or 1d');
+}

@@ -1,0 +1,43 @@
+/** Serves `GET /audit`, which lists the recorded actions and their actors, newest first. */
+
+import type { Context } from 'hono';
+import { auditEvents, oldestAudited } from '../../../../projections/state/audit.ts';
+import { hasRule } from '../../../../projections/state/rules.ts';
+import type { AuditEvent } from '../../../../projections/state/state.ts';
+import type { AuditAnswer } from '../../../service/api/administration.ts';
+import { problem } from '../body/answers.ts';
+import { HTTP_LIMITS } from '../limits.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+
+const LIMIT_DEFAULT = 100;
+
+export function getAudit(c: Context<HttpEnv>, { node }: HttpModules): Response {
+  const limit = Number(c.req.query('limit') ?? LIMIT_DEFAULT);
+  if (!Number.isInteger(limit) || limit < 1 || limit > HTTP_LIMITS.auditListed) {
+    return problem(c, 400, `limit must be a number from 1 to ${HTTP_LIMITS.auditListed}`);
+  }
+  const asked = c.req.query('before');
+  const before = asked === undefined ? Infinity : Number(asked);
+  if (asked !== undefined && (!Number.isSafeInteger(before) || before < 1)) {
+    return problem(c, 400, 'before must be an event id: events with smaller ids are listed');
+  }
+  const { state } = node.view();
+  const events = auditEvents(state, { before, limit });
+  const last = events.at(-1)?.number ?? 0;
+  const answer: AuditAnswer = {
+    recording: hasRule(state, 'actors'),
+    events: events.map(eventJson),
+    next: last > oldestAudited(state) ? last : null,
+  };
+  return c.json(answer);
+}
+
+function eventJson({
+  number,
+  at,
+  ...event
+}: AuditEvent & { readonly number: number }): AuditAnswer['events'][number] {
+  return { id: number, at: timeOrNull(at), ...event };
+}

@@ -1,0 +1,271 @@
+/**
+ * Serves `PUT` and `DELETE` of a definition, including their `If-Match` and `If-None-Match` preconditions, the rename of
+ * a definition, its dependents, and the export of all definitions that the API owns.
+ */
+
+import type { Context } from 'hono';
+import {
+  DEFINITION_KINDS,
+  DEFINITION_TEXT_MAX,
+  definitionKey,
+  singular,
+  type DefinitionKind,
+} from '../../../../commands/config/definitions.ts';
+import { fileConfigOf, hasItem, isInFile } from '../../../../projections/state/config/lists.ts';
+import { titleOf } from '../../../../projections/admin/definitions/references.ts';
+import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+import {
+  KIND_OPERATIONS,
+  REFERENCE_OPERATIONS,
+  renameSchema,
+  type Dependents,
+} from '../../../service/api/definitions.ts';
+import { API } from '../../../service/api/operations.ts';
+import { isObject } from '../../../base/lib/text/json-values.ts';
+import type {
+  DefinitionsChanged,
+  ValidatedDraft,
+  WantedChange,
+} from '../../../base/ports/definitions.ts';
+import { withNeededTags } from '../../../base/lib/text/needed-tags.ts';
+import {
+  dependentsOf,
+  inUseText,
+  lossesWithoutSubscription,
+} from '../../../service/queries/dependents.ts';
+import { definitionWarnings } from '../../../service/queries/shards/shard-writes.ts';
+import { stateAtTime } from '../alertmanager/routes.ts';
+import { jsonText, problem, refusalResponse, textStream } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
+import { definedItem, definedRows, entityTag, notFoundText, oneItemText } from './definitions.ts';
+import { principalOf } from './identity.ts';
+import { planRename } from './renaming.ts';
+
+export function definitionChangeRoutes(serve: Serve, modules: HttpModules): void {
+  for (const [kind, operations] of KIND_OPERATIONS) {
+    serve(operations.put, (c) => put(c, modules, kind));
+    serve(operations.delete, (c) => remove(c, modules, kind));
+  }
+  for (const [kind, operations] of REFERENCE_OPERATIONS) {
+    serve(operations.rename, (c) => rename(c, modules, kind));
+    serve(operations.dependents, async (c) => {
+      const name = c.req.param('name') ?? '';
+      const found = await dependents(c, modules, { kind, name });
+      return found === null ? problem(c, 404, notFoundText(kind, name)) : c.json(found);
+    });
+  }
+  serve(API.definitions.export, (c) => {
+    const text = exportText(modules.node.view().state, modules, c.req.query('tagged') === 'true');
+    return textStream(c, 'application/yaml; charset=utf-8', text);
+  });
+}
+
+function* exportText(state: State, modules: HttpModules, isTagged: boolean): Generator<string> {
+  for (const kind of DEFINITION_KINDS) {
+    let heading = `${kind}:\n`;
+    for (const row of definedRows(state, kind)) {
+      const json = exportedJson(row, modules, linkKeyOf(state), isTagged);
+      yield heading + modules.definitionYaml(json);
+      heading = '';
+    }
+  }
+}
+
+/** The masks of a receiver stay plain unless the client asks for tags, because programs look for `<secret>`. */
+function exportedJson(
+  row: DefinitionRow,
+  modules: HttpModules,
+  tagKey: string | undefined,
+  isTagged: boolean,
+): string {
+  const jsonWith = (key?: string): string => definedItem(row, modules, key).json;
+  if (isTagged) return jsonWith(tagKey);
+  return row.kind === 'people' ? withNeededTags(jsonWith(), jsonWith(tagKey)) : jsonWith();
+}
+
+async function put(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  kind: DefinitionKind,
+): Promise<Response> {
+  const name = c.req.param('name') ?? '';
+  const value = c.get('body');
+  if (!isObject(value)) {
+    return problem(c, 400, `the body must be a JSON object: one item of ${kind}`);
+  }
+  if (lengthOf(value) > DEFINITION_TEXT_MAX) return tooLong(c, kind);
+  const onlyIfChanged = c.req.query('onlyIfChanged') === 'true';
+  const changed = await change(c, modules, { kind, name, value, onlyIfChanged });
+  if (changed instanceof Response) return changed;
+  const { before, state, version } = changed;
+  const ofShards = await c.get('work').steps(definitionWarnings(state, kind));
+  const warnings = [...changed.warnings, ...ofShards];
+  const key = definitionKey(kind, name);
+  const row = get(state.definitions, key);
+  // Show the definition as this request stored it, even if a later change has already been applied.
+  const stored = changed.definitions[0] ?? row ?? { text: '{}' };
+  const item = definedItem({ ...stored, kind, name, version }, modules);
+  const itemText = await c.get('work').steps(oneItemText(state, kind, item, modules));
+  c.header('ETag', entityTag(version));
+  c.status(get(before.definitions, key) === undefined ? 201 : 200);
+  const more = warnings.length === 0 ? '' : `,"warnings":${JSON.stringify(warnings)}`;
+  return jsonText(c, [`${itemText.slice(0, -1)}${more}}`]);
+}
+
+async function remove(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  kind: DefinitionKind,
+): Promise<Response> {
+  const name = c.req.param('name') ?? '';
+  const changed = await change(c, modules, { kind, name, value: null });
+  if (changed instanceof Response) return changed;
+  const before = { ...stateAtTime(modules), state: changed.before };
+  // The general warnings know only of policies, and their hints are about the routes of the file.
+  const warnings =
+    kind === 'subscriptions'
+      ? await c.get('work').steps(lossesWithoutSubscription(before, name))
+      : changed.warnings;
+  return c.json({ ok: true, ...(warnings.length > 0 && { warnings }) });
+}
+
+/** Returns null if there is no such definition. */
+async function dependents(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  { kind, name }: Pick<WantedChange, 'kind' | 'name'>,
+): Promise<Dependents | null> {
+  const at = stateAtTime(modules);
+  const config = at.state.config?.command.config;
+  if (config === undefined || !hasItem(config, kind, name)) return null;
+  return c.get('work').steps(dependentsOf(at, kind, name, at.now + modules.node.time().offsetMs));
+}
+
+/** Returns the model of a draft that is not to be saved, or the response that a `PUT` of it would get. */
+export async function validatedDraft(
+  c: Context<HttpEnv>,
+  { definitions }: Pick<HttpModules, 'definitions'>,
+  draft: WantedChange & { readonly value: object },
+): Promise<Extract<ValidatedDraft, { readonly ok: true }> | Response> {
+  if (lengthOf(draft.value) > DEFINITION_TEXT_MAX) return tooLong(c, draft.kind);
+  const validated = await definitions.validate(draft);
+  return validated.ok ? validated : refusedChange(c, validated);
+}
+
+function tooLong(c: Context<HttpEnv>, kind: DefinitionKind): Response {
+  return problem(c, 400, `the ${singular(kind)}: has over ${DEFINITION_TEXT_MAX} characters`);
+}
+
+async function rename(
+  c: Context<HttpEnv>,
+  { definitions, node, parseMatchers }: HttpModules,
+  kind: DefinitionKind,
+): Promise<Response> {
+  const to = renameSchema.safeParse(c.get('body')).data?.name;
+  if (to === undefined) return problem(c, 400, 'the body must be {"name": "NEW NAME"}');
+  // No URL can have such a name as a segment, so nobody could read or delete the definition afterwards.
+  if (/^\.\.?$|\p{Cs}/u.test(to))
+    return problem(c, 400, `name: ${JSON.stringify(to)} cannot be the name of a definition`);
+  const from = c.req.param('name') ?? '';
+  let ofReferences: readonly string[] = [];
+  const changed = await definitions.change<string>(
+    async (state) => {
+      const situation = { state, now: logTimeNow(node), parseMatchers };
+      const planned = await c.get('work').steps(planRename(situation, kind, from, to));
+      if ('declined' in planned) return planned;
+      ofReferences = planned.warnings;
+      return planned.changes;
+    },
+    principalOf(c, { node }),
+  );
+  if ('declined' in changed) return problem(c, 409, changed.declined);
+  if (!changed.ok) return refusedChange(c, changed);
+  const warnings = [...changed.consequences, ...ofReferences];
+  return c.json({ ok: true, ...(warnings.length > 0 && { warnings }) });
+}
+
+/** Returns the length of a value as JSON, or Infinity if it is nested too deeply to be serialized. */
+function lengthOf(value: object): number {
+  try {
+    return JSON.stringify(value).length;
+  } catch {
+    return Infinity;
+  }
+}
+
+async function change(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  wanted: WantedChange,
+): Promise<Extract<DefinitionsChanged, { readonly ok: true }> | Response> {
+  const { kind, name } = wanted;
+  const changed = await modules.definitions.change<string>(
+    (state) => {
+      const config = state.config?.command.config;
+      const isOfFile = config !== undefined && isInFile(fileConfigOf(config), kind, name);
+      const version = get(state.definitions, definitionKey(kind, name))?.version;
+      // Skip the preconditions if the request fails anyway. RFC 9110, 13.2.1 gives that error precedence over a 412.
+      const isMoot = isOfFile || (wanted.value === null && version === undefined);
+      const failure = isMoot ? null : failedPrecondition(c, wanted, version);
+      return failure === null ? [wanted] : { declined: failure };
+    },
+    principalOf(c, modules),
+  );
+  if ('declined' in changed) return problem(c, 412, changed.declined);
+  if (changed.ok) return changed;
+  // The message of the fold names only the first user.
+  const found = changed.code === 'in-use' ? await dependents(c, modules, wanted) : null;
+  if (found === null || found.count <= 1) return refusedChange(c, changed);
+  return problem(c, 409, inUseText(titleOf(kind, name), found));
+}
+
+function failedPrecondition(
+  c: Context<HttpEnv>,
+  { kind, name }: WantedChange,
+  version: number | undefined,
+): string | null {
+  // Accept weak and unquoted entity tags too: a compressing proxy weakens a tag, and people omit the quotes.
+  const matches = (header: string): boolean =>
+    version !== undefined &&
+    header.split(',').some((tag) => ['*', `${version}`].includes(tag.replace(/W\/|["\s]/g, '')));
+  const [wanted, unwanted] = [c.req.header('If-Match'), c.req.header('If-None-Match')];
+  const title = `the ${singular(kind)} ${JSON.stringify(name)}`;
+  if (wanted !== undefined && !matches(wanted)) {
+    if (version === undefined) return `If-Match failed, ${notFoundText(kind, name)}`;
+    return `${title} has version ${version} now, which If-Match does not name: read it again`;
+  }
+  if (unwanted === undefined || !matches(unwanted)) return null;
+  return `${title} exists already, with version ${version}`;
+}
+
+export function refusedChange(
+  c: Context<HttpEnv>,
+  { code, message }: Extract<DefinitionsChanged, { readonly ok: false }>,
+): Response {
+  switch (code) {
+    case 'invalid':
+    case 'unknown':
+    case 'taken':
+      return problem(c, 400, message);
+    case 'forbidden':
+      return problem(c, 403, message);
+    case 'not-found':
+      return problem(c, 404, message);
+    case 'file':
+    case 'in-use':
+    case 'too-early':
+    case 'changed':
+      return problem(c, 409, message);
+    case 'limit':
+      return refusalResponse(c, { ok: false, code: 'over-limit', message });
+    case 'not-ready':
+      return refusalResponse(c, { ok: false, code: 'busy', message });
+    default:
+      return refusalResponse(c, { ok: false, code, message });
+  }
+}

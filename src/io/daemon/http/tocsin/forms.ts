@@ -1,0 +1,147 @@
+/** Serves what the forms of the web interface need: their fields, the shifts of a draft, and the guided setup. */
+
+import type { Context } from 'hono';
+import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
+import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import { rosterOf } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
+import { hasRule, type Rule } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { FORM_KINDS, schedulePreviewSchema } from '../../../service/api/forms.ts';
+import { API } from '../../../service/api/operations.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { FormField, FormKind } from '../../../base/ports/forms.ts';
+import { shiftJson, shiftsBetween } from '../../../service/queries/on-call/schedules.ts';
+import { setupSigns } from '../../../service/queries/setup-signs.ts';
+import { setupOf } from '../../../service/queries/setup.ts';
+import type { policyKeys } from '../../../replay/file-keys.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
+import { badRequest, jsonList, problem } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import { clientTime, type HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
+import { validatedDraft } from './definition-changes.ts';
+import { postOnCallPreview } from './on-call-preview.ts';
+import { readInstant } from './posted-override.ts';
+
+/** The keys that policies have gained since reducer version 10. Each needs a fold rule, or an older member would exit. */
+type NewPolicyKey = Exclude<
+  keyof ReturnType<typeof policyKeys>,
+  'name' | 'steps' | 'urgency' | 'ack_hold' | 'resume_within'
+>;
+
+/** The keys of each kind that need a fold rule. Until the cluster has that fold rule, the form omits the key. */
+const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
+  escalations: { ack_timeout: 'policyAckTimeouts', setup: 'setupMarks' } satisfies Record<
+    NewPolicyKey,
+    Rule
+  >,
+  subscriptions: { otherwise: 'yieldingSubscriptions' },
+  schedules: { announce: 'shiftAnnouncements', backs_up: 'backupSchedules' },
+  people: { bundle: 'bundles', login: 'logins', urgency: 'urgency' },
+};
+
+/** Omits the keys that the cluster would refuse. The key `team` is refused as long as no team exists. */
+function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {
+  const fields = form.fields?.filter(({ key = '' }) => {
+    if (key === 'team') return state.config?.command.config.teams !== undefined;
+    const rule = RULES_OF_KEYS[kind]?.[key];
+    return rule === undefined || hasRule(state, rule);
+  });
+  return { ...form, ...(fields && { fields }) };
+}
+
+/**
+ * Returns the keys that a new definition does not get by default. A policy inherits the `ack_timeout` of the file, and
+ * a channel without `interactive` takes answers whenever they can arrive.
+ */
+function omittedKeys(state: State): string[] {
+  const refused = Object.values(RULES_OF_KEYS)
+    .flatMap((rules) => Object.entries(rules))
+    .flatMap(([key, rule]) => (hasRule(state, rule) ? [] : [key]));
+  const hasTimeout = state.config?.command.config.ackTimeoutMs !== undefined;
+  const answers = hasRule(state, 'answersByDefault') ? ['interactive'] : [];
+  return [...new Set([...refused, ...(hasTimeout ? ['ack_timeout'] : []), ...answers])];
+}
+
+/** Moves the field `login` out of the folded fields. */
+function withOpenLogin(form: FormField): FormField {
+  const fields = form.fields?.map((each) =>
+    each.key === 'login' ? { ...each, isMain: true } : each,
+  );
+  return { ...form, ...(fields && { fields }) };
+}
+
+export function formRoutes(
+  serve: Serve,
+  modules: HttpModules,
+  webSettings: () => WebSettings,
+): void {
+  serve(API.forms.fields, async (c) => {
+    const kind = FORM_KINDS.find((each) => each === c.req.param('kind'));
+    if (kind === undefined)
+      return problem(c, 404, `there are forms only for ${FORM_KINDS.join(', ')}`);
+    const usual = modules.formOf(kind, await modules.definitions.providers());
+    const form = kind === 'people' && webSettings().users.size > 0 ? withOpenLogin(usual) : usual;
+    const { state } = modules.node.view();
+    return c.json({ ...withAcceptedKeys(form, kind, state), canRename: true } as object);
+  });
+  serve(API.forms.previewSchedule, postSchedulePreview);
+  serve(API.forms.previewOnCall, postOnCallPreview);
+  serve(API.forms.setup, async (c) => {
+    const { state } = modules.node.view();
+    if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
+    const work = c.get('work');
+    return c.json({
+      ...(await work.steps(setupOf(state, state.config))),
+      ...(await work.steps(setupSigns(state))),
+      providers: await modules.definitions.providers(),
+      omittedKeys: omittedKeys(state),
+      reach: modules.reach?.(state.config.command.externalUrl ?? modules.externalUrl()),
+      started: c.get('scopes').includes('admin') ? modules.started : undefined,
+    });
+  });
+}
+
+async function postSchedulePreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { localTimeIn, node } = modules;
+  const asked = schedulePreviewSchema.safeParse(c.get('body'));
+  if (!asked.success) {
+    return problem(c, 400, 'the body must be {"schedule": {…}}, optionally with "from" and "to"');
+  }
+  const from = readInstant('from', asked.data.from ?? timeText(clientTime(node)));
+  if (!from.ok) return badRequest(c, from);
+  const to = asked.data.to === undefined ? undefined : readInstant('to', asked.data.to);
+  if (to?.ok === false) return badRequest(c, to);
+  const { backedUp: primaryKeys, schedule: keys } = asked.data;
+  const schedule = await draftSchedule(c, modules, keys);
+  if (schedule instanceof Response) return schedule;
+  const primary = primaryKeys && (await draftSchedule(c, modules, primaryKeys));
+  if (primary instanceof Response) return primary;
+  const { state } = node.view();
+  const { config } = configOf(state).command;
+  const others = config.schedules?.filter(({ name }) => name !== primary?.name) ?? [];
+  const roster = rosterOf(
+    primary === undefined ? config : { ...config, schedules: [...others, primary] },
+    primary === undefined ? schedule : { ...schedule, backsUp: primary.name },
+    storedIn(state),
+    localTimeIn,
+  );
+  const shifts = await c.get('work').steps(shiftsBetween(roster, from.value, to?.value));
+  if (!shifts.ok) return badRequest(c, shifts);
+  return jsonList(c, shifts.value.map(shiftJson));
+}
+
+/** Validates a draft under an unused name. Its own name may be missing, or may belong to a schedule of the file. */
+async function draftSchedule(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  { name, ...value }: Readonly<Record<string, unknown>>,
+): Promise<OnCallSchedule | Response> {
+  const unused = modules.random.uuid();
+  const draft = await validatedDraft(c, modules, { kind: 'schedules', name: unused, value });
+  if (draft instanceof Response) return draft;
+  const schedule = draft.model.schedules;
+  if (schedule === undefined) throw new Error('a draft has no schedule');
+  return typeof name === 'string' && name !== '' ? { ...schedule, name } : schedule;
+}

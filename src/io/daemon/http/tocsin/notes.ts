@@ -1,0 +1,182 @@
+/** Serves `POST /alerts/notes`, `POST /alerts/notes/withdraw` and `POST /alerts/reassign`. */
+
+import type { Context } from 'hono';
+import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
+import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import type { SelectedAlerts } from '../../../service/actions/action.ts';
+import { note, withdrawNotes } from '../../../service/actions/note.ts';
+import { reassign } from '../../../service/actions/reassign.ts';
+import {
+  noteRequestSchema,
+  reassignRequestSchema,
+  withdrawalRequestSchema,
+  type NoteRequest,
+  type NoteTitles,
+} from '../../../service/api/acks.ts';
+import { API } from '../../../service/api/operations.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { alertTitle } from '../../../base/lib/text/alert-title.ts';
+import { listText } from '../../../base/lib/text/message-words.ts';
+import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
+import {
+  AMENDED_INCIDENTS_MAX,
+  NOTED_INCIDENTS_PATH,
+  precisionMsOf,
+  type NotedIncident,
+  type WantedIncidents,
+} from '../../../base/ports/noted-incidents.ts';
+import { hasScope } from '../../../base/ports/principal.ts';
+import { ackRefusal } from '../../../service/queries/shards/shard-writes.ts';
+import { badRequest, problem, refusalResponse, refusedAction } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
+import { readAlertRequest } from './acks.ts';
+import { forbidden } from './identity.ts';
+import { readText } from './posted-override.ts';
+
+/** The most policies that the refusal of an unknown name lists. */
+const NAMED_MAX = 20;
+
+export function noteRoutes(serve: Serve): void {
+  serve(API.acks.note, postNote);
+  serve(API.acks.withdrawNote, postWithdrawal);
+  serve(API.acks.reassign, postReassign);
+}
+
+async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  // The state keeps a resolved alert for at least a quarter of an hour. After that, only the history has its incident.
+  const request = await readAlertRequest(c, modules, noteRequestSchema, () => true);
+  if (request instanceof Response) return request;
+  const { body, principal, selected, target } = request;
+  if (body.text.trim() === '') return problem(c, 400, 'text is empty: write the note there');
+  const text = readText('text', body.text, ACK_COMMENT_MAX);
+  if (!text.ok) return badRequest(c, text);
+  const isInState = (key: string): boolean =>
+    body.incident === undefined && get(target.state.alerts, key) !== undefined;
+  const present = target.alerts.filter(isInState);
+  const gone = [...new Set(target.alerts)].filter((key) => !isInState(key));
+  const needsHistory =
+    present.length === 0 || (gone.length > 0 && hasRule(target.state, 'lateNotes'));
+  const alerts = 'matchers' in selected ? selected : { fingerprints: gone };
+  const found = needsHistory
+    ? await findIncidents(c, modules, body, { alerts, text: text.value })
+    : [];
+  if (found instanceof Response && present.length === 0) return found;
+  const incidents = found instanceof Response ? [] : found;
+  const past = incidents.filter(({ endedAt }) => endedAt !== null);
+  present.push(
+    ...incidents.flatMap(({ endedAt, fingerprint }) => (endedAt === null ? fingerprint : [])),
+  );
+  const planned = note(principal, { ...target, alerts: present }, text.value, past);
+  if (!planned.ok) return refusedAction(c, planned);
+  const useless = await c.get('work').steps(ackRefusal(target.state, present));
+  if (useless !== null) return problem(c, 400, useless);
+  const proposed = await proposeInTurn(modules.node, planned.commands);
+  if (proposed?.ok === false) return refusalResponse(c, proposed);
+  return c.json({
+    noted: planned.alerts,
+    ...(past.length > 0 && { incidents: past.map(incidentJson) }),
+    titles: wantsTitles(c, body)
+      ? await c.get('work').steps(titlesOf(target, planned.alerts, past))
+      : undefined,
+  });
+}
+
+async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const request = await readAlertRequest(c, modules, withdrawalRequestSchema, () => false);
+  if (request instanceof Response) return request;
+  const { body, principal, selected, target } = request;
+  const denied = forbidden(c, modules, 'withdrawNote');
+  if (denied !== null) return denied;
+  const tooEarly = ruleRefusal(target.state, 'withdrawnNotes', 'withdrawing a note');
+  if (tooEarly !== null) return problem(c, 409, tooEarly);
+  const withdrawal = { writtenAt: body.at === undefined ? undefined : Date.parse(body.at) };
+  const found = await findIncidents(c, modules, body, {
+    alerts: selected,
+    text: body.text,
+    withdrawal,
+  });
+  if (found instanceof Response) return found;
+  const planned = withdrawNotes(principal, target, found);
+  if (!planned.ok) return refusedAction(c, planned);
+  const proposed = await proposeInTurn(modules.node, planned.commands);
+  if (proposed?.ok === false) return refusalResponse(c, proposed);
+  const alerts = found.map(({ fingerprint }) => fingerprint);
+  const titles = wantsTitles(c, body)
+    ? await c.get('work').steps(titlesOf(target, alerts, found))
+    : undefined;
+  return c.json({ incidents: found.map(incidentJson), titles });
+}
+
+/** A title shows labels from the history, so only a client that may read gets titles. */
+function wantsTitles(c: Context<HttpEnv>, { withTitles }: NoteRequest): boolean {
+  return withTitles === true && hasScope(c.get('scopes'), 'read');
+}
+
+/** Names each of `alerts` by its incident in `incidents`, or else by its row in the state. */
+function* titlesOf(
+  { now, state }: SelectedAlerts,
+  alerts: readonly string[],
+  incidents: readonly NotedIncident[],
+): Steps<NoteTitles> {
+  const byAlert = new Map(incidents.map((each) => [each.fingerprint, each]));
+  const titles: NoteTitles = [];
+  for (const fingerprint of alerts) {
+    const [incident, alert] = [byAlert.get(fingerprint), get(state.alerts, fingerprint)];
+    titles.push({
+      fingerprint,
+      title: alertTitle((incident ?? alert)?.labels ?? [], labelsObject(alert?.annotations ?? [])),
+      isFiring: incident ? incident.endedAt === null : !!alert && isFiring(alert, now),
+    });
+    yield;
+  }
+  return titles;
+}
+
+/** Asks the history thread for the incidents of a request. Returns an error response if there is no usable answer. */
+async function findIncidents(
+  c: Context<HttpEnv>,
+  { history }: HttpModules,
+  { incident }: NoteRequest,
+  wanted: WantedIncidents,
+): Promise<readonly NotedIncident[] | Response> {
+  const time = incident && { firedAt: Date.parse(incident), precisionMs: precisionMsOf(incident) };
+  const query = JSON.stringify({ ...wanted, ...time });
+  const url = `${NOTED_INCIDENTS_PATH}?${new URLSearchParams({ query }).toString()}`;
+  const answer = await history.ask({ url }, c.get('exchange').endSignal());
+  if (!answer.ok) return problem(c, answer.status, answer.message);
+  const json: unknown = await new Response(answer.body).json().catch(String);
+  if (!Array.isArray(json)) return problem(c, 503, `the history cannot be read: ${String(json)}`);
+  if (json.length <= AMENDED_INCIDENTS_MAX) return json as readonly NotedIncident[];
+  return problem(c, 400, `more than ${AMENDED_INCIDENTS_MAX} incidents match: select fewer alerts`);
+}
+
+function incidentJson({
+  fingerprint,
+  startText,
+}: NotedIncident): Record<'fingerprint' | 'startedAt', string> {
+  return { fingerprint, startedAt: startText };
+}
+
+async function postReassign(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const request = await readAlertRequest(c, modules, reassignRequestSchema, isFiring);
+  if (request instanceof Response) return request;
+  const { body, principal, target, terms } = request;
+  const { config } = target.state;
+  const names = config === null ? [] : [...directoryOf(config.command.config).policies.keys()];
+  if (!names.includes(body.to)) {
+    const hint =
+      names.length === 0
+        ? 'add a policy first'
+        : `use one of ${listText(names.slice(0, NAMED_MAX), names.length)}`;
+    return problem(c, 400, `to: there is no policy ${JSON.stringify(body.to)}: ${hint}`);
+  }
+  const planned = await c.get('work').steps(reassign(principal, target, body.to, terms.comment));
+  if (!planned.ok) return refusedAction(c, planned);
+  const proposed = await proposeInTurn(modules.node, planned.commands);
+  return proposed?.ok === false ? refusalResponse(c, proposed) : c.json(planned.answer);
+}

@@ -1,0 +1,133 @@
+/**
+ * Serves `/pages`: pages a person, a schedule or an escalation policy by hand, and lists and closes these pages. Also
+ * serves `/alerts/close`, which closes such pages and the alerts of intakes.
+ */
+
+import type { Context } from 'hono';
+import { fingerprint, labelsFrom } from '../../../../commands/labels.ts';
+import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../../commands/on-call/pages.ts';
+import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import { isFiring } from '../../../../projections/views/views.ts';
+import { close } from '../../../service/actions/close.ts';
+import { API } from '../../../service/api/operations.ts';
+import {
+  closeRequestSchema,
+  pageRequestSchema,
+  PAGES_MAX,
+  type OpenedPage,
+  type PageRequest,
+} from '../../../service/api/pages.ts';
+import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { firingAmong } from '../../../service/queries/on-call/acks.ts';
+import { pageCourse } from '../../../service/queries/on-call/page-course.ts';
+import {
+  openPageRow,
+  pageList,
+  pageWarnings,
+  storedPages,
+  targetProblem,
+} from '../../../service/queries/on-call/pages.ts';
+import { stateAtTime } from '../alertmanager/routes.ts';
+import { badRequest, problem, refusalResponse, refusedAction } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
+import { readAlertRequest, selectNow } from './acks.ts';
+import { forbidden, principalOf, withSignedInAuthor } from './identity.ts';
+import { bodyProblem, readAuthor, readText } from './posted-override.ts';
+
+const FORM = 'write {"to": NAME, "summary": TEXT, "author": TEXT}';
+
+/** The most alerts that one log entry closes. Even with the longest author, so many commands fit into an entry. */
+const CLOSED_PER_ENTRY = 500;
+
+export function pageByHandRoutes(serve: Serve, modules: HttpModules): void {
+  serve(API.pages.list, async (c) =>
+    c.json(
+      await c.get('work').steps(pageList(stateAtTime(modules), c.req.query('courses') === 'true')),
+    ),
+  );
+  serve(API.pages.create, postPage);
+  serve(API.pages.delete, deletePage);
+  serve(API.pages.closeAlerts, postClose);
+}
+
+async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node, random } = modules;
+  const posted = readPostedPage(withSignedInAuthor(c, modules, c.get('body')));
+  if (!posted.ok) return badRequest(c, posted);
+  const denied = forbidden(c, modules, 'page');
+  if (denied !== null) return denied;
+  const { state } = node.view();
+  const unknown = targetProblem(state, posted.value.to);
+  if (unknown !== null) return problem(c, 400, unknown);
+  const tooEarly = ruleRefusal(state, 'pages', 'a page by hand');
+  if (tooEarly !== null) return problem(c, 409, tooEarly);
+  if ((await c.get('work').steps(storedPages(state))).length >= PAGES_MAX) {
+    const message = `not accepted: the cluster has ${PAGES_MAX} open or recently closed pages; close some, and retry later`;
+    return problem(c, 429, message);
+  }
+  const labels = labelsFrom([
+    ['alertname', PAGE_ALERT_NAME],
+    ['id', random.uuid().replaceAll('-', '').slice(-12)],
+    ['to', posted.value.to],
+  ]);
+  const actor = c.get('actor');
+  const proposed = await node.propose([{ kind: 'page', labels, ...posted.value, actor }]);
+  if (!proposed.ok) return refusalResponse(c, proposed);
+  const key = fingerprint(labels);
+  const at = stateAtTime(modules);
+  const warnings = await c.get('work').steps(pageWarnings(at, key));
+  const onCall = new OnCallNow(at.state, at.now, at.localTimeIn);
+  return c.json({
+    fingerprint: key,
+    ...(warnings.length > 0
+      ? { warnings }
+      : { course: pageCourse(at.state, onCall, posted.value.to) }),
+  } satisfies OpenedPage);
+}
+
+function readPostedPage(body: unknown): Parsed<PageRequest> {
+  const parsed = pageRequestSchema.safeParse(body);
+  if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
+  if (parsed.data.summary.trim() === '')
+    return bad('summary is empty', 'say what the paged person must know');
+  const summary = readText('summary', parsed.data.summary, PAGE_SUMMARY_MAX);
+  if (!summary.ok) return summary;
+  const author = readAuthor(parsed.data.author, 'say who pages');
+  if (!author.ok) return author;
+  return good({ to: parsed.data.to, summary: summary.value, author: author.value });
+}
+
+async function deletePage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const key = c.req.param('fingerprint') ?? '';
+  const target = selectNow(modules, [key]);
+  const page = openPageRow(target.state, target.now, key);
+  if (page === null) return problem(c, 404, `no open page by hand has the fingerprint ${key}`);
+  const planned = await c.get('work').steps(close(principalOf(c, modules), target));
+  if (!planned.ok) return refusedAction(c, planned);
+  const proposed = await modules.node.propose(planned.commands);
+  return proposed.ok ? c.json(page) : refusalResponse(c, proposed);
+}
+
+async function postClose(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const request = await readAlertRequest(c, modules, closeRequestSchema, isFiring);
+  if (request instanceof Response) return request;
+  const [{ principal, target }, work] = [request, c.get('work')];
+  const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
+  if (alerts.length === 0) return problem(c, 404, 'none of these alerts is firing');
+  const planned = await work.steps(close(principal, { ...target, alerts }, request.terms.comment));
+  if (!planned.ok) return refusedAction(c, planned);
+  const { answer, commands } = planned;
+  for (let done = 0; done < commands.length; done += CLOSED_PER_ENTRY) {
+    const proposed = await modules.node.propose(commands.slice(done, done + CLOSED_PER_ENTRY));
+    if (proposed.ok) continue;
+    const closed = commands.slice(0, done).filter(({ kind }) => kind === 'closePage').length;
+    const before =
+      done === 0 ? '' : ` (already closed: ${counted(closed, 'alert')} of this request)`;
+    return refusalResponse(c, { ...proposed, message: proposed.message + before });
+  }
+  return c.json(answer);
+}

@@ -1,0 +1,83 @@
+/** Serves the routes with which an admin lists the users who are signed in, and ends the sessions of one user. */
+
+import type { Context } from 'hono';
+import { auditText } from '../../../../../commands/cluster/admin.ts';
+import { ruleRefusal } from '../../../../../projections/state/rules.ts';
+import type { State } from '../../../../../projections/state/state.ts';
+import { compareStrings } from '../../../../../projections/state/store/compare-strings.ts';
+import { lowerAscii } from '../../../../../projections/state/store/lower-ascii.ts';
+import { sortInSteps, type Steps } from '../../../../../projections/state/store/steps.ts';
+import { entries } from '../../../../../projections/state/store/table.ts';
+import type { Session } from '../../../../../projections/state/tables/sessions.ts';
+import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
+import { timeText } from '../../../../base/lib/time/time-text.ts';
+import type { WebSettings } from '../../auth/web-settings.ts';
+import { jsonList, problem, refusalResponse } from '../../body/answers.ts';
+import type { HttpEnv } from '../../env.ts';
+import type { HttpModules } from '../../modules.ts';
+import { personOf } from '../../sign-in/users.ts';
+import { waysInWarnings } from '../../sign-in/ways-in.ts';
+
+export async function getSessions(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
+  const users = await c.get('work').steps(signedInUsers(node.view().state, node.time().offsetMs));
+  return jsonList(c, users);
+}
+
+function* signedInUsers(state: State, offsetMs: number): Steps<readonly SignedInUser[]> {
+  const byName = new Map<string, SignedInUser>();
+  for (const [, session] of entries(state.sessions)) {
+    yield;
+    const { sessions = 0, signedInAt: known = '' } = byName.get(session.name) ?? {};
+    const signedInAt = timeText(session.at + offsetMs);
+    byName.set(session.name, {
+      user: session.name,
+      person: personOf(state, session),
+      sessions: sessions + 1,
+      signedInAt: signedInAt > known ? signedInAt : known,
+    });
+  }
+  return yield* sortInSteps([...byName.values()], (a, b) => compareStrings(a.user, b.user));
+}
+
+/** Returns the sessions that `isWanted` accepts, by id. */
+export function* sessionsWhere(
+  state: State,
+  isWanted: (session: Session) => boolean,
+): Steps<ReadonlyMap<string, Session>> {
+  const found = new Map<string, Session>();
+  for (const [id, session] of entries(state.sessions)) {
+    yield;
+    if (isWanted(session)) found.set(id, session);
+  }
+  return found;
+}
+
+export async function deleteSessions(
+  c: Context<HttpEnv>,
+  { node }: HttpModules,
+  settings: WebSettings,
+): Promise<Response> {
+  const [{ state }, name] = [node.view(), c.req.param('user') ?? ''];
+  const tooEarly = ruleRefusal(state, 'endedSessions', "ending a user's sessions");
+  if (tooEarly !== null) return problem(c, 409, tooEarly);
+  const isOwn = (session: Session): boolean =>
+    session.name === name ||
+    (session.email !== null && lowerAscii(session.email) === lowerAscii(name)) ||
+    personOf(state, session) === name;
+  const sessions = await c.get('work').steps(sessionsWhere(state, isOwn));
+  const [first] = sessions.values();
+  if (first === undefined) {
+    const hint =
+      '`tocsin session list` shows who is signed in; passwords, tokens and proxies have no sessions';
+    return problem(c, 404, `no user or person ${JSON.stringify(name)} has a session: ${hint}`);
+  }
+  const subject = auditText(first.name);
+  const proposed = await node.propose([
+    { kind: 'admin', action: 'endSessions', subject, detail: '', actor: c.get('actor') },
+    ...[...sessions.keys()].map((id) => ({ kind: 'signOut' as const, id })),
+  ]);
+  if (!proposed.ok) return refusalResponse(c, proposed);
+  const groups = [...sessions.values()].flatMap((each) => each.groups);
+  const warnings = waysInWarnings(settings, { name, email: first.email, groups });
+  return c.json({ ended: sessions.size, warnings } satisfies EndedSessions);
+}

@@ -1,0 +1,38 @@
+/**
+ * A gauge for the URLs of `prometheus` monitors that fail while another URL of the same monitor gives results. All
+ * members show the same values.
+ */
+
+import { ruleIndexOf } from '../../../projections/sources/prometheus/definitions.ts';
+import { isFailing } from '../../../projections/sources/prometheus/replicas.ts';
+import { ruleStatus } from '../../../projections/views/prometheus/views.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { linkOf, urlsById } from '../../base/lib/replica-urls.ts';
+import type { MetricSet } from './metric-set.ts';
+
+export type FailingReplica = Readonly<Record<'monitor' | 'url', string>>;
+
+const SHOWN_MAX = 100;
+
+export function* failingReplicas(state: State): Steps<readonly FailingReplica[]> {
+  const found = new Map<string, FailingReplica>();
+  for (const [ruleId, { monitor, urls }] of ruleIndexOf(state).rules) {
+    yield;
+    for (const { id } of ruleStatus(state, ruleId)?.replicas?.filter(isFailing) ?? []) {
+      const key = `${id} ${monitor}`;
+      const url = found.has(key) ? undefined : urlsById(urls).get(id);
+      if (url !== undefined) found.set(key, { monitor, url: linkOf(url) });
+    }
+  }
+  return [...found.values()].slice(0, SHOWN_MAX);
+}
+
+export function replicaGauges(read: () => readonly FailingReplica[], metrics: MetricSet): void {
+  metrics.readGauge(
+    'tocsin_replica_failing',
+    `1 for each of the first ${SHOWN_MAX} URLs of Prometheus monitors that gave no result for a rule twice in a row, while another URL gave one.`,
+    ['monitor', 'url'],
+    () => read().map((labels) => [labels, 1]),
+  );
+}

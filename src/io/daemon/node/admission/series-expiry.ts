@@ -1,0 +1,144 @@
+/**
+ * Finds series that have had no reading for `series_expiry`, and proposes to remove them.
+ *
+ * The state does not hold the time of each series' last reading, because that would cost a write per reading. Instead,
+ * every member records that time in memory, to the second, from the entries that it folds. So any leader can propose
+ * the removal.
+ *
+ * A series is removed only after this member has folded entries for the whole expiry time without seeing a reading of
+ * it. Gaps, and the time before this node started, do not count. Each tick checks a limited number of series.
+ */
+
+import type { Batch, Command } from '../../../../commands/command.ts';
+import { LIMITS } from '../../../../commands/limits.ts';
+import { rowAt } from '../../../../projections/state/store/pages.ts';
+import { hasRule } from '../../../../projections/state/rules.ts';
+import { listenedSince, RETURN_MS } from '../../../../projections/state/time/gaps.ts';
+import { mayForget } from '../../../../projections/sources/series/series-forgetting.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { rowsVisited } from '../../../../projections/state/store/visited.ts';
+import type { Proposed } from '../../../base/ports/ingest.ts';
+import { seriesExpiryMs } from '../../../../projections/decisions/series-expiry.ts';
+
+/** The most series that one tick checks. That takes well under a millisecond. */
+const IDS_PER_TICK = 65_536;
+/** A tick also ends after visiting this many rows, which happens if finding the checks of each series is slow. */
+const ROWS_PER_TICK = 6_250;
+/** How many rounds run within the expiry time, and the bounds on the time between two rounds. */
+const ROUNDS_PER_EXPIRY = 24;
+const ROUND_MS = { min: 10_000, max: 3_600_000 };
+
+export interface SeriesExpiryModules {
+  readonly state: () => State;
+  readonly isLeading: () => boolean;
+  /** Returns the current log time. */
+  readonly now: () => number;
+  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
+}
+
+export class SeriesExpiry {
+  readonly #modules: SeriesExpiryModules;
+  /** The log time of each series' last reading in seconds, by series id. 0 if this node has seen no reading yet. */
+  #lastSeen = new Uint32Array(1_024);
+  #nextId = 0;
+  #nextRoundAt = 0;
+  #expiryMs = 0;
+  #isProposing = false;
+  /** The log time of the last folded entry. */
+  #foldedAt = 0;
+
+  constructor(modules: SeriesExpiryModules) {
+    this.#modules = modules;
+  }
+
+  /** Records the readings of a folded entry. */
+  applied({ at, commands }: Batch): void {
+    this.#foldedAt = at;
+    const seconds = secondsOf(at);
+    for (const command of commands) {
+      if (command.kind === 'observe') this.#note(command.ids, seconds);
+      else if (command.kind === 'forgetSeries') this.#note(command.ids, 0);
+    }
+  }
+
+  /** Forgets all times. Called when a snapshot has replaced the state, because its ids may belong to other series. */
+  installed(): void {
+    this.#lastSeen.fill(0);
+  }
+
+  /** Whether a round is in progress. It continues on the next tick. */
+  get isScanning(): boolean {
+    return this.#nextId > 0;
+  }
+
+  tick(): void {
+    const { now, state } = this.#modules;
+    if (this.#isProposing || !hasRule(state(), 'stateLimits')) return;
+    const at = now();
+    if (this.#nextId === 0) {
+      if (at < this.#nextRoundAt) return;
+      this.#expiryMs = seriesExpiryMs(state());
+      const pauseMs = this.#expiryMs / ROUNDS_PER_EXPIRY;
+      this.#nextRoundAt = at + Math.min(ROUND_MS.max, Math.max(ROUND_MS.min, pauseMs));
+    }
+    const idle = this.#findIdle(at);
+    if (idle.length > 0 && this.#modules.isLeading()) void this.#forget(idle);
+  }
+
+  /**
+   * Returns the expired series in the next slice of ids. It continues where the last tick ended, and wraps to 0 after
+   * the last series.
+   */
+  #findIdle(at: number): readonly number[] {
+    const state = this.#modules.state();
+    const { facts } = state;
+    this.#reserve(facts.seriesCount);
+    const end = Math.min(facts.seriesCount, this.#nextId + IDS_PER_TICK);
+    const seconds = secondsOf(at);
+    const isResumed = hasRule(state, 'resumedWaits');
+    const idleSince = secondsOf(
+      isResumed ? listenedSince(facts, at, this.#expiryMs) : at - this.#expiryMs,
+    );
+    const heardMs = isResumed ? Math.min(this.#expiryMs, RETURN_MS) : this.#expiryMs;
+    const isHeard = facts.listeningSince <= at - heardMs;
+    const idle: number[] = [];
+    const pauseAt = rowsVisited() + ROWS_PER_TICK;
+    let id = this.#nextId;
+    for (; id < end && idle.length < LIMITS.forgottenPerCommand && rowsVisited() < pauseAt; id++) {
+      const seen = this.#lastSeen[id] ?? 0;
+      // A series' first readings carry its name and no id, so its time starts at this first check. An unused id gets no
+      // time, because the next series with that id would inherit it.
+      if (seen === 0) this.#lastSeen[id] = rowAt(state.series, id) === undefined ? 0 : seconds;
+      else if (isHeard && seen < idleSince && mayForget(state, id)) idle.push(id);
+    }
+    this.#nextId = id < facts.seriesCount ? id : 0;
+    return idle;
+  }
+
+  async #forget(ids: readonly number[]): Promise<void> {
+    // Do not use the current time. Entries that await their commit are older than that, and may be as old as the last
+    // folded entry.
+    const knownUntil = Math.max(0, this.#foldedAt - 1);
+    this.#isProposing = true;
+    // If the proposal is refused, the next round finds the series again.
+    await this.#modules.propose([{ kind: 'forgetSeries', ids: Int32Array.from(ids), knownUntil }]);
+    this.#isProposing = false;
+  }
+
+  #note(ids: Int32Array, seconds: number): void {
+    const seen = this.#lastSeen;
+    // A typed array ignores writes beyond its end and at negative indexes, which new names have.
+    for (let i = 0; i < ids.length; i++) seen[ids[i] as number] = seconds;
+  }
+
+  #reserve(count: number): void {
+    if (count <= this.#lastSeen.length) return;
+    const larger = new Uint32Array(Math.max(count, 2 * this.#lastSeen.length));
+    larger.set(this.#lastSeen);
+    this.#lastSeen = larger;
+  }
+}
+
+function secondsOf(epochMs: number): number {
+  return Math.max(1, Math.floor(epochMs / 1_000));
+}

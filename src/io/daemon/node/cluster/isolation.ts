@@ -1,0 +1,127 @@
+/**
+ * Notices that this node has no way to the log, because it has no leader or was removed from the cluster. The daemon
+ * then turns streaming senders away, and reports the trouble.
+ *
+ * An election, the replay of this node's own log, and a cluster of one are no trouble.
+ */
+
+import type { State } from '../../../../projections/state/state.ts';
+import { get } from '../../../../projections/state/store/table.ts';
+import { members } from '../../../../raft/confchange.ts';
+import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
+import type { Clock } from '../../../base/ports/system.ts';
+import { LEADERLESS_MS, type Trouble } from '../../../base/ports/troubles.ts';
+import type { ClusterView } from './cluster-view.ts';
+
+export interface IsolationModules {
+  readonly clock: Pick<Clock, 'monotonicMs' | 'now'>;
+  readonly cluster: Pick<ClusterView, 'configApplied' | 'nameOf'>;
+  readonly state: () => State;
+  readonly raft: () => RaftStatus;
+  /** Whether this node leads, or its leader hears it. */
+  readonly isHeard: () => boolean;
+  /** Returns when the last frame from `node` arrived, in monotonic milliseconds. Null before its first frame. */
+  readonly heardAtMs: (node: NodeId) => number | null;
+}
+
+/** A member that runs and can be reached sends every other member a frame at least once in this time. */
+const ANSWERS_WITHIN_MS = 6_000;
+
+const HOW_TO_JOIN_AGAIN =
+  'To make it a member again, start it with an empty data directory, and with --etcd, --join or --peers.';
+
+/** Returns the message with which a member refuses the removed node `node`. */
+export function removalRefusal(node: NodeId): string {
+  return `${removalSentence(node)} ${HOW_TO_JOIN_AGAIN}`;
+}
+
+/** Whether `message` is the refusal of a member that knows that `node` was removed. */
+export function isRemovalRefusal(message: string, node: NodeId): boolean {
+  return message.startsWith(removalSentence(node));
+}
+
+/** A removed node recognizes its refusal by this sentence. Every release sends it, so it must never change. */
+function removalSentence(node: NodeId): string {
+  return `node ${node} was removed from this cluster.`;
+}
+
+export class Isolation {
+  readonly #name: string;
+  readonly #modules: IsolationModules;
+  /** When this node lost its way to the log, on both clocks. Null while it has a way. */
+  #since: { readonly atMs: number; readonly at: number } | null = null;
+  /** Whether a peer has refused this node as removed since this node last had a way to the log. */
+  #isRefused = false;
+
+  constructor(name: string, modules: IsolationModules) {
+    this.#name = name;
+    this.#modules = modules;
+  }
+
+  tick(): void {
+    const { clock, isHeard, raft } = this.#modules;
+    const { appliedIndex, commitIndex, config, id } = raft();
+    const { voters } = config.confState;
+    if (isHeard() || (voters.length === 1 && voters[0] === id)) {
+      this.#since = null;
+      // A refusal does not prove that it comes from the cluster, so a working leader overrules it.
+      this.#isRefused = false;
+    } else if (appliedIndex >= commitIndex) {
+      this.#since ??= { atMs: clock.monotonicMs(), at: clock.now() };
+    }
+  }
+
+  /** Call with the message of each peer that refuses a connection or a join request of this node. */
+  onRefused(message: string): void {
+    this.#isRefused ||= isRemovalRefusal(message, this.#modules.raft().id);
+  }
+
+  trouble(): Trouble | null {
+    if (this.#since === null) return null;
+    const { at: since, atMs } = this.#since;
+    if (this.#isRefused || this.#hasAppliedRemoval()) return { since, ...this.#removed() };
+    if (this.#modules.clock.monotonicMs() - atMs < LEADERLESS_MS) return null;
+    return { since, ...this.#leaderless() };
+  }
+
+  /** Only a member can get a row in the table of members, so a node that has a row has been a member. */
+  #hasAppliedRemoval(): boolean {
+    const { cluster, raft, state } = this.#modules;
+    const { id } = raft();
+    if (get(state().members, id) === undefined) return false;
+    return !members(cluster.configApplied().confState).includes(id);
+  }
+
+  #removed(): Omit<Trouble, 'since'> {
+    return {
+      kind: 'removed',
+      problem: `${this.#name} was removed from the cluster.`,
+      consequence: 'It takes no input and sends no notifications, and its data is outdated.',
+      remedy: `Stop it, and use another member. ${HOW_TO_JOIN_AGAIN}`,
+    };
+  }
+
+  #leaderless(): Omit<Trouble, 'since'> {
+    const { clock, cluster, heardAtMs, raft } = this.#modules;
+    const { config, id } = raft();
+    const { voters } = config.confState;
+    const isSilent = (node: NodeId): boolean =>
+      node !== id && clock.monotonicMs() - (heardAtMs(node) ?? -Infinity) > ANSWERS_WITHIN_MS;
+    const silent = voters.filter(isSilent).map((node) => cluster.nameOf(node));
+    const reached = voters.length - silent.length;
+    const problem =
+      silent.length === 0
+        ? `${this.#name} has no leader.`
+        : `${this.#name} has no leader. It reaches ${reached} of ${voters.length} voters, and has no answer from ${silent.toSorted().join(', ')}.`;
+    const hasMajority = silent.length === 0 || reached > voters.length / 2;
+    return {
+      kind: 'no-leader',
+      problem,
+      consequence:
+        'It cannot evaluate input. Nobody is notified, unless a majority of the voters works without it.',
+      remedy: hasMajority
+        ? 'Check that it can connect to the peer port of every other member, and every other member to its peer port. Its log has the errors.'
+        : 'If the missing members run, repair the network. Otherwise start them. Only if they are lost for good, restart one member with --standalone: see "The majority is lost" in docs/guides/runbooks.md.',
+    };
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Writes audit records for administrative actions that take effect without a log entry, such as a backup or accepting a
+ * clock. These actions must also work when there is no majority, so they do not wait for their record.
+ */
+
+import { actorText } from '../../../../commands/actor.ts';
+import { auditText, type Admin } from '../../../../commands/cluster/admin.ts';
+import type { Command } from '../../../../commands/command.ts';
+import { auditEvents } from '../../../../projections/state/audit.ts';
+import { hasRule } from '../../../../projections/state/rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Proposed } from '../../../base/ports/ingest.ts';
+import type { Logger } from '../../../base/ports/system.ts';
+
+export interface AdminRecordsModules {
+  readonly logger: Logger;
+  readonly state: () => State;
+  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
+}
+
+export type AdminRequest = Omit<Admin, 'kind'>;
+
+/** Returns the command that records `request`, or null while the cluster may have older members that cannot read it. */
+export function recordOf(state: Pick<State, 'reducers'>, request: AdminRequest): Admin | null {
+  if (!hasRule(state, 'actors')) return null;
+  const subject = auditText(request.subject);
+  return { kind: 'admin', ...request, subject, detail: auditText(request.detail) };
+}
+
+/** The number of audit events that are searched for an earlier record of a request. */
+const RECENT_EVENTS = 16;
+
+/** Whether one of the newest audit events has the action and the subject of `request`. */
+export function isRecorded(state: State, { action, subject }: AdminRequest): boolean {
+  const recent = auditEvents(state, { before: Infinity, limit: RECENT_EVENTS });
+  return recent.some((each) => each.action === action && each.subject === subject);
+}
+
+/** Proposes the audit record for `request`. If the proposal fails, logs a warning on this node instead. */
+export async function recordAdmin(
+  request: AdminRequest,
+  { logger, propose, state }: AdminRecordsModules,
+): Promise<void> {
+  const command = recordOf(state(), request);
+  if (command === null) return;
+  const result = await propose([command]);
+  if (result.ok) return;
+  const { action, actor = null } = request;
+  logger.warn('failed to write audit record', {
+    action,
+    actor: actorText(actor),
+    problem: result.message,
+  });
+}

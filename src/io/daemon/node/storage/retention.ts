@@ -1,0 +1,287 @@
+/**
+ * Enforces the retention of the history: the log and the snapshots together are limited in age and in bytes.
+ *
+ * Guarantees:
+ * - The byte limit overrides every other rule. Only the newest snapshot and the log after it are always kept.
+ * - The oldest snapshot is dropped first, then the log up to the next snapshot, so the remaining log can always be
+ *   folded.
+ * - The age limit never drops an entry that is younger than the limit.
+ * - The cost of freeing space does not grow with the size of the snapshot store.
+ * - Copies of the older log get only the space that is left. They go first, and never cause input to be refused.
+ * - Input is refused while it arrives faster than old history can be dropped.
+ */
+
+import type { Log } from '../../../../log/log.ts';
+import type { OlderLogKeeper } from '../../../base/ports/older-log.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { KeptSnapshot, SnapshotStore } from '../../../base/ports/snapshots.ts';
+import { WAITING_PART } from '../proposals/proposals.ts';
+import { droppedFrom } from './thinning.ts';
+
+export interface RetentionOptions {
+  /** A snapshot is taken whenever the log index is a multiple of this number. */
+  readonly snapshotEntries: number;
+  /** The age limit of the history. */
+  readonly retentionMs: number;
+  /** The size limit of the log and the snapshots together. */
+  readonly retentionBytes: number;
+}
+
+export interface RetentionModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly log: Log;
+  readonly snapshots: SnapshotStore;
+  readonly olderLog?: Pick<OlderLogKeeper, 'retain'>;
+  /** Returns the index of the newest snapshot that the Raft core knows of. */
+  readonly newest: () => number;
+  /** Takes a snapshot now. Returns false if nothing was applied since the last snapshot. */
+  readonly takeSnapshot: () => Promise<boolean>;
+  /** Called before the entries up to `index` are dropped. */
+  readonly onPrune: (index: number) => void;
+}
+
+/**
+ * Dropping begins this fraction of the limit before input is refused. More is written before the next check, and a
+ * segment exists twice while it is being compressed.
+ */
+const HEADROOM = 1 / 16;
+/** This headroom holds over half a minute of a million readings a second. More would only shorten the history. */
+const HEADROOM_BYTES_MAX = 500_000_000;
+/**
+ * Input is accepted up to this fraction of the limit. The rest is reserved for queued proposals, which are written even
+ * at the limit.
+ */
+const TAKEN_UP_TO = 1 - WAITING_PART;
+/**
+ * Space reserved for LevelDB's compaction, during which the rewritten files exist twice. It rewrites all of a small
+ * store, and about this many bytes of a large store.
+ */
+const REWRITTEN_BYTES_MAX = 160 * 1024 * 1024;
+/** To free one byte at once, a compaction may rewrite this many bytes of the snapshot store. */
+const REWRITTEN_PER_EXCESS_MAX = 4;
+/** For each byte that was saved since the last compaction, the next compaction may rewrite this many bytes. */
+const REWRITTEN_PER_SAVED_MAX = 2;
+/** A compaction is due before fewer than this fraction of the most snapshots since the last compaction are left. */
+const SNAPSHOTS_KEPT_MIN = 3 / 4;
+/** Space reserved for entries that have left the queue but are not yet written. */
+const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
+/** The most rounds of dropping in one check. The next check continues the work. */
+const STEPS_MAX = 500;
+/** The log before the oldest snapshot is dropped all at once if it spans at most this many snapshot intervals. */
+const SHORT_STRETCH = 5;
+
+/**
+ * The size of a segment as a fraction of the retention size. The log is dropped in whole segments, so a small limit
+ * needs small segments.
+ */
+const SEGMENT_PART = 1 / 32;
+const SEGMENT_BYTES_MIN = 256 * 1024;
+const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Returns the segment size for a given retention size. */
+export function segmentBytesMaxFor(retentionBytes: number): number {
+  const part = Math.floor(retentionBytes * SEGMENT_PART);
+  return Math.min(SEGMENT_BYTES_MAX, Math.max(SEGMENT_BYTES_MIN, part));
+}
+
+export class Retention {
+  readonly #options: RetentionOptions;
+  readonly #modules: RetentionModules;
+  readonly #bytesMax: number;
+  /** The size of the snapshot store when it was last measured. */
+  #snapshotBytes = 0;
+  /** The most snapshots that a drop has found since the last compaction. */
+  #snapshotsPeak = 0;
+  /** Whether the history exceeds the limit although nothing more can be dropped. */
+  #isOver = false;
+  #hasWarned = false;
+
+  constructor(options: RetentionOptions, modules: RetentionModules) {
+    this.#options = options;
+    this.#modules = modules;
+    const headroom = Math.min(options.retentionBytes * HEADROOM, HEADROOM_BYTES_MAX);
+    this.#bytesMax = options.retentionBytes * TAKEN_UP_TO - headroom;
+  }
+
+  /** Whether the log and the snapshots leave no space for more input, and some of them can still be dropped. */
+  isExceeded(): boolean {
+    const bytes = this.#modules.log.bytes + this.#snapshotBytes + this.#reserved();
+    return !this.#isOver && bytes > this.#options.retentionBytes * TAKEN_UP_TO;
+  }
+
+  async enforce(): Promise<void> {
+    await this.#enforceAge();
+    await this.#enforceBytes();
+  }
+
+  /** Finds the newest snapshot that is older than the age limit, and drops the history before it. */
+  async #enforceAge(): Promise<void> {
+    const { clock, log } = this.#modules;
+    const before = clock.now() - this.#options.retentionMs;
+    const snapshots = await this.#usable();
+    const base = snapshots.findLast(({ at }) => at <= before);
+    if (base === undefined) return;
+    const isFirst = base.index === snapshots[0]?.index && base.index < log.firstIndex;
+    if (!isFirst) await this.#beginAt(base.index);
+  }
+
+  async #enforceBytes(): Promise<void> {
+    for (let step = 0; step < STEPS_MAX; step++) {
+      const excess = (await this.#bytes()) + this.#reserved() - this.#bytesMax;
+      await this.#modules.olderLog?.retain({
+        bytesMax: -excess,
+        expiredAt: this.#modules.clock.now() - this.#options.retentionMs,
+        snapshots: await this.#usable(),
+      });
+      if (excess <= 0) {
+        this.#isOver = false;
+        this.#hasWarned = false;
+        return;
+      }
+      if (!(await this.#freeSpace(excess))) {
+        this.#isOver = true;
+        await this.#warnOverLimit();
+        return;
+      }
+      // Dropping still makes progress, so `isExceeded` keeps refusing input until there is space.
+      this.#isOver = false;
+    }
+  }
+
+  /** Frees some disk space. Returns false if nothing more may be dropped. */
+  async #freeSpace(excess: number): Promise<boolean> {
+    if (this.#isWorthCompacting(excess) && (await this.#compact())) return true;
+    if (await this.#dropOldest(excess)) return true;
+    if (this.#canCutMore() && (await this.#modules.takeSnapshot())) return true;
+    return this.#compact();
+  }
+
+  /** Frees the space of deleted snapshots. Returns false if there are none. */
+  async #compact(): Promise<boolean> {
+    const hasFreed = await this.#modules.snapshots.reclaim();
+    if (hasFreed) this.#snapshotsPeak = 0;
+    return hasFreed;
+  }
+
+  /**
+   * Whether to compact the snapshot store before any history is dropped.
+   *
+   * Chunks are stored under their hashes, so the chunks of a dropped snapshot are spread over all of LevelDB's files,
+   * and a compaction rewrites the whole store. That cost must be in proportion either to the space that is needed, or
+   * to the snapshots that were saved since the last compaction. Until then, deleted chunks count towards the limit, and
+   * dropping the log makes the room. `#dropOldest` compacts sooner if the history would otherwise get much shorter.
+   */
+  #isWorthCompacting(excess: number): boolean {
+    const storeBytes = this.#snapshotBytes;
+    if (!this.#canCompactionFree(excess)) return false;
+    return (
+      storeBytes <= REWRITTEN_PER_EXCESS_MAX * excess ||
+      storeBytes <= REWRITTEN_PER_SAVED_MAX * this.#modules.snapshots.bytesSinceReclaim()
+    );
+  }
+
+  /** A compaction takes time, during which the log grows. So it comes before a drop only if it can free enough. */
+  #canCompactionFree(excess: number): boolean {
+    return 2 * this.#snapshotBytes > excess;
+  }
+
+  /** Returns the space reserved for writes that do not check the limit. */
+  #reserved(): number {
+    const inFlight = Math.min(IN_FLIGHT_BYTES_MAX, this.#options.retentionBytes * WAITING_PART);
+    return inFlight + Math.min(REWRITTEN_BYTES_MAX, this.#snapshotBytes);
+  }
+
+  async #bytes(): Promise<number> {
+    this.#snapshotBytes = await this.#modules.snapshots.bytes();
+    return this.#modules.log.bytes + this.#snapshotBytes;
+  }
+
+  /** Drops the oldest part of the history. Returns false if nothing may be dropped. */
+  async #dropOldest(excess: number): Promise<boolean> {
+    const usable = await this.#usable();
+    const [oldest, ...others] = usable;
+    if (oldest === undefined) return false;
+    if (await this.#cutStretch(oldest)) return true;
+    // The log gives only its share of `excess`, because the snapshots and their reserve shrink with the log.
+    const logBytes = this.#modules.log.bytes;
+    const wanted = (excess * logBytes) / (logBytes + this.#snapshotBytes + this.#reserved());
+    const next = others.find(({ index }) => this.#logBytesUpTo(index) >= wanted) ?? others.at(-1);
+    if (next === undefined) return false;
+    // If the snapshots outweigh the log, dropping the log alone would take most of the history.
+    this.#snapshotsPeak = Math.max(this.#snapshotsPeak, usable.length);
+    const isShort = usable.length - usable.indexOf(next) < SNAPSHOTS_KEPT_MIN * this.#snapshotsPeak;
+    if (isShort && this.#canCompactionFree(excess) && (await this.#compact())) return true;
+    await this.#beginAt(next.index);
+    return true;
+  }
+
+  /** Returns the bytes that dropping the log up to `index` would free. */
+  #logBytesUpTo(index: number): number {
+    const gone = this.#modules.log.segments().filter(({ closed, lastIndex }) => {
+      return closed && lastIndex <= index;
+    });
+    return gone.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  /**
+   * Drops log segments before the oldest snapshot, and returns whether any were dropped. That part of the log is
+   * normally short. If an earlier build kept few snapshots it can be long, and is then dropped one segment at a time,
+   * so that it stays readable for as long as possible.
+   */
+  async #cutStretch({ index }: KeptSnapshot): Promise<boolean> {
+    const { log } = this.#modules;
+    const [segment] = log.segments();
+    if (segment === undefined || !segment.closed || segment.lastIndex > index) return false;
+    const isShort = index - log.firstIndex <= SHORT_STRETCH * this.#options.snapshotEntries;
+    return (await this.#cut(isShort ? index : segment.lastIndex)) > 0;
+  }
+
+  /** Whether a new snapshot would allow closed segments to be dropped. */
+  #canCutMore(): boolean {
+    const newest = this.#modules.newest();
+    return this.#modules.log.segments().some(({ closed, lastIndex }) => {
+      return closed && lastIndex > newest;
+    });
+  }
+
+  /** Drops the snapshots before the one at `index`, then the log before it. */
+  async #beginAt(index: number): Promise<void> {
+    const { snapshots } = this.#modules;
+    const stock = await snapshots.list();
+    const kept = stock.good.map((each) => each.index).filter((each) => each >= index);
+    await snapshots.drop(droppedFrom(stock, kept));
+    await this.#cut(index);
+  }
+
+  async #cut(index: number): Promise<number> {
+    const { log, logger, onPrune } = this.#modules;
+    if (index < log.firstIndex) return 0;
+    onPrune(index);
+    const files = await log.prune(index + 1);
+    if (files > 0) logger.info('old log segments deleted', { files, firstIndex: log.firstIndex });
+    return files;
+  }
+
+  /**
+   * Returns the snapshots at which the log may begin. That excludes a snapshot from the leader that is not yet
+   * installed.
+   */
+  async #usable(): Promise<readonly KeptSnapshot[]> {
+    const newest = this.#modules.newest();
+    const { good } = await this.#modules.snapshots.list();
+    return good.filter(({ index }) => index <= newest);
+  }
+
+  async #warnOverLimit(): Promise<void> {
+    if (this.#hasWarned) return;
+    const bytes = await this.#bytes();
+    if (bytes <= this.#options.retentionBytes) return;
+    this.#hasWarned = true;
+    this.#modules.logger.warn('history takes more room than it may', {
+      bytes,
+      retentionBytes: this.#options.retentionBytes,
+      hint: 'only the newest snapshot and the log after it remain: raise --retention',
+    });
+  }
+}

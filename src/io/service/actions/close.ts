@@ -1,0 +1,64 @@
+/** Closes the alerts of intakes, and pages by hand. Any other alert goes on firing until its source resolves it. */
+
+import type { ClosePage } from '../../../commands/on-call/pages.ts';
+import type { Alert } from '../../../projections/state/state.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { existing } from '../../../projections/state/store/table.ts';
+import { NOT_CLOSED_LISTED_MAX, type CloseAnswer } from '../api/pages.ts';
+import type { Principal } from '../../base/ports/principal.ts';
+import { canClose, whyNotClosed } from '../queries/alerts/closing.ts';
+import { refusal, type Planned, type Refusal, type SelectedAlerts } from './action.ts';
+import { mayAct } from './may-act.ts';
+import { commentCommands } from './note.ts';
+import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
+
+/** The most alerts that one request closes. Each alert adds a record to the audit trail, which has a limited length. */
+export const CLOSED_MAX = 10_000;
+
+/** The refusal to close more than {@link CLOSED_MAX} alerts. */
+type TooMany = Refusal & { readonly count: number };
+
+/** All alerts of `target` must be firing. */
+export function* close(
+  principal: Principal,
+  target: SelectedAlerts,
+  comment = '',
+): Steps<Planned<{ readonly answer: CloseAnswer }> | TooMany> {
+  const denied = mayAct(principal, 'close', target);
+  if (denied !== null) return denied;
+  const commands: ClosePage[] = [];
+  const notClosed: CloseAnswer['notClosed'][number][] = [];
+  for (const fingerprint of target.alerts) {
+    const alert = existing(target.state.alerts, fingerprint);
+    if (canClose(alert)) commands.push(closeCommand(fingerprint, alert, principal));
+    else if (notClosed.length < NOT_CLOSED_LISTED_MAX)
+      notClosed.push({ fingerprint, reason: whyNotClosed(alert) });
+    yield;
+  }
+  const count = commands.length;
+  if (count > CLOSED_MAX) {
+    const message = `filter: ${count} alerts would be closed, and the limit is ${CLOSED_MAX}: add a matcher`;
+    return { ...refusal('too-many', message), count };
+  }
+  const closed = commands.map(({ fingerprint }) => fingerprint);
+  const answer = { closed, notClosed, notClosedCount: target.alerts.length - count };
+  if (count === 0) return refusal('conflict', nothingToClose(answer));
+  const notes = commentCommands(principal, { ...target, alerts: closed }, comment);
+  return { ok: true, commands: [...notes, ...commands], answer };
+}
+
+function closeCommand(fingerprint: string, alert: Alert, { actor, author }: Principal): ClosePage {
+  // A cluster that is too old for intakes has pages by hand, and would refuse `closedBy`.
+  const closedBy = intakeOriginOf(alert) && { closedBy: author.toWellFormed() };
+  return { kind: 'closePage', fingerprint, actor, ...closedBy };
+}
+
+function nothingToClose({ notClosed: [first], notClosedCount }: CloseAnswer): string {
+  const others =
+    notClosedCount > 1 ? ` It is the first of ${notClosedCount} alerts that match.` : '';
+  return (
+    'not closed: a person can close only the alert of an intake, or a page by hand. ' +
+    `The alert ${first?.fingerprint ?? ''} is neither: ${first?.reason ?? ''}.${others} ` +
+    'To stop the notifications, acknowledge or silence the alert.'
+  );
+}

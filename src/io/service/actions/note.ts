@@ -1,0 +1,110 @@
+/** Adds a note to alerts or to past incidents, by itself or as the comment of another action. It also withdraws notes. */
+
+import type { Command } from '../../../commands/command.ts';
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
+import { canGetNote } from '../../../projections/alerting/on-call/work/note-commands.ts';
+import { hasRule, ruleRefusal } from '../../../projections/state/rules.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import { NOTED_PER_REQUEST } from '../api/acks.ts';
+import { withRepetitions, type NotedIncident } from '../../base/ports/noted-incidents.ts';
+import type { Principal } from '../../base/ports/principal.ts';
+import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
+import { isAuthorOf, mayAct } from './may-act.ts';
+
+const HINT = '`tocsin incidents` lists the incidents, with their fingerprints, times and notes';
+
+/** An alert that has just resolved gets the note too. `past` has the incidents that have ended, and get a late note. */
+export function note(
+  principal: Principal,
+  target: SelectedAlerts,
+  text: string,
+  past: readonly NotedIncident[],
+): Planned<{ readonly alerts: readonly string[] }> {
+  const denied = mayAct(principal, 'note', target);
+  if (denied !== null) return denied;
+  const tooEarly =
+    past.length === 0
+      ? ruleRefusal(target.state, 'notes', 'a note')
+      : ruleRefusal(target.state, 'lateNotes', 'a note on a past incident');
+  if (tooEarly !== null) return refusal('conflict', tooEarly);
+  if (target.alerts.length > NOTED_PER_REQUEST) {
+    const message = `filter: ${target.alerts.length} alerts match, and the limit for a note is ${NOTED_PER_REQUEST}: add a matcher`;
+    return refusal('too-many', message);
+  }
+  const alerts = [...new Set(target.alerts)].filter((each) =>
+    canGetNote(get(target.state.alerts, each), target.before),
+  );
+  if (alerts.length + past.length === 0)
+    return refusal('not-found', `none of these alerts is firing or has such an incident: ${HINT}`);
+  // A request that is sent again adds no second note.
+  const late = past
+    .filter(({ notes }) => !notes.some(({ author }) => author === principal.author))
+    .map(
+      (each) =>
+        ({
+          kind: 'lateNote',
+          ...amendmentOf(principal, each, target.now),
+          text: text.trim(),
+        }) as const,
+    );
+  const commands = [...commentCommands(principal, { ...target, alerts }, text), ...late];
+  return { ok: true, alerts: [...alerts, ...past.map(({ fingerprint }) => fingerprint)], commands };
+}
+
+/** Withdraws the notes that `incidents` list. If several people have written that text, the principal's own note goes first. */
+export function withdrawNotes(
+  principal: Principal,
+  { now, state }: SelectedAlerts,
+  incidents: readonly NotedIncident[],
+): Planned {
+  if (incidents.length === 0)
+    return refusal(
+      'not-found',
+      `no incident of these alerts has a note with exactly this text: ${HINT}`,
+    );
+  const commands: Command[] = [];
+  for (const incident of incidents) {
+    const own = withRepetitions(incident.notes, (each) => isAuthorOf(principal, each));
+    for (const each of own.length > 0 ? own : incident.notes) {
+      const denied = mayAct(principal, 'withdrawNote', { state, note: each });
+      if (denied !== null) return denied;
+      const written = {
+        writtenAt: each.at,
+        writtenBy: each.author,
+        writtenOn: each.fingerprint,
+        text: each.text,
+      };
+      commands.push({ kind: 'withdrawNote', ...amendmentOf(principal, incident, now), ...written });
+    }
+  }
+  return { ok: true, commands };
+}
+
+function amendmentOf(
+  { actor, author }: Principal,
+  { endedAt, labels, startedAt }: NotedIncident,
+  now: number,
+) {
+  return {
+    labels,
+    incidentStartedAt: startedAt,
+    incidentEndedAt: endedAt ?? now,
+    author: author.toWellFormed(),
+    actor,
+  };
+}
+
+/**
+ * Returns the commands that keep the comment of an action as a note. An action never fails because of its comment: a long
+ * comment is cut, only the first alerts get it, and it is dropped until the upgrade is finalized.
+ */
+export function commentCommands(
+  { actor, author }: Pick<Principal, 'actor' | 'author'>,
+  { alerts, before, state }: Pick<SelectedAlerts, 'alerts' | 'before' | 'state'>,
+  comment = '',
+): readonly Command[] {
+  const text = comment.trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
+  if (text === '' || !hasRule(state, 'notes')) return [];
+  const fields = { kind: 'note', before, text, author: author.toWellFormed(), actor } as const;
+  return commandsFor(alerts.slice(0, NOTED_PER_REQUEST), (each) => ({ ...fields, alerts: each }));
+}

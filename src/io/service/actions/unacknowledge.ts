@@ -1,0 +1,28 @@
+/** Withdraws the acknowledgements of alerts, including the suspended acknowledgement of an alert in a dip. */
+
+import { suspendedAck } from '../../../projections/alerting/on-call/dips.ts';
+import { ruleRefusal } from '../../../projections/state/rules.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { get } from '../../../projections/state/store/table.ts';
+import type { Principal } from '../../base/ports/principal.ts';
+import { ackInForce } from '../queries/on-call/acks.ts';
+import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
+import { mayAct } from './may-act.ts';
+
+export function* unacknowledge(principal: Principal, target: SelectedAlerts): Steps<Planned> {
+  const denied = mayAct(principal, 'unacknowledge', target);
+  if (denied !== null) return denied;
+  const [{ actor }, { now, state }] = [principal, target];
+  const tooEarly = ruleRefusal(state, 'acks', 'an acknowledgement');
+  if (tooEarly !== null) return refusal('conflict', tooEarly);
+  const acknowledged: string[] = [];
+  for (const each of target.alerts) {
+    const ack = ackInForce(state, now, each) ?? suspendedAck(get(state.alerts, each)?.dip, now);
+    if (ack !== undefined) acknowledged.push(each);
+    yield;
+  }
+  if (acknowledged.length === 0)
+    return refusal('not-found', `acknowledgement not found: ${target.alerts[0] ?? ''}`);
+  const commands = commandsFor(acknowledged, (alerts) => ({ kind: 'unack', alerts, actor }));
+  return { ok: true, commands };
+}

@@ -1,0 +1,24 @@
+/**
+ * Counts the firing alerts and active silences. The sizes of the tables would be too high, because they keep resolved
+ * alerts and expired silences for a while.
+ */
+
+import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { entries } from '../../../../projections/state/store/table.ts';
+import { isFiring } from '../../../../projections/views/views.ts';
+import type { NodeStatusAnswer } from '../../api/status.ts';
+
+export function* activeCounts({ now, state }: StateAtTime): Steps<NodeStatusAnswer['active']> {
+  const active = { alerts: 0, silences: 0 };
+  for (const [, alert] of entries(state.alerts)) {
+    if (isFiring(alert, now)) active.alerts++;
+    yield;
+  }
+  for (const [, silence] of entries(state.silences)) {
+    if (silenceStatus(silence, now) === 'active') active.silences++;
+    yield;
+  }
+  return active;
+}

@@ -1,0 +1,19 @@
+/** Decides which alerts a person can close: the alerts of intakes, and pages by hand. No other alert needs it. */
+
+import type { Alert } from '../../../../projections/state/state.ts';
+import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
+
+/** Whether a person can close this firing alert. */
+export function canClose(alert: Alert): boolean {
+  return alert.page !== undefined || intakeOriginOf(alert) !== undefined;
+}
+
+/** Says how an alert ends that a person cannot close. */
+export function whyNotClosed({ origin }: Alert): string {
+  if (origin === null)
+    return 'it was pushed, and ends when its sender resolves it or stops pushing it';
+  if (origin.kind === 'heartbeat') return 'it ends with the next successful ping of its heartbeat';
+  if (origin.kind === 'sender') return 'it ends when its shard reports again';
+  if (origin.kind === 'schedule') return 'it ends when its schedule has no gap';
+  return `it ends when its ${origin.kind === 'rule' ? 'Prometheus rule' : 'check'} finds no breach`;
+}

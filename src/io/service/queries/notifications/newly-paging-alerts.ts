@@ -1,0 +1,56 @@
+/** Finds the firing alerts for which saving a subscription would begin an escalation. */
+
+import { labelValue } from '../../../../commands/labels.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import {
+  configOf,
+  routesOfAlert,
+  routingOf,
+  type RouteNode,
+  type Routing,
+} from '../../../../projections/state/match/routing.ts';
+import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
+import type { Alert } from '../../../../projections/state/state.ts';
+import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { isFiring } from '../../../../projections/views/views.ts';
+
+/** The search ends when it has found this many names. */
+const NAMES_MAX = 20;
+
+/**
+ * Returns the sorted names of these alerts. `after` is the routing with the unsaved subscription, and `draft` is its
+ * route. Silenced, inhibited, acknowledged and reassigned alerts are left out.
+ */
+export function* newlyPagingNames(
+  at: StateAtTime,
+  after: Routing,
+  draft: RouteNode,
+): Steps<string[]> {
+  const { now, state } = at;
+  const before = routingOf(configOf(state).command.config);
+  const staff = { state, onCall: new OnCallNow(state, now, at.localTimeIn) };
+  const [catchAllsBefore, catchAllsAfter] = [new CatchAlls(staff), new CatchAlls(staff, after)];
+  const countRoutes = (routing: Routing, alert: Alert): number =>
+    (routing === after ? catchAllsAfter : catchAllsBefore)
+      .addTo(alert.labels, routesOfAlert(routing, alert))
+      .filter(({ route }) => route.escalation === draft.route.escalation).length;
+  const suppressions = yield* Suppressions.at(at);
+  const names = new Set<string>();
+  for (const [fingerprint, alert] of entries(state.alerts)) {
+    yield;
+    const { labels } = alert;
+    if (!isFiring(alert, now) || !matchesAll(draft.route.matchers, labels)) continue;
+    if (get(state.acks, fingerprint) !== undefined || alert.reassigned !== undefined) continue;
+    // An escalation follows its alert to another route with the same policy, so only a further route pages.
+    if (countRoutes(after, alert) <= countRoutes(before, alert)) continue;
+    yield* suppressions.lookInto(labels);
+    if (suppressions.inAllOf(fingerprint, labels, []).length > 0) continue;
+    if (names.add(labelValue(labels, 'alertname')).size === NAMES_MAX) break;
+  }
+  return [...names].sort(compareStrings);
+}

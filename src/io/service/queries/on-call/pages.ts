@@ -1,0 +1,101 @@
+/** Queries of pages by hand. */
+
+import { labelValue } from '../../../../commands/labels.ts';
+import { teamOf, teamsOfPerson } from '../../../../projections/admin/definitions/teams.ts';
+import { routingOf } from '../../../../projections/state/match/routing.ts';
+import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
+import type { PageAnswer, PageList } from '../../api/pages.ts';
+import { nextSteps } from './next-steps.ts';
+import { pageCourse } from './page-course.ts';
+
+/** The most names that an error message lists. */
+const NAMES_MAX = 20;
+
+/** Returns the open page with this fingerprint, or null if that alert is not an open page by hand. */
+export function openPageRow(state: State, now: number, fingerprint: string): PageAnswer | null {
+  const alert = get(state.alerts, fingerprint);
+  if (alert?.page === undefined || !isFiring(alert, now)) return null;
+  return {
+    fingerprint,
+    labels: labelsObject(alert.labels),
+    to: alert.page.to,
+    summary: labelValue(alert.annotations, 'summary'),
+    author: alert.page.author,
+    at: new Date(alert.startsAt).toISOString(),
+    expiresAt: new Date(alert.endsAt).toISOString(),
+  };
+}
+
+/** Returns the fingerprints of all pages that the state holds, including recently closed pages. */
+export function* storedPages(state: State): Steps<readonly string[]> {
+  const found: string[] = [];
+  for (const [fingerprint, { page }] of entries(state.alerts)) {
+    if (page !== undefined) found.push(fingerprint);
+    yield;
+  }
+  return found;
+}
+
+export function* pageList(
+  { localTimeIn, now, state }: StateAtTime,
+  listsCourses: boolean,
+): Steps<PageList> {
+  const open = (yield* storedPages(state)).flatMap((each) => openPageRow(state, now, each) ?? []);
+  const pages = yield* sortInSteps(
+    open,
+    (a, b) => compareStrings(b.at, a.at) || compareStrings(a.fingerprint, b.fingerprint),
+  );
+  if (!listsCourses) return { pages, targets: pageTargets(state) };
+  const onCall = new OnCallNow(state, now, localTimeIn);
+  const targets: PageList['targets'][number][] = [];
+  for (const target of pageTargets(state)) {
+    targets.push({ ...target, course: pageCourse(state, onCall, target.name) });
+    yield;
+  }
+  return { pages, targets };
+}
+
+/** Returns the names that can be paged. A name that a policy shares with a schedule or a person means the policy. */
+function pageTargets(state: State): PageList['targets'] {
+  if (state.config === null) return [];
+  const { config } = state.config.command;
+  const { policies, schedules } = directoryOf(config);
+  return Array.from(routingOf(config).pages.names, (name) => {
+    const policy = policies.get(name);
+    if (policy !== undefined) {
+      const urgency = policy.urgency === 'low' && { urgency: policy.urgency };
+      return { name, kind: 'escalation', team: teamOf(state, 'escalations', name), ...urgency };
+    }
+    return schedules.has(name)
+      ? { name, kind: 'schedule', team: teamOf(state, 'schedules', name) }
+      : { name, kind: 'person', team: teamsOfPerson(state, name)[0] };
+  });
+}
+
+/** Returns why a name cannot be paged, or null if it can. */
+export function targetProblem(state: State, name: string): string | null {
+  const names = pageTargets(state).map((each) => each.name);
+  if (names.includes(name)) return null;
+  const problem = `to: ${JSON.stringify(name)} is not a person, a schedule or a policy`;
+  if (names.length === 0) return `${problem}; add a person to the configuration`;
+  const more = names.length > NAMES_MAX ? ', …' : '';
+  return `${problem}; use one of ${names.slice(0, NAMES_MAX).join(', ')}${more}`;
+}
+
+/** Returns a warning if a new page notifies nobody now. */
+export function* pageWarnings(at: StateAtTime, fingerprint: string): Steps<readonly string[]> {
+  const next = yield* nextSteps(at, [fingerprint]);
+  if (next.canEscalate) return [];
+  if (next.obstacle === 'muted')
+    return ['nobody is notified yet: a silence or an inhibition mutes the page until it ends'];
+  if (next.obstacle === 'nobody is on call')
+    return ['nobody is notified yet: nobody is on call. The page goes to whoever comes on call'];
+  return [];
+}

@@ -1,0 +1,76 @@
+/** Finds the signs by which the guided setup knows that a step has worked, such as an answered page or a pushed alert. */
+
+import type { Actor } from '../../../commands/actor.ts';
+import { labelsText, labelValue } from '../../../commands/labels.ts';
+import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { configOf, routingOf } from '../../../projections/state/match/routing.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { rowsOf } from '../../../projections/state/store/pages.ts';
+import type { Steps } from '../../../projections/state/store/steps.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import type { SetupSigns } from '../api/forms.ts';
+
+/** The search for a pushed alert ends after this many alerts, because every load of the web interface asks for it. */
+const SEARCHED_ALERTS_MAX = 1_000;
+
+/** How the labels of a page by hand begin in an audit event, such as `{alertname="TocsinPage"`. */
+const PAGE_LABELS = labelsText(['alertname', PAGE_ALERT_NAME]).slice(0, -1);
+
+export function* setupSigns(state: State): Steps<SetupSigns> {
+  const { monitors = [] } = state.config?.command.config ?? {};
+  return {
+    isDemo: monitors.some(({ settings, type }) => type === 'host' && settings.includes('"demo"')),
+    pagesCritical: yield* pagesCritical(state),
+    answeredPage: yield* answeredPage(state),
+    answersInMessages: yield* answersInMessages(state),
+    pushedAlert: yield* pushedAlert(state),
+  };
+}
+
+function* pagesCritical(state: State): Steps<boolean> {
+  for (const { route } of routingOf(configOf(state).command.config).subscriptions.nodes) {
+    if (route.escalation !== undefined && matchesAll(route.matchers, ['severity', 'critical']))
+      return true;
+    yield;
+  }
+  return false;
+}
+
+/** The audit still knows of an acknowledgement when its page has been closed. */
+function* answeredPage({ audit }: State): Steps<SetupSigns['answeredPage']> {
+  let newest: SetupSigns['answeredPage'] = null;
+  for (const [, { action, actor, createdBy, index, subject }] of rowsOf(audit)) {
+    if (action === 'acknowledge' && subject.startsWith(PAGE_LABELS)) {
+      newest = { author: createdBy ?? '', index, isInMessage: isInMessage(actor) };
+    }
+    yield;
+  }
+  return newest;
+}
+
+function* answersInMessages({ audit }: State): Steps<SetupSigns['answersInMessages']> {
+  const newest = new Map<string, number>();
+  for (const [, { action, actor, createdBy, index }] of rowsOf(audit)) {
+    if (action === 'acknowledge' && createdBy !== null && isInMessage(actor))
+      newest.set(createdBy, index);
+    yield;
+  }
+  return Array.from(newest, ([author, index]) => ({ author, index }));
+}
+
+/** Whether an acknowledgement came by a link, button or reply, and not through the API. */
+function isInMessage(actor: Actor | null): boolean {
+  return actor !== null && !['address', 'token', 'user'].includes(actor.kind);
+}
+
+function* pushedAlert({ alerts }: State): Steps<string | null> {
+  let searched = 0;
+  for (const [, { labels, origin, page }] of entries(alerts)) {
+    if (origin === null && page === undefined)
+      return labelValue(labels, 'alertname') || labelsText(labels);
+    if (++searched === SEARCHED_ALERTS_MAX) break;
+    yield;
+  }
+  return null;
+}

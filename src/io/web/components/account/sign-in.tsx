@@ -1,0 +1,140 @@
+/**
+ * Offers the ways to sign in: with the provider, with a token or with a password. They fill the page if no data has been
+ * shown yet, and are otherwise in a dialog above the data.
+ */
+
+import { useEffect, useState } from 'preact/hooks';
+import type { SignInMethods } from '../../../service/api/administration.ts';
+import { access } from '../../core/access.ts';
+import { serverUrl, withQuery } from '../../core/address.ts';
+import { credentials, refusal, signIn } from '../../core/credentials.ts';
+import { hash } from '../../core/router.ts';
+import { Button, ButtonLink } from '../button.tsx';
+import { Dialog } from '../dialog.tsx';
+import { Icon } from '../icon.tsx';
+import { submitWith } from '../submit.ts';
+
+const WORDS = {
+  missing: 'This server asks who you are.',
+  refused: 'The server does not know this token: it is wrong, or it was revoked.',
+} as const;
+
+/** What the page offers if the server does not list its methods, like a member of an earlier release. */
+const WITHOUT_PROVIDER: SignInMethods = { oidc: false, password: true, token: true };
+
+export function SignInPage() {
+  return (
+    <main class="sign-in card">
+      <h1>
+        <Icon name="alerts" /> Tocsin
+      </h1>
+      <Methods />
+    </main>
+  );
+}
+
+/** Shown when the credentials stop working. The data on the page stays readable, but is no longer updated. */
+export function SignInAgain() {
+  const [isOpen, setOpen] = useState(true);
+  return (
+    <>
+      <p class="stale" role="alert">
+        This page is signed out, and shows what was last read.{' '}
+        <Button onClick={() => setOpen(true)}>Sign in</Button>
+      </p>
+      {isOpen && (
+        <Dialog title="Sign in again" onClose={() => setOpen(false)}>
+          <Methods />
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+async function readMethods(): Promise<SignInMethods> {
+  const response = await fetch(serverUrl('login/methods'));
+  return response.ok ? ((await response.json()) as SignInMethods) : WITHOUT_PROVIDER;
+}
+
+function Methods() {
+  const [methods, setMethods] = useState<SignInMethods | null>(null);
+  useEffect(() => {
+    readMethods().then(setMethods, () => setMethods(WITHOUT_PROVIDER));
+  }, []);
+  const { value } = credentials;
+  if (value === 'good' || value === 'ended' || methods === null) return null;
+  const { oidc, password, proxy, token } = methods;
+  const hadSession = value === 'missing' && access.value?.signedIn !== undefined;
+  const words = hadSession ? 'Your session has ended.' : WORDS[value];
+  const next = `${location.search}${hash.value}`;
+  return (
+    <div class="token-form">
+      <p role={value === 'refused' || refusal.value !== null ? 'alert' : undefined}>
+        {refusal.value ?? words}
+      </p>
+      {value === 'missing' && refusal.value !== null && (
+        <p class="soft small">If an administrator gives you access, reload this page.</p>
+      )}
+      {typeof proxy?.problem === 'string' && (
+        <p role="alert">You are not signed in through the proxy: {proxy.problem}.</p>
+      )}
+      {oidc && (
+        <ButtonLink kind="primary" href={serverUrl(withQuery('login', { next }))}>
+          Sign in with single sign-on
+        </ButtonLink>
+      )}
+      {token && <TokenForm isPrimary={!oidc} />}
+      {password && oidc && (
+        <a href={serverUrl(`?password${hash.value}`)}>Sign in with a name and a password</a>
+      )}
+      {password && !oidc && (
+        <p class="soft small">
+          If you have a name and a password, reload the page: the browser asks for them.
+        </p>
+      )}
+      {proxy?.problem === null && !oidc && refusal.value === null && (
+        <p class="soft small">
+          Open this page through the proxy that signs you in. If you did, reload the page, or check
+          that the proxy sends the header in <code>proxy_auth.user_header</code>.
+        </p>
+      )}
+    </div>
+  );
+}
+
+function TokenForm({ isPrimary }: { readonly isPrimary: boolean }) {
+  const [token, setToken] = useState('');
+  const [isKept, setKept] = useState(false);
+  return (
+    <form
+      class="token-form"
+      onSubmit={submitWith(() => token.trim() !== '' && signIn(token.trim(), isKept))}
+    >
+      <label class="field">
+        <span>{isPrimary ? 'Token' : 'Or use a token'}</span>
+        <input
+          class="input"
+          type="password"
+          name="token"
+          autocomplete="current-password"
+          required
+          pattern="\s*[!-~]+\s*"
+          title="A token is one word of letters, digits and signs."
+          value={token}
+          onInput={({ currentTarget }) => setToken(currentTarget.value)}
+        />
+      </label>
+      <label class="check">
+        <input
+          type="checkbox"
+          checked={isKept}
+          onChange={({ currentTarget }) => setKept(currentTarget.checked)}
+        />
+        Keep me signed in on this device
+      </label>
+      <Button type="submit" kind={isPrimary ? 'primary' : 'plain'}>
+        {isPrimary ? 'Sign in' : 'Sign in with the token'}
+      </Button>
+    </form>
+  );
+}

@@ -1,0 +1,100 @@
+/** Adds and removes acknowledgements through the API, and shows the user the result. */
+
+import type { AckAnswer, AckRequest } from '../../../service/api/acks.ts';
+import { RequestError, send } from '../../core/request.ts';
+import { withAuthor } from '../account/author.tsx';
+import { showMessage } from '../messages.tsx';
+import { showError } from '../show-error.ts';
+import { readTitle } from './read-title.ts';
+
+/** The maximum number of fingerprints that the server accepts in one request. */
+const NAMED_MAX = 10_000;
+/** The number of concurrent requests. A browser has only six connections for each host. */
+const PARALLEL = 4;
+
+type Terms = Omit<AckRequest, 'alerts' | 'filter' | 'take'>;
+
+/**
+ * What a request does: it adds new acknowledgements, edits the user's own acknowledgement, replaces held
+ * acknowledgements, or takes over from somebody else. Only `add` offers Undo. In the other cases, removing the
+ * acknowledgement would not restore the former one, but would page somebody.
+ */
+export type AckAction = 'add' | 'edit' | 'replace' | 'take';
+
+/** Acknowledges alerts in the user's name. Without a duration in `terms`, the server's default applies. */
+export function acknowledge(
+  alerts: readonly string[],
+  action: AckAction = 'add',
+  terms: Terms = {},
+): void {
+  withAuthor((author) => postAcks(alerts, { ...terms, author }, action).catch(showError));
+}
+
+/** Acknowledges alerts and shows the result. Rejects with a `RequestError`. */
+export async function postAcks(
+  alerts: readonly string[],
+  terms: Terms,
+  action: AckAction,
+): Promise<void> {
+  const acks: AckAnswer[] = [];
+  for (let at = 0; at < alerts.length; at += NAMED_MAX) {
+    const body = {
+      ...terms,
+      ...(action === 'take' && { take: true }),
+      alerts: alerts.slice(at, at + NAMED_MAX),
+    };
+    const answer = await send<AckAnswer[]>('POST', 'tocsin/v1/acks', body).catch(ignoreIfGone);
+    acks.push(...(answer ?? []));
+  }
+  const own = acks.filter(({ author }) => author === terms.author);
+  const others = acks.filter(({ author }) => author !== terms.author);
+  if (acks.length === 0) {
+    showMessage(`Nothing to acknowledge: ${alerts.length === 1 ? 'it has' : 'they have'} ended.`);
+  }
+  if (others.length > 0) {
+    const names = [...new Set(others.map(({ author }) => author))];
+    const who = names.length > 3 ? `${names.length} others` : names.join(' and ');
+    const has = names.length === 1 ? 'has' : 'have';
+    showMessage(`Somebody else was first: ${who} ${has} ${await titleOfAcks(others)}.`, {
+      isProblem: true,
+    });
+  }
+  if (own.length === 0) return;
+  const title = await titleOfAcks(own);
+  if (action === 'edit') showMessage(`The acknowledgement of ${title} is changed.`);
+  else if (action === 'take') showMessage(`Took over ${title} as ${terms.author}.`);
+  else
+    showMessage(`Acknowledged ${title} as ${terms.author}.`, {
+      ...(action === 'add' && { undo: () => unacknowledge(own) }),
+    });
+}
+
+export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
+  const left = acks.map(({ fingerprint }) => fingerprint);
+  const work = async (): Promise<void> => {
+    while (left.length > 0)
+      await send('DELETE', `tocsin/v1/acks/${left.pop()}`).catch(ignoreIfGone);
+  };
+  try {
+    await Promise.all(Array.from({ length: PARALLEL }, work));
+    showMessage(`No longer acknowledged: ${await titleOfAcks(acks)}.`);
+  } catch (error) {
+    left.length = 0;
+    showError(error);
+  }
+}
+
+function titleOfAcks(acks: readonly AckAnswer[]): Promise<string> {
+  return readTitle(acks.map(({ fingerprint }) => fingerprint));
+}
+
+/**
+ * Ignores the 404 for an alert that has resolved, or an acknowledgement that has ended, while the user was looking at
+ * it.
+ */
+function ignoreIfGone(error: unknown): null {
+  const isGone = error instanceof RequestError && error.status === 404;
+  // Check the message too, because a member of an earlier release answers 404 for the whole route.
+  if (isGone && /is firing|^acknowledgement not found/i.test(error.message)) return null;
+  throw error;
+}

@@ -1,0 +1,182 @@
+/** The button "Send a test" for a receiver or person, with the result of the last test. */
+
+import { useState } from 'preact/hooks';
+import type { ReceiverTestAnswer } from '../../../service/api/receivers.ts';
+import { messageOf } from '../../core/data.ts';
+import { channelName } from '../../core/integrations.ts';
+import {
+  lastTestOf,
+  rememberDraftTest,
+  rememberTest,
+  type LastTest,
+} from '../../core/last-tests.ts';
+import { fetchResponse, RequestError } from '../../core/request.ts';
+import { now } from '../../core/time.ts';
+import { Button } from '../button.tsx';
+import { Mark } from '../mark.tsx';
+import { Problem } from '../notices.tsx';
+import { failureText } from './failure-text.ts';
+import './test-panel.css';
+import { Time } from '../time/time.tsx';
+
+/** The server gives each channel 30 seconds for the test alert, and 30 more for its resolution. */
+export const TEST_TIMEOUT_MS = 70_000;
+
+type Sent = LastTest['sent'];
+
+interface TestPanelProps {
+  readonly kind: 'receivers' | 'people';
+  readonly name: string;
+  /** The version of the stored definition. Undefined for a definition that is not saved yet. */
+  readonly version: number | undefined;
+  /** An unsaved draft to test in place of the stored definition. */
+  readonly draft?: object | null;
+  /** Called with the server's message if the draft is invalid. */
+  readonly onInvalid?: (message: string) => void;
+}
+
+export function TestPanel({ draft = null, kind, name, onInvalid, version }: TestPanelProps) {
+  const [isBusy, setBusy] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  const [ofDraft, setOfDraft] = useState<{ text: string; at: number; sent: Sent } | null>(null);
+  const text = JSON.stringify(draft);
+  const run = async (): Promise<void> => {
+    if (isBusy) return;
+    setBusy(true);
+    setProblem(null);
+    try {
+      const body = draft === null ? {} : { kind, definition: draft };
+      const test = { sent: await sendTest(name, body), at: now.peek() };
+      if (draft === null) rememberTest({ ...test, name, version: version ?? 0 });
+      else rememberDraftTest(draft, test);
+      setOfDraft({ ...test, text });
+    } catch (error) {
+      const isInvalid = error instanceof RequestError && error.status === 400;
+      if (isInvalid && onInvalid !== undefined) onInvalid(error.message);
+      else setProblem(messageOf(error));
+    }
+    setBusy(false);
+  };
+  const last = draft === null ? lastTestOf(name, version) : ofDraft?.text === text ? ofDraft : null;
+  return (
+    <div class="test-panel">
+      <div class="bar changes">
+        <Button icon="notifications" needs="admin" onClick={() => void run()}>
+          {isBusy ? 'Sending…' : 'Send a test'}
+        </Button>
+        <span class="soft small">
+          {draft === null ? 'Sends' : 'Saves nothing, and sends'} a real message to each channel.
+        </span>
+      </div>
+      <div aria-live="polite">
+        <Problem message={problem} />
+        {last && !isBusy && problem === null && <TestResult {...last} draft={draft} />}
+      </div>
+    </div>
+  );
+}
+
+async function sendTest(name: string, body: object): Promise<Sent> {
+  // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
+  if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
+  const path = `tocsin/v1/receivers/${encodeURIComponent(name.toWellFormed())}/test`;
+  const headers = { Accept: 'application/json', 'Content-Type': 'application/json' };
+  const init = { method: 'POST', headers, body: JSON.stringify(body) };
+  const answer = await fetchResponse(path, init, AbortSignal.timeout(TEST_TIMEOUT_MS));
+  return ((await answer.json()) as ReceiverTestAnswer).sent;
+}
+
+/** Names a channel. Only the draft knows whether an unsaved channel of Twilio is a call. */
+function nameIn(draft: object | null, key: string): string {
+  const position = /\/twilio\[(\d+)\]$/.exec(key)?.[1];
+  if (draft === null || position === undefined) return channelName(key);
+  const { twilio_configs: all } = draft as { twilio_configs?: readonly { type?: string }[] };
+  return all?.[Number(position)]?.type === 'call' ? 'Call' : 'SMS';
+}
+
+export function TestResult({
+  at,
+  draft,
+  sent,
+}: Pick<LastTest, 'at' | 'sent'> & { readonly draft: object | null }) {
+  if (sent.length === 0)
+    return <Problem message="Nothing was sent, because there is no channel." />;
+  // The resolution of the test alert is worth a line only if it has failed.
+  const shown = sent.filter(({ alert, result }) => alert === 'firing' || result !== 'delivered');
+  return (
+    <>
+      <p class="soft small">
+        Last test <Time at={new Date(at).toISOString()} />
+      </p>
+      <ul>
+        {shown.map(({ alert, detail, integration, result, status, wayBack }) => (
+          <li key={`${integration} ${alert}`}>
+            <TestMark result={result} />
+            <span>
+              <bdi>{nameIn(draft, integration)}</bdi>
+              {alert === 'resolved' && ', the resolution'}
+              {result !== 'delivered' && (
+                <span class="soft small"> {failureText(detail, status)}</span>
+              )}
+              {(result === 'delivered' || result === 'unconfirmed') &&
+                wayBack?.problem === null &&
+                wayBack.warning === undefined && (
+                  <span class="soft small"> Answers can arrive.</span>
+                )}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {sent.map(
+        ({ integration, wayBack }) =>
+          typeof (wayBack?.problem ?? wayBack?.warning) === 'string' && (
+            <Problem
+              key={integration}
+              message={
+                typeof wayBack?.problem === 'string'
+                  ? `Answers by ${nameIn(draft, integration)} cannot arrive: ${wayBack.problem}`
+                  : `Check the answers by ${nameIn(draft, integration)}: ${wayBack?.warning}`
+              }
+            />
+          ),
+      )}
+    </>
+  );
+}
+
+const MARKS = {
+  delivered: ['good', 'check', 'delivered'],
+  unconfirmed: ['warn', 'question', 'unconfirmed'],
+  unknown: ['warn', 'question', 'uncertain'],
+  retry: ['bad', 'warning', 'failed'],
+  rejected: ['bad', 'warning', 'failed'],
+} as const;
+
+function TestMark({
+  result,
+  prefix = '',
+}: Pick<Sent[number], 'result'> & { readonly prefix?: string }) {
+  const [tone, icon, word] = MARKS[result];
+  return (
+    <Mark tone={tone} icon={icon}>
+      {prefix + word}
+    </Mark>
+  );
+}
+
+/** Sums up the last test of a stored definition in one mark. It shows nothing if this browser has sent no test. */
+export function LastTestMark({ name, version }: Pick<LastTest, 'name' | 'version'>) {
+  const sent = lastTestOf(name, version)?.sent ?? [];
+  const worst =
+    sent.find(({ result }) => MARKS[result][0] === 'bad') ??
+    sent.find(({ result }) => result !== 'delivered') ??
+    sent[0];
+  if (worst?.result === 'delivered' && sent.some(({ wayBack }) => wayBack?.problem)) {
+    return (
+      <Mark tone="warn" icon="warning">
+        test: answers cannot arrive
+      </Mark>
+    );
+  }
+  return worst === undefined ? null : <TestMark result={worst.result} prefix="test " />;
+}

@@ -1,0 +1,31 @@
+/** Names integrations for a person. The key of an integration, such as `team/webhook[0]`, counts from zero. */
+
+import { signal } from '@preact/signals';
+import type { DirectoryAnswer } from '../../service/api/definitions.ts';
+
+/**
+ * Says which channels are phone calls. It is null until `components/account/identity.tsx` has loaded it, and on a page
+ * that shows the past.
+ */
+export const directory = signal<DirectoryAnswer | null>(null);
+
+/**
+ * Turns `team/webhook[0]` into `team/webhook`, and `team/webhook[1]` into `team/webhook 2`. A channel of Twilio becomes
+ * `team/SMS` or `team/Call`, if it is known which it is.
+ */
+export function integrationName(key: string): string {
+  const calls = /\/twilio\[\d+\]$/.test(key) ? directory.value?.calls : undefined;
+  if (calls !== undefined) return key.replace(/[^/]+$/, calls.includes(key) ? 'Call' : 'SMS');
+  return key.replace(/\[(\d+)\]$/, (_, i: string) => (i === '0' ? '' : ` ${Number(i) + 1}`));
+}
+
+/** Like {@link integrationName}, but without the receiver: `webhook` or `webhook 2`. */
+export function channelName(key: string): string {
+  return integrationName(key).replace(/^.*\//s, '');
+}
+
+/** Names a receiver. A subscription without a receiver has the placeholder `(subscription NAME)`. */
+export function receiverText(name: string): string {
+  if (name === '(reassigned)') return 'a reassignment';
+  return name.replace(/^\((subscription .*)\)$/s, 'the $1');
+}

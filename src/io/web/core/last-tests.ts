@@ -1,0 +1,54 @@
+/**
+ * Remembers the last test of each receiver and person. The server stores nothing about a test, so only the browser that
+ * has sent it knows the result.
+ */
+
+import { computed } from '@preact/signals';
+import type { ReceiverTestAnswer } from '../../service/api/receivers.ts';
+import { persistedSignal } from './settings.ts';
+
+export interface LastTest {
+  readonly name: string;
+  /** The version of the definition that was tested. A result says nothing about any other version. */
+  readonly version: number;
+  /** When the test was sent, in epoch milliseconds. */
+  readonly at: number;
+  readonly sent: ReceiverTestAnswer['sent'];
+}
+
+/** The number of results that are kept. Beyond it, the oldest result is forgotten. */
+const KEPT_MAX = 50;
+
+const stored = persistedSignal<string>('tests', '[]');
+
+const all = computed((): readonly LastTest[] => {
+  try {
+    return (JSON.parse(stored.value) as LastTest[]).filter(({ sent }) => Array.isArray(sent));
+  } catch {
+    return [];
+  }
+});
+
+export function lastTestOf(name: string, version: number | undefined): LastTest | undefined {
+  return all.value.find((each) => each.name === name && each.version === version);
+}
+
+export function rememberTest(test: LastTest): void {
+  const others = all.peek().filter(({ name }) => name !== test.name);
+  stored.value = JSON.stringify([test, ...others].slice(0, KEPT_MAX));
+}
+
+/** The last test of a draft, with the draft as JSON. It is only in memory, because a draft may have secrets. */
+let ofDraft: (Pick<LastTest, 'at' | 'sent'> & { readonly text: string }) | null = null;
+
+export function rememberDraftTest(draft: unknown, test: Pick<LastTest, 'at' | 'sent'>): void {
+  ofDraft = { ...test, text: JSON.stringify(draft) };
+}
+
+/** Call this after `draft` was saved as `version`. If exactly this draft was tested, its result stays on display. */
+export function keepDraftTest(draft: unknown, name: string, version: number): void {
+  const test = ofDraft;
+  ofDraft = null;
+  if (test?.text === JSON.stringify(draft))
+    rememberTest({ name, version, at: test.at, sent: test.sent });
+}

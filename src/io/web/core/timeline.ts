@@ -1,0 +1,59 @@
+/** Fetches the timeline events of a time range from the server's journal. */
+
+import { read } from './request.ts';
+import { withQuery } from './address.ts';
+import type { Outage } from '../../service/api/common-schemas.ts';
+
+/** One event of the timeline, as `tocsin replay` reports it. */
+export interface TimelineEvent {
+  readonly what: string;
+  readonly index: number;
+  readonly at: string | null;
+  readonly [field: string]: unknown;
+}
+
+export interface TimelineAnswer {
+  readonly events: readonly TimelineEvent[];
+  /** Whether the range has more events than were requested. */
+  readonly more: boolean;
+  /** Descriptions of the parts of the range that the server does not know. */
+  readonly unknown: readonly string[];
+  readonly outages: readonly Outage[];
+  /** About how many breaches the journal has left out; 0 if no breaches were requested. */
+  readonly breachesLeftOut: number;
+  /** The times at which the journal and the log begin. Each is null if the server has none, or does not say. */
+  readonly journalFrom: string | null;
+  readonly logFrom: string | null;
+}
+
+interface TimelineQuery {
+  /** The kinds of events to include, such as `firing,notify`. `without` lists kinds to exclude. */
+  readonly what?: string;
+  readonly without?: string;
+  readonly newest?: 'true';
+  readonly texts?: 'true';
+  readonly to?: string;
+  /** The start of the range: a time, or an age such as `-24h`. */
+  readonly from: string;
+  readonly alert?: string;
+  readonly limit: number;
+}
+
+export async function readTimeline(
+  query: TimelineQuery,
+  signal?: AbortSignal,
+): Promise<TimelineAnswer> {
+  const path = withQuery('tocsin/v1/history/timeline', { ...query, quick: 'true' });
+  const lines = await read<readonly TimelineEvent[]>(path, signal);
+  const end = lines.at(-1);
+  const reach = end?.['reach'] as Pick<TimelineAnswer, 'journalFrom' | 'logFrom'> | undefined;
+  return {
+    journalFrom: reach?.journalFrom ?? null,
+    logFrom: reach?.logFrom ?? null,
+    events: lines.slice(0, -1),
+    more: end?.['more'] === true,
+    unknown: (end?.['unknown'] ?? []) as readonly string[],
+    outages: (end?.['outages'] ?? []) as readonly Outage[],
+    breachesLeftOut: Number(end?.['breachesLeftOut'] ?? 0),
+  };
+}

@@ -1,0 +1,52 @@
+/** The button that ends an alert whose series have stopped reporting, by forgetting these series. */
+
+import { useState } from 'preact/hooks';
+import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
+import type { ForgottenAnswer } from '../../../../service/api/forgetting.ts';
+import { withAuthor } from '../../../components/account/author.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Confirm } from '../../../components/confirm.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { titleOf } from '../../../components/notifications/alert-title.ts';
+import { showError } from '../../../components/show-error.ts';
+import { counted } from '../../../core/counted.ts';
+import { send } from '../../../core/request.ts';
+
+export function ForgetButton({ alert }: { readonly alert: AlertAnswer }) {
+  const [isAsking, setAsking] = useState(false);
+  return (
+    <>
+      <Button icon="cross" needs="silence" onClick={() => setAsking(true)}>
+        Forget series
+      </Button>
+      {isAsking && (
+        <Confirm
+          title="Forget the series of this alert?"
+          does="Forget series"
+          onConfirm={() => withAuthor((author) => forget(alert, author))}
+          onClose={() => setAsking(false)}
+        >
+          <p>
+            Do this if the host has left for good. This alert ends, and so do other alerts on the
+            same series. No check will miss the series any more. A series that reports again starts
+            anew.
+          </p>
+        </Confirm>
+      )}
+    </>
+  );
+}
+
+async function forget(alert: AlertAnswer, author: string): Promise<void> {
+  try {
+    const answer = await send<ForgottenAnswer>('POST', 'tocsin/v1/series/forget', {
+      alert: alert.fingerprint,
+      author,
+    });
+    const { endedCount = 0, series = 0, warnings = [] } = answer ?? {};
+    const done = `Forgot ${series} series of ${titleOf(alert.labels, alert.annotations)}, and ended ${counted(endedCount, 'alert')}.`;
+    showMessage([done, ...warnings.map((each) => `${each}.`)].join(' '));
+  } catch (error) {
+    showError(error);
+  }
+}

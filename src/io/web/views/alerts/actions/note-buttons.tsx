@@ -1,0 +1,168 @@
+/** The buttons that write a note on the open alert or a selection, or reassign these alerts, and their dialog. */
+
+import { useState } from 'preact/hooks';
+import type { ReassignAnswer } from '../../../../service/api/acks.ts';
+import type { PageList } from '../../../../service/api/pages.ts';
+import { knownAuthor } from '../../../components/account/author.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { submitWith } from '../../../components/submit.ts';
+import { TeamOptions } from '../../../components/teams/by-team.tsx';
+import { signedInName } from '../../../core/access.ts';
+import { counted } from '../../../core/counted.ts';
+import { messageOf, useData } from '../../../core/data.ts';
+import { pastPoint } from '../../../core/past.ts';
+import { send } from '../../../core/request.ts';
+import { author } from '../../../core/settings.ts';
+import type { Row } from '../list/rows.ts';
+
+/** The longest note that the server accepts. */
+const NOTE_MAX = 1_024;
+
+type Policy = PageList['targets'][number];
+
+interface NoteButtonsProps {
+  readonly rows: readonly Row[];
+  /** The present policies of the open alert. The dialog offers neither these policies nor a policy of lower urgency. */
+  readonly present?: readonly string[] | undefined;
+}
+
+export function NoteButtons({ present = [], rows }: NoteButtonsProps) {
+  const [isAsking, setAsking] = useState(false);
+  const pages = useData<PageList>('tocsin/v1/pages', ['config']);
+  const alerts = rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint));
+  if (pastPoint !== null || alerts.length === 0) return null;
+  const all = (pages.value?.targets ?? []).filter(({ kind }) => kind === 'escalation');
+  const isUrgent = all.some(({ name, urgency }) => present.includes(name) && urgency !== 'low');
+  const policies = all.filter(
+    ({ name, urgency }) =>
+      !(present.length === 1 && present[0] === name) && !(isUrgent && urgency === 'low'),
+  );
+  return (
+    <>
+      <NoteButton alerts={alerts} />
+      {policies.length > 0 && (
+        <Button icon="routing" needs="silence" onClick={() => setAsking(true)}>
+          Reassign
+        </Button>
+      )}
+      {isAsking && (
+        <NoteForm alerts={alerts} policies={policies} onClose={() => setAsking(false)} />
+      )}
+    </>
+  );
+}
+
+export function NoteButton({
+  kind = 'plain',
+  ...props
+}: Pick<NoteFormProps, 'alerts' | 'incident' | 'onSaved'> & { readonly kind?: 'plain' | 'quiet' }) {
+  const [isAsking, setAsking] = useState(false);
+  if (pastPoint !== null) return null;
+  return (
+    <>
+      <Button kind={kind} icon="edit" needs="silence" onClick={() => setAsking(true)}>
+        Add note
+      </Button>
+      {isAsking && <NoteForm {...props} policies={null} onClose={() => setAsking(false)} />}
+    </>
+  );
+}
+
+interface NoteFormProps {
+  readonly alerts: readonly string[];
+  /** A time at which the alert fired, if the note is about a past incident. */
+  readonly incident?: string | undefined;
+  /** The policies to choose from, or null if the form only writes a note. */
+  readonly policies: readonly Policy[] | null;
+  readonly onSaved?: () => void;
+  readonly onClose: () => void;
+}
+
+function NoteForm(props: NoteFormProps) {
+  // Keep the alerts that the user saw when the form opened.
+  const [{ alerts, incident, policies }] = useState(props);
+  const [problem, setProblem] = useState<string | null>(null);
+  const [text, setText] = useState('');
+  const [to, setTo] = useState('');
+  const [name, setName] = useState(knownAuthor());
+  const what =
+    alerts.length === 1
+      ? `this ${incident ? 'incident' : 'alert'}`
+      : counted(alerts.length, 'alert');
+  const submit = async (): Promise<void> => {
+    const given = { alerts, author: name.trim() };
+    try {
+      if (policies === null) {
+        await send('POST', 'tocsin/v1/alerts/notes', { ...given, incident, text });
+        showMessage('The note is saved.');
+      } else {
+        const body = { ...given, to, comment: text };
+        const answer = await send<ReassignAnswer>('POST', 'tocsin/v1/alerts/reassign', body);
+        showMessage(`Reassigned to ${to}. It now notifies ${answer?.notifies.join(', ')}.`);
+      }
+      if (given.author !== knownAuthor()) author.value = given.author;
+      props.onSaved?.();
+      props.onClose();
+    } catch (error) {
+      setProblem(messageOf(error));
+    }
+  };
+  return (
+    <Dialog title={policies ? `Reassign ${what}` : `Note on ${what}`} onClose={props.onClose}>
+      <form class="travel" onSubmit={submitWith(submit)}>
+        {policies && (
+          <label class="field">
+            <span>To the policy</span>
+            <select
+              class="input"
+              required
+              autofocus
+              value={to}
+              onChange={(event) => setTo(event.currentTarget.value)}
+            >
+              <option value="">Choose…</option>
+              <TeamOptions title="Policies" items={policies} />
+            </select>
+          </label>
+        )}
+        <label class="field">
+          <span>{policies ? 'Note for whoever is paged' : 'Note'}</span>
+          <textarea
+            class="input"
+            rows={3}
+            maxLength={NOTE_MAX}
+            required={!policies}
+            autofocus={!policies}
+            value={text}
+            onInput={(event) => setText(event.currentTarget.value)}
+          />
+        </label>
+        {signedInName() === null && (
+          <label class="field">
+            <span>Author</span>
+            <input
+              class="input"
+              required
+              value={name}
+              onInput={(event) => setName(event.currentTarget.value)}
+            />
+          </label>
+        )}
+        <p class="soft">
+          {policies
+            ? 'The policy takes its first step at once. Any acknowledgement ends, and the present policy stops.'
+            : `A note pages nobody. ${incident ? 'The next person finds it under past incidents.' : 'The next page shows the newest note.'}`}
+        </p>
+        <Problem message={problem} />
+        <div class="actions">
+          <Button kind="primary" type="submit">
+            {policies ? 'Reassign' : 'Save note'}
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,266 @@
+/** The dialog in which one tap on a duration silences an alert, a group, a host, or all alerts with a name. */
+
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { SilenceIdAnswer } from '../../../../service/api/alertmanager.ts';
+import type { SilencePreview } from '../../../../service/api/silences.ts';
+import { OtherTeams } from '../../../components/teams/other-teams.tsx';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
+import { showError } from '../../../components/show-error.ts';
+import { withQuery } from '../../../core/address.ts';
+import { counted } from '../../../core/counted.ts';
+import { messageOf } from '../../../core/data.ts';
+import { filtersText, filterText, type Filter } from '../../../core/filters.ts';
+import { read, send } from '../../../core/request.ts';
+import { linkTo } from '../../../core/router.ts';
+import { author } from '../../../core/settings.ts';
+import { spanText } from '../../../core/time.ts';
+import { knownAuthor } from '../../../components/account/author.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { Labels } from '../../../components/labels.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
+import { titleOf } from '../../../components/notifications/alert-title.ts';
+import { commonLabels, type Row } from '../list/rows.ts';
+import './quick-silence.css';
+import { narrowMatchers } from './silence-link.ts';
+import { scopesOf, withCount, type Scope } from './silence-scopes.ts';
+
+type LabelSet = Readonly<Record<string, string>>;
+
+const DURATIONS_MS = [0.5, 1, 2, 4, 8, 24].map((hours) => hours * 3_600_000);
+const COMMENT = 'Silenced from the list of alerts';
+/**
+ * The author of a silence if the user gives no name. The API requires an author, but requiring one here would slow the
+ * user down.
+ */
+const NOBODY = 'anonymous';
+
+interface DurationsProps {
+  readonly rows: readonly Row[];
+  readonly onClose: () => void;
+}
+
+export function Durations({ rows, onClose }: DurationsProps) {
+  const labels = useMemo(() => commonLabels(rows), [rows]);
+  const isGroup = rows.length > 1;
+  const [cover, setCover] = useState<Cover | null>(null);
+  useEffect(() => {
+    if (isGroup) coverOf(rows).then(setCover, (error: unknown) => setProblem(messageOf(error)));
+  }, [rows]);
+  const [scopes, setScopes] = useState(() => scopesOf(labels));
+  // Without the counts, the user can still choose a scope.
+  useEffect(() => void Promise.all(scopes.map(withCount)).then(setScopes, () => undefined), []);
+  const [chosen, setChosen] = useState(-1);
+  const scope = scopes[chosen];
+  const chosenFilters = scope === undefined ? cover?.filters : [scope.filter];
+  const isReady = scope !== undefined || !isGroup || (cover !== null && cover.filters.length > 0);
+  const [typed, setTyped] = useState('');
+  const [problem, setProblem] = useState<string | null>(null);
+  const [isSending, setSending] = useState(false);
+  const known = knownAuthor();
+  const silence = async (ms: number): Promise<void> => {
+    setSending(true);
+    try {
+      const filters = chosenFilters ?? (await onlyFor(labels));
+      const answer = await send<SilenceIdAnswer>('POST', 'api/v2/silences', {
+        matchers: filters.map(({ name, operator, value }) => ({
+          name,
+          value,
+          isRegex: operator === '=~',
+        })),
+        // An empty start means now on the server's clock.
+        startsAt: '',
+        endsAt: new Date(Date.now() + ms).toISOString(),
+        createdBy: known || typed.trim() || NOBODY,
+        comment: COMMENT,
+      });
+      if (known === '') author.value = typed.trim();
+      onClose();
+      const subject = isGroup
+        ? `${rows.length + (cover?.others ?? 0)} alerts are`
+        : `${titleOf(labels, rows[0]?.alert.annotations)} is`;
+      const wider = scope && `${scope.title} ${scope.filter.name === 'alertname' ? 'are' : 'is'}`;
+      showMessage(`${wider ?? subject} silenced for ${spanText(ms)}.`, {
+        undo: () => void undo(answer?.silenceID ?? ''),
+      });
+    } catch (error) {
+      setProblem(messageOf(error));
+      setSending(false);
+    }
+  };
+  return (
+    <Dialog
+      title={`Silence ${scope?.title.replace(/^./, (first) => first.toLowerCase()) ?? (isGroup ? `these ${rows.length} alerts` : 'this alert')}`}
+      onClose={onClose}
+    >
+      <div class="quick-silence">
+        {scopes.length > 0 && (
+          <div class="scopes" role="radiogroup" aria-label="What to silence">
+            {[
+              { title: isGroup ? `These ${rows.length} alerts` : 'Only this alert' },
+              ...scopes,
+            ].map(({ count, title }: Pick<Scope, 'count' | 'title'>, i) => (
+              <label key={title}>
+                <input
+                  type="radio"
+                  name="scope"
+                  checked={chosen === i - 1}
+                  onChange={() => setChosen(i - 1)}
+                />
+                <bdi>{title}</bdi> {count !== undefined && <span class="soft">{count} firing</span>}
+              </label>
+            ))}
+          </div>
+        )}
+        <div class="field">
+          <span>For how long</span>
+          <div class="durations">
+            {DURATIONS_MS.map((ms) => (
+              <Button key={ms} disabled={isSending || !isReady} onClick={() => void silence(ms)}>
+                {spanText(ms)}
+              </Button>
+            ))}
+          </div>
+        </div>
+        <Problem message={problem} />
+        {scope !== undefined ? (
+          <>
+            <Matchers filters={[scope.filter]} />
+            <p>New alerts that match are silenced too.</p>
+            <OtherTeams teams={scope.teams} />
+          </>
+        ) : isGroup ? (
+          cover && <Covered {...cover} />
+        ) : (
+          <Labels labels={labels} />
+        )}
+        {known === '' ? (
+          <label class="field">
+            <span>Your name (optional, remembered)</span>
+            <input
+              class="input"
+              autocomplete="username"
+              placeholder={NOBODY}
+              value={typed}
+              onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+            />
+          </label>
+        ) : (
+          <p class="soft">
+            Author: <bdi>{known}</bdi>
+          </p>
+        )}
+        <a
+          href={linkTo(['silences', 'new'], {
+            filter: filtersText(chosenFilters ?? equalTo(labels)),
+          })}
+        >
+          Full form: reason, times, other alerts
+        </a>
+      </div>
+    </Dialog>
+  );
+}
+
+/** The matchers of a group's silence, and the firing alerts outside the group that they also select. */
+interface Cover extends Pick<SilencePreview, 'teams'> {
+  readonly filters: readonly Filter[];
+  readonly others: number;
+  readonly otherNames: readonly string[];
+}
+
+/**
+ * Prefers the labels that the alerts share, because those also cover the next host or pod that fails in the same way. If
+ * they select firing alerts outside the group, the differing labels narrow them.
+ */
+async function coverOf(rows: readonly Row[]): Promise<Cover> {
+  const firing = new Set(rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint)));
+  const previewed = async (filters: readonly Filter[]): Promise<Cover> => {
+    if (filters.length === 0) return { filters, others: 0, otherNames: [] };
+    const path = withQuery('tocsin/v1/silences/preview', { filter: filters.map(filterText) });
+    const { alerts, matching, teams } = await read<SilencePreview>(path);
+    const outside = alerts.filter(({ fingerprint }) => !firing.has(fingerprint));
+    return {
+      filters,
+      teams,
+      others: Math.max(outside.length, matching - firing.size),
+      otherNames: [...new Set(outside.flatMap(({ labels }) => labels['alertname'] ?? []))],
+    };
+  };
+  const narrow = narrowMatchers(rows.map(({ alert }) => alert));
+  // The shared labels of an intake's alerts would also cover every later problem of the tool.
+  if (rows.some(({ alert }) => isNamedAfterIntake(alert.labels))) return previewed(narrow);
+  const shared = await previewed(equalTo(commonLabels(rows)));
+  if (shared.filters.length > 0 && shared.others === 0) return shared;
+  return previewed(narrow);
+}
+
+const NAMED_MAX = 3;
+
+function Covered({ filters, otherNames, others, teams }: Cover) {
+  if (filters.length === 0)
+    return (
+      <Problem message="No label selects all these alerts. Group them by name, and silence each group." />
+    );
+  const names = otherNames.slice(0, NAMED_MAX).join(', ');
+  return (
+    <>
+      <Matchers filters={filters} />
+      <p>
+        {others === 0 ? (
+          'No other firing alert matches.'
+        ) : (
+          <strong class="ink-warn">
+            This also silences {counted(others, 'other firing alert')}
+            {names !== '' && (
+              <bdi>
+                {' '}
+                ({names}
+                {otherNames.length > NAMED_MAX && ', …'})
+              </bdi>
+            )}
+            .
+          </strong>
+        )}{' '}
+        New alerts that match are silenced too.
+      </p>
+      <OtherTeams teams={teams} />
+    </>
+  );
+}
+
+function Matchers({ filters }: Pick<Cover, 'filters'>) {
+  return (
+    <span class="labels">
+      {filters.map(({ name, operator, value }) => (
+        <span key={name} class="label">
+          <span class="name">{name + operator}</span>
+          <bdi>{value}</bdi>
+        </span>
+      ))}
+    </span>
+  );
+}
+
+/**
+ * Returns matchers that select only this alert. Its labels alone would also match firing alerts that have additional
+ * labels, so the matchers require those additional labels to be empty.
+ */
+async function onlyFor(labels: LabelSet): Promise<readonly Filter[]> {
+  const path = withQuery('tocsin/v1/silences/preview', { filter: equalTo(labels).map(filterText) });
+  // The preview fails if very long labels do not fit into a URL. The alert can still be silenced without it.
+  const preview = await read<SilencePreview>(path).catch(() => null);
+  const names = preview?.alerts.flatMap((alert) => Object.keys(alert.labels)) ?? [];
+  return equalTo({ ...Object.fromEntries(names.map((name) => [name, ''])), ...labels });
+}
+
+async function undo(id: string): Promise<void> {
+  try {
+    await send('DELETE', `api/v2/silence/${encodeURIComponent(id)}`);
+    showMessage('The silence is expired.');
+  } catch (error) {
+    showError(error);
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * "This has happened before": how often an alert fired in the last 90 days, how long that lasted, who had it last, and
+ * what was noted. If the alert's labels are new, it describes the alike alerts.
+ */
+
+import type { FoundIncidents } from '../../../../service/api/incidents.ts';
+import { Problem } from '../../../components/notices.tsx';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
+import { incidentLink } from '../../../components/notifications/incident-link.ts';
+import { isPageByHand } from '../../../components/notifications/alert-names.ts';
+import { PastNotes } from '../../../components/notifications/past-notes.tsx';
+import { Time } from '../../../components/time/time.tsx';
+import { withQuery } from '../../../core/address.ts';
+import { counted } from '../../../core/counted.ts';
+import { useData } from '../../../core/data.ts';
+import { filtersText } from '../../../core/filters.ts';
+import { pastPoint } from '../../../core/past.ts';
+import { linkTo } from '../../../core/router.ts';
+import { now, spanText } from '../../../core/time.ts';
+import type { Row } from '../list/rows.ts';
+import './before.css';
+
+const DAYS = 90;
+const DAY_MS = 86_400_000;
+/** The last owner and the notes come from this many of the newest incidents. */
+const INCIDENTS_MAX = 25;
+const NOTES_SHOWN = 3;
+/** The most words of a summary that an alike alert must share. */
+const WORDS_MAX = 20;
+
+type Terms = Readonly<Record<string, string>>;
+
+export function Before({ alert }: Pick<Row, 'alert'>) {
+  const ownTerms = { fingerprint: alert.fingerprint, ended: 'true' };
+  const own = useData<FoundIncidents>(pathOf(ownTerms));
+  const alikeTerms = own.value?.count === 0 ? alikeTermsOf(alert) : null;
+  const alike = useData<FoundIncidents>(alikeTerms && pathOf(alikeTerms));
+  const { isOld, problem, refresh, value } = alikeTerms === null ? own : alike;
+  if (problem !== null)
+    return <Problem message={`Earlier firings are not known: ${problem}`} onRetry={refresh} />;
+  if (value === null || isOld) return null;
+  const { count, incidents, medianMs, unknown } = value;
+  const caveat = unknown.length > 0 && `A part of these ${DAYS} days is not recorded.`;
+  if (count === 0) {
+    return (
+      <p class="before soft">
+        {caveat
+          ? `No earlier firing is known in the last ${DAYS} days. ${caveat}`
+          : `This is new: no earlier firing has ended in the last ${DAYS} days.`}
+      </p>
+    );
+  }
+  const [newest] = incidents;
+  const owned = incidents.find(({ lastOwner }) => lastOwner !== null);
+  const noted = incidents.find(({ notes }) => notes.length > 0);
+  const list = { show: 'incidents', range: `${DAYS}d`, ...(alikeTerms ?? ownTerms) };
+  return (
+    <section class="before card">
+      <h3>{alikeTerms ? 'Alike alerts have fired before' : 'This has happened before'}</h3>
+      <p>
+        {alikeTerms ? 'These labels are new. Alike alerts fired' : 'It fired'}{' '}
+        {caveat && 'at least '}
+        <strong>{count === 1 ? 'once' : counted(count, 'time')}</strong> in the last {DAYS} days
+        {count === 1 ? ', ' : ', most recently '}
+        {newest !== undefined && (
+          <a href={incidentLink(newest)} title="Show the timeline of this incident">
+            <Time at={newest.startedAt} />
+          </a>
+        )}
+        .{' '}
+        {medianMs !== null && (
+          <>
+            That {count > 1 && 'usually '}lasted <strong>{spanText(medianMs)}</strong>.{' '}
+          </>
+        )}
+        {owned !== undefined && (
+          <>
+            <strong>
+              <bdi>{owned.lastOwner}</bdi>
+            </strong>{' '}
+            had it last.{' '}
+          </>
+        )}
+        {caveat && <span class="soft">{caveat}</span>}
+      </p>
+      {noted && <PastNotes {...noted} notes={noted.notes.slice(-NOTES_SHOWN)} onChange={refresh} />}
+      <a href={linkTo(['history'], list)}>Show {counted(count, 'earlier incident')}</a>
+    </section>
+  );
+}
+
+function pathOf(terms: Terms): string {
+  // On a page that shows the past, the clock stands still, so the path does not change.
+  const from =
+    pastPoint === null ? `-${DAYS}d` : new Date(now.peek() - DAYS * DAY_MS).toISOString();
+  return withQuery('tocsin/v1/history/incidents', { ...terms, from, limit: INCIDENTS_MAX });
+}
+
+/** Returns the terms that find the alike alerts, or null if no alert can be like this alert. */
+function alikeTermsOf({ annotations, labels }: Row['alert']): Terms | null {
+  const terms = { like: filtersText(equalTo(labels)), ended: 'true' };
+  const name = labels['alertname'];
+  // Pages by hand, and most alerts of an intake, share one name whatever their problem is. Their summary must agree too.
+  if (name !== labels['intake'] && !isPageByHand(labels)) return terms;
+  const words = annotations['summary']?.match(/\S+/g)?.slice(0, WORDS_MAX);
+  return words === undefined ? null : { ...terms, text: words.join(' ') };
+}

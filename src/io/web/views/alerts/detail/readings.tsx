@@ -1,0 +1,79 @@
+/** Shows the readings around the breach of an alert, as text and as a plot. */
+
+import { useMemo } from 'preact/hooks';
+import type { ReadingsAnswer } from '../../../../service/api/history.ts';
+import { Problem } from '../../../components/notices.tsx';
+import { LazyPlot } from '../../../components/plots/lazy-plot.tsx';
+import { Time } from '../../../components/time/time.tsx';
+import { withQuery } from '../../../core/address.ts';
+import { useData } from '../../../core/data.ts';
+import { numberText } from '../../../core/numbers.ts';
+import { pastPoint } from '../../../core/past.ts';
+import type { Line } from '../../../core/thresholds.ts';
+import { inPageZone, now } from '../../../core/time.ts';
+
+interface ReadingsProps {
+  readonly series: string;
+  readonly lines: readonly Line[];
+  /** When the alert began, in epoch milliseconds of the wall clock. */
+  readonly since: number;
+}
+
+/** The minimum time shown before the breach. Normally that time is half as long as the time since the breach. */
+const BEFORE_MIN_MS = 5 * 60_000;
+const STEPS = 300;
+
+export function Readings({ lines, series, since }: ReadingsProps) {
+  const path = useMemo(() => {
+    const to = now.peek();
+    const from = since - Math.max(BEFORE_MIN_MS, (to - since) / 2);
+    const step = Math.max(1, Math.ceil((to - from) / STEPS / 1_000));
+    return withQuery('tocsin/v1/readings', {
+      series,
+      from: new Date(from).toISOString(),
+      // On a page that shows the past, the range ends at that time. Otherwise it extends to the present.
+      to: pastPoint === null ? null : new Date(to).toISOString(),
+      step: `${step}s`,
+    });
+  }, [series, since]);
+  const { value, problem, refresh } = useData<ReadingsAnswer>(path);
+  // Show when the readings were loaded. They are loaded only once, while the value of the alert keeps changing.
+  const readAt = useMemo(() => now.peek(), [path]);
+  const kept = useMemo(() => lines, [JSON.stringify(lines)]);
+  return (
+    <figure class="readings">
+      <figcaption>
+        <code>{series}</code>
+        {value !== null && value.at.length > 0 && (
+          <span class="soft">
+            {wordsOf(value)}
+            {pastPoint === null && (
+              <>
+                , loaded <Time at={readAt} />
+              </>
+            )}
+          </span>
+        )}
+      </figcaption>
+      {value === null && problem === null && <p class="soft">Loading the readings…</p>}
+      <Problem message={problem} onRetry={refresh} />
+      {value?.at.length === 0 && <p class="soft">The log has no reading of that time.</p>}
+      {value !== null && value.at.length > 0 && (
+        <LazyPlot readings={value} lines={kept} markedAt={since} />
+      )}
+      {value?.unknown?.map((text) => (
+        <p key={text} class="soft small">
+          {inPageZone(text)}
+        </p>
+      ))}
+    </figure>
+  );
+}
+
+/** Summarizes the plot in words, for its caption and for screen readers. */
+function wordsOf({ last, max, min }: ReadingsAnswer): string {
+  const [least, greatest] = [min, max].map((all, index) =>
+    all.reduce((a, b) => (index === 0 ? Math.min(a, b) : Math.max(a, b))),
+  );
+  return `${pastPoint === null ? 'latest' : 'then'} ${numberText(last.at(-1) ?? 0)}, from ${numberText(least ?? 0)} to ${numberText(greatest ?? 0)}`;
+}

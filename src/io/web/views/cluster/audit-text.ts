@@ -1,0 +1,25 @@
+/** Words the object of an event in the audit trail. */
+
+import type { AuditAnswer } from '../../../service/api/administration.ts';
+
+type Event = Pick<AuditAnswer['events'][number], 'action' | 'detail' | 'subject'>;
+
+/** Returns the text that follows the verb, such as the alert after "acknowledged". */
+export function objectText({ action, detail, subject }: Event): string {
+  switch (action) {
+    case 'acknowledge':
+      return detail === '' ? subject : `${subject}, with the comment "${detail}"`;
+    case 'reassign':
+      return `${subject} to ${detail}`;
+    case 'note':
+    case 'page':
+      return `${subject}, with the text "${detail}"`;
+    case 'withdrawNote':
+      return `${subject}, ${detail}`;
+    case 'escalate':
+    case 'closePage':
+      return subject;
+    default:
+      return detail || subject;
+  }
+}

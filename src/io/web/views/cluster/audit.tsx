@@ -1,0 +1,122 @@
+/** Lists recent entries of the audit trail: who did what, and when. */
+
+import type { AuditAnswer } from '../../../service/api/administration.ts';
+import { Time } from '../../components/time/time.tsx';
+import { access } from '../../core/access.ts';
+import { watchedLink } from '../../core/attention.ts';
+import { useData } from '../../core/data.ts';
+import { nounOf } from '../../core/nouns.ts';
+import { linkTo } from '../../core/router.ts';
+import { objectText } from './audit-text.ts';
+
+const WORDS: Readonly<Record<string, string>> = {
+  createSilence: 'silenced alerts',
+  updateSilence: 'changed a silence',
+  expireSilence: 'ended a silence',
+  acknowledge: 'acknowledged',
+  unacknowledge: 'ended the acknowledgement of',
+  escalate: 'escalated',
+  note: 'wrote a note on',
+  withdrawNote: 'withdrew a note on',
+  reassign: 'reassigned',
+  page: 'paged',
+  closePage: 'closed the page to',
+  closeAlert: 'closed the alert',
+  createOverride: 'overrode a schedule',
+  cancelOverride: 'cancelled an override',
+  createCalendarLink: 'created a calendar link',
+  revokeCalendarLink: 'revoked a calendar link',
+  forgetSender: 'forgot the sender',
+  forgetSeries: 'forgot',
+  applyConfig: 'applied a configuration',
+  createDefinition: 'created',
+  updateDefinition: 'changed',
+  deleteDefinition: 'deleted',
+  addMember: 'added the member',
+  removeMember: 'removed the member',
+  transferLeadership: 'transferred leadership',
+  acceptClock: 'accepted the clock',
+  backup: 'took a backup',
+  finalizeUpgrade: 'finalized an upgrade',
+  endSessions: 'ended the sessions of',
+  forceNewCluster: 'began a new cluster out of a copy',
+  mergeCluster: 'merged into this cluster from',
+};
+
+/** The channels through which a person answers a notification, by the kind of the actor. */
+const CHANNELS: Readonly<Record<string, string>> = {
+  link: 'by a link',
+  slack: 'in Slack',
+  telegram: 'in Telegram',
+  pushover: 'in Pushover',
+  sms: 'by SMS',
+  call: 'in a call',
+};
+
+function originText({
+  actor,
+  createdBy,
+}: Pick<AuditAnswer['events'][number], 'actor' | 'createdBy'>): string {
+  const channel = CHANNELS[actor?.kind ?? ''];
+  if (channel !== undefined) return `, ${channel}`;
+  return createdBy && actor ? `, from ${actor.name}` : '';
+}
+
+/** Renders the subject `checks/HighLoad` as "the check HighLoad", with a link unless the definition was deleted. */
+function DefinitionSubject({
+  isGone,
+  subject,
+}: {
+  readonly subject: string;
+  readonly isGone: boolean;
+}) {
+  const [kind = ''] = subject.split('/');
+  const name = subject.slice(kind.length + 1);
+  const text = <bdi>{name}</bdi>;
+  return (
+    <>
+      the {nounOf(kind)} {isGone ? text : <a href={watchedLink(kind, name)}>{text}</a>}
+    </>
+  );
+}
+
+/** Renders nothing unless the user has the `admin` scope. */
+export function Audit() {
+  const path = access.value?.scopes.includes('admin') ? 'tocsin/v1/audit?limit=20' : null;
+  const { value } = useData<AuditAnswer>(path, [
+    'silences',
+    'acks',
+    'overrides',
+    'members',
+    'config',
+  ]);
+  if (value === null || value.events.length === 0) return null;
+  return (
+    <section class="card">
+      <h2>What people did</h2>
+      <ol class="audit">
+        {value.events.map(({ action, actor, at, createdBy, detail, id, subject }) => (
+          <li key={id}>
+            <Time at={at} />
+            <span>
+              <strong>
+                <bdi>{createdBy || actor?.name || actor?.kind || 'somebody'}</bdi>
+              </strong>{' '}
+              {WORDS[action] ?? action}{' '}
+              <span class="soft">
+                {action.endsWith('Silence') ? (
+                  <a href={linkTo(['silences', subject])}>{subject.slice(0, 8)}</a>
+                ) : action.endsWith('Definition') ? (
+                  <DefinitionSubject subject={subject} isGone={action === 'deleteDefinition'} />
+                ) : (
+                  <bdi>{objectText({ action, detail, subject })}</bdi>
+                )}
+                {originText({ actor, createdBy })}
+              </span>
+            </span>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}

@@ -1,0 +1,87 @@
+/** The dialog before a deletion. It says what still uses the definition, or else what ends with it. */
+
+import type { DefinitionKind } from '../../../../service/api/definitions.ts';
+import { Button, ButtonLink } from '../../../components/button.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { Icon } from '../../../components/icon.tsx';
+import { Loading, Problem } from '../../../components/notices.tsx';
+import { watchedLink } from '../../../core/attention.ts';
+import { useDependents, UserList } from '../dependents.tsx';
+import { KINDS } from '../kinds.ts';
+import type { Editing } from './editing.ts';
+import { sentence } from './problems.ts';
+
+/** What ends with a definition, whether or not anything fires now. */
+const ENDINGS: Readonly<Partial<Record<DefinitionKind, string>>> = {
+  checks: 'Its alerts resolve.',
+  heartbeats: 'Its alerts resolve, and nobody notices when the job stops.',
+  intakes: 'Its open alerts end, and its key stops working, so its tool pages nobody any more.',
+  monitors: 'Checks of its series get no more readings.',
+  people: 'Their sessions end.',
+  schedules: 'Its calendar links stop working.',
+};
+
+interface DeleteDialogProps {
+  readonly editing: Editing;
+  readonly onClose: () => void;
+}
+
+export function DeleteDialog({ editing: { kind, name, remove }, onClose }: DeleteDialogProps) {
+  const { problem, value } = useDependents(kind, name);
+  const { noun } = KINDS[kind];
+  const subject = (
+    <strong>
+      <bdi>{name}</bdi>
+    </strong>
+  );
+  if (value !== null && value.count > 0) {
+    return (
+      <Dialog title={`This ${noun} is still in use`} onClose={onClose}>
+        <div class="deleting">
+          <p>Before you can delete {subject}, remove the name from:</p>
+          <UserList {...value} />
+          {kind === 'people' && <p>Or choose a successor, who takes all of this in one step.</p>}
+        </div>
+        <div class="actions">
+          <Button onClick={onClose}>Cancel</Button>
+          {kind === 'people' && (
+            <ButtonLink kind="primary" href={`${watchedLink(kind, name)}&leave=now`}>
+              Choose a successor
+            </ButtonLink>
+          )}
+        </div>
+      </Dialog>
+    );
+  }
+  const isLoading = value === null && problem === null;
+  return (
+    <Dialog title={`Delete this ${noun}?`} onClose={onClose}>
+      <div class="deleting">
+        <p>
+          {subject} will be deleted for everybody. {ENDINGS[kind]} This cannot be undone.
+        </p>
+        {isLoading && <Loading />}
+        <Problem message={problem && `What depends on this ${noun} is not known. ${problem}`} />
+        {value?.consequences.map((text) => (
+          <p key={text} class="notice tone-warn">
+            <Icon name="warning" />
+            <bdi>{sentence(text)}</bdi>
+          </p>
+        ))}
+      </div>
+      <div class="actions">
+        <Button onClick={onClose}>Cancel</Button>
+        <Button
+          kind="danger"
+          disabled={isLoading}
+          onClick={() => {
+            remove();
+            onClose();
+          }}
+        >
+          Delete
+        </Button>
+      </div>
+    </Dialog>
+  );
+}

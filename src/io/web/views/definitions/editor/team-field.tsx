@@ -1,0 +1,41 @@
+/** The field that chooses the team of a check. The forms of the other kinds get that field from the server. */
+
+import { useId } from 'preact/hooks';
+import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import { Options } from '../../../components/options.tsx';
+import { access } from '../../../core/access.ts';
+import { useData } from '../../../core/data.ts';
+import { isOtherTeam } from '../ownership.ts';
+import { fieldText, withKey } from './draft.ts';
+import { FieldErrors, type Form } from './fields.tsx';
+
+export function TeamField({ form }: { readonly form: Form }) {
+  const id = useId();
+  const path = access.value?.teams === undefined ? null : 'tocsin/v1/definitions/teams';
+  const teams = useData<readonly DefinitionItem[]>(path, ['config']).value ?? [];
+  const [chosen, faults] = [fieldText(form.check['team']), form.faultsOf('team')];
+  if (path === null && chosen === '') return null;
+  const offered = teams.map(({ name }) => name).filter((name) => !isOtherTeam(name));
+  return (
+    <div class="field">
+      <label for={id}>Team</label>
+      <select
+        id={id}
+        class="input"
+        aria-invalid={faults.length > 0}
+        aria-describedby={`${id}-faults ${id}-help`}
+        value={chosen}
+        onChange={({ currentTarget: { value } }) =>
+          form.change((check) => withKey(check, 'team', value || undefined))
+        }
+      >
+        <option value="">None</option>
+        <Options names={[...new Set([...offered, chosen])].filter(Boolean).sort()} />
+      </select>
+      <FieldErrors id={`${id}-faults`} texts={faults} />
+      <p id={`${id}-help`} class="soft small">
+        With a team, only its members and admins can change this.
+      </p>
+    </div>
+  );
+}

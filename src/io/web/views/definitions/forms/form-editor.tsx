@@ -1,0 +1,267 @@
+/**
+ * The editor whose form the server derives from the schema of a kind of definition. Next to the form are the same
+ * definition as YAML, and a way to try it: a test message, a calendar, the alerts of the last day, the
+ * command that pings, or the alert that a body would give.
+ */
+
+import { useMemo } from 'preact/hooks';
+import type { DefinitionKind, ReferredKind } from '../../../../../commands/config/kinds.ts';
+import type { DefinitionItem, IntakeStatus } from '../../../../service/api/definitions.ts';
+import type { FormField, FormKind } from '../../../../service/api/forms.ts';
+import { Loading, Problem } from '../../../components/notices.tsx';
+import { TestPanel } from '../../../components/notifications/test-panel.tsx';
+import { Note } from '../../../components/signs.tsx';
+import { byTeam } from '../../../components/teams/by-team.tsx';
+import { access } from '../../../core/access.ts';
+import { useData } from '../../../core/data.ts';
+import { route } from '../../../core/router.ts';
+import { proposedRoutes, setup } from '../../../core/setup.ts';
+import { fieldText, routesOf } from '../editor/draft.ts';
+import { useEditing, type Editing } from '../editor/editing.ts';
+import { Frame, TextPanel } from '../editor/frame.tsx';
+import { BodyPanel, useBodyPreview } from '../intakes/body-preview.tsx';
+import { rememberKey } from '../intakes/new-keys.ts';
+import { splitQuietRoute } from '../intakes/severities.ts';
+import { mayNeedMapping, type Tool } from '../intakes/tools.ts';
+import { isOtherTeam } from '../ownership.ts';
+import { PingCommand } from '../ping-command.tsx';
+
+import { textsOf } from '../sentences.ts';
+import type { Definition } from '../words.ts';
+import { DraftContext, type Draft } from './draft-context.ts';
+import { faultOf } from './faults.ts';
+import { GroupFields } from './fields.tsx';
+import './forms.css';
+import { ownLogin } from './own-login.ts';
+import { RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
+import { withSafeDefaults, withUpdatedDefaults } from './safe-defaults.ts';
+import { ShiftsPreview } from './shifts-preview.tsx';
+import { newSubscription } from './subscription-draft.ts';
+import {
+  PreviewContext,
+  PreviewPanel,
+  SubscriptionNotices,
+  useSubscriptionPreview,
+} from './subscription-preview.tsx';
+import { isMask, maskIn } from '../editor/masks.ts';
+import { proposalOf } from './values.ts';
+
+interface FormEditorProps {
+  readonly kind: FormKind;
+  /** The stored definition that is being edited, or null for a new definition. */
+  readonly item: DefinitionItem | null;
+  /** The first draft of a new definition, if it starts as a copy or was proposed for a tool. */
+  readonly copy?: Definition | undefined;
+  /** For a new intake, the tool that the user has chosen. */
+  readonly tool?: Tool | undefined;
+}
+
+export function FormEditor({ copy, item, kind, tool }: FormEditorProps) {
+  const { problem, refresh, value } = useData<FormField>(`tocsin/v1/forms/${kind}`);
+  const { isBusy, trimmed } = useWithoutEndedRotations(kind, item);
+  if (value !== null && !isBusy)
+    return <Loaded {...{ copy, item, kind, tool, trimmed }} form={value} />;
+  return problem === null ? <Loading /> : <Problem message={problem} onRetry={refresh} />;
+}
+
+interface LoadedProps extends FormEditorProps {
+  readonly form: FormField;
+  /** The stored schedule without its ended rotations, or null if the form drops no rotation. */
+  readonly trimmed: Definition | null;
+}
+
+function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
+  const around = setup.value;
+  const proposed = proposalOf(given) as Definition;
+  // The step Phone of the guided setup leads here if the user wants another channel for themself.
+  const isOwnPerson = kind === 'people' && route.peek().query.get('step') === 'phone';
+  const login = isOwnPerson && around !== null ? ownLogin(around) : undefined;
+  const first = trimmed ??
+    item?.definition ??
+    copy ?? {
+      ...(around === null ? proposed : withSafeDefaults(kind, proposed, around)),
+      ...(login !== undefined && { login }),
+      ...(kind === 'heartbeats' && proposedRoutes()),
+      ...(kind === 'subscriptions' && newSubscription(route.peek().query)),
+    };
+  const status = item?.status as IntakeStatus | undefined;
+  const isMapped = kind === 'intakes' && mayNeedMapping(first, tool, status);
+  const form = isMapped ? withOpenMapping(given) : given;
+  const editing: Editing = useEditing({
+    kind,
+    item,
+    first,
+    isCopy: copy !== undefined,
+    prepare: (edited) => shift.prepare(edited),
+    onStored: (name, { key }) => {
+      if (kind !== 'intakes' || key === undefined || isMask(key)) return;
+      rememberKey(name, { key: fieldText(key), tool, before: status });
+    },
+  });
+  const shift = useRunningShift(editing);
+  const preview = useSubscriptionPreview(editing, true);
+  const body = useBodyPreview(editing, tool);
+  const { definition, isTyped, text, unreadable } = editing;
+  const problems = editing.problems.filter(({ key }) => key !== '');
+  const isReadOnly = editing.base?.owner === 'file' || isOtherTeam(editing.base?.team);
+  const change: Editing['change'] = (edit, isSuggestion) =>
+    editing.change((before) => {
+      const edited = { before, after: edit(before), stored: editing.base?.definition ?? null };
+      return around === null ? edited.after : withUpdatedDefaults(kind, edited, around);
+    }, isSuggestion);
+  const draft: Draft = {
+    editing: { ...editing, change },
+    faults: (problems.length > 0 ? problems : body.problems).map((each) =>
+      faultOf(form, definition, each),
+    ),
+    names: useNames(form),
+    isReadOnly,
+  };
+  return (
+    <Frame
+      editing={editing}
+      isReadOnly={isReadOnly}
+      outcome={shift.outcome}
+      notice={
+        <>
+          <RunningShiftNotice shift={shift} />
+          <SubscriptionNotices editing={editing} preview={preview} />
+        </>
+      }
+    >
+      {trimmed !== null && editing.base === item && (
+        <p class="notice tone-info">
+          Rotations that have ended are not shown. Saving removes them from the schedule.
+        </p>
+      )}
+      <div class="generated">
+        <fieldset class="card stack" disabled={isReadOnly || unreadable !== null} aria-label="Form">
+          {unreadable !== null && (
+            <p class="notice tone-warn">The form is locked until the YAML can be read again.</p>
+          )}
+          <DraftContext.Provider value={draft}>
+            <PreviewContext.Provider value={preview.value}>
+              <GroupFields field={form} path={[]} />
+            </PreviewContext.Provider>
+          </DraftContext.Provider>
+        </fieldset>
+        <div class="stack">
+          {kind === 'schedules' && <ShiftsPreview schedule={shift.outcome} />}
+          {kind === 'subscriptions' && <PreviewPanel editing={editing} preview={preview} />}
+          {kind === 'intakes' && !isReadOnly && <IntakeNotes editing={editing} tool={tool} />}
+          {kind === 'intakes' &&
+            (isMapped || item !== null || 'mapping' in definition || 'labels' in definition) && (
+              <BodyPanel preview={body} />
+            )}
+          <Trial editing={editing} />
+          <TextPanel editing={editing} problems={isTyped ? problems : []} isReadOnly={isReadOnly}>
+            The form and this text are the same definition, with the keys of the configuration file.
+            {maskIn(text) !== undefined && !isReadOnly && (
+              <>
+                {' '}
+                Leave <code>{maskIn(text)}</code> as it is to keep the stored secret.
+              </>
+            )}
+          </TextPanel>
+        </div>
+      </div>
+    </Frame>
+  );
+}
+
+/** Returns the form of an intake with the templates of its mapping in view, and not folded away. */
+function withOpenMapping(form: FormField): FormField {
+  const fields = (form.fields ?? []).map((each) =>
+    each.key === 'mapping' ? { ...each, isMain: true } : each,
+  );
+  return { ...form, fields };
+}
+
+/** Says what follows the save of a new intake, and warns of an intake without routes of its own. */
+function IntakeNotes({
+  editing,
+  tool,
+}: Pick<FormEditorProps, 'tool'> & { readonly editing: Editing }) {
+  return (
+    <>
+      {tool !== undefined && (
+        <Note tone="info">
+          After you save, you see what to paste into {tool.noun ?? tool.title}, and whether its
+          first event arrives.
+        </Note>
+      )}
+      {routesOf(splitQuietRoute(editing.definition)[1]).length === 0 && (
+        <Note tone="warn">
+          Choose a policy or a receiver under Notify, so that each problem notifies alone and at
+          once. Otherwise the routing tree decides, and it may treat unrelated problems as one
+          incident.
+        </Note>
+      )}
+    </>
+  );
+}
+
+/** Lets the user try the draft before saving it. */
+function Trial({ editing }: { readonly editing: Editing }) {
+  const { base, edits: definition, kind, name, newName } = editing;
+  if (kind === 'heartbeats') {
+    return (
+      <div class="card">
+        <PingCommand
+          name={newName ?? name}
+          definition={definition}
+          isSaved={base !== null && newName === null}
+        />
+      </div>
+    );
+  }
+  if (kind !== 'receivers' && kind !== 'people') return null;
+  const draft = base === null || editing.isChanged ? definition : null;
+  return (
+    <div class="card">
+      <TestPanel {...{ draft, kind, name }} version={base?.version} onInvalid={editing.refuse} />
+    </div>
+  );
+}
+
+function referredKinds({ fields = [], item, refersTo = [] }: FormField): readonly DefinitionKind[] {
+  return [...refersTo, ...[...fields, ...(item ? [item] : [])].flatMap(referredKinds)];
+}
+
+/** Loads the names of the kinds that `form` refers to, and keeps them up to date. */
+function useNames(form: FormField): Draft['names'] {
+  const wanted = referredKinds(form);
+  const byKind: Record<ReferredKind, Draft['names']> = {
+    receivers: useNamesOf('receivers', wanted),
+    people: useNamesOf('people', wanted),
+    schedules: useNamesOf('schedules', wanted),
+    escalations: useNamesOf('escalations', wanted),
+    time_intervals: useNamesOf('time_intervals', wanted),
+    teams: useNamesOf('teams', wanted),
+  };
+  return Object.assign({}, ...Object.values(byKind)) as Draft['names'];
+}
+
+function useNamesOf(kind: DefinitionKind, wanted: readonly DefinitionKind[]): Draft['names'] {
+  const path = wanted.includes(kind) ? `tocsin/v1/definitions/${kind}` : null;
+  const { value } = useData<readonly DefinitionItem[]>(path, ['config']);
+  const needsTeams = path !== null && kind === 'people' && access.value?.teams !== undefined;
+  const teams = useData<readonly DefinitionItem[]>(
+    needsTeams ? 'tocsin/v1/definitions/teams' : null,
+    ['config'],
+  ).value;
+  return useMemo(() => {
+    if (value === null) return {};
+    // A member of several teams is listed once, and under a team of the user if possible.
+    const teamOfPerson = new Map(
+      byTeam((teams ?? []).map((each) => ({ ...each, team: each.name })))
+        .flatMap(([, items]) => items)
+        .toReversed()
+        .flatMap(({ definition, name }) =>
+          textsOf(definition['people']).map((person) => [person, name]),
+        ),
+    );
+    const owned = value.map(({ name, team }) => ({ name, team: team ?? teamOfPerson.get(name) }));
+    return { [kind]: owned.sort((a, b) => (a.name < b.name ? -1 : 1)) };
+  }, [value, teams]);
+}

@@ -1,0 +1,174 @@
+/**
+ * Protects the running shift while a schedule or time interval is edited. The form says before saving who would lose the
+ * shift, and by default it applies a new list of people from the next change of shifts.
+ */
+
+import { useRef, useState } from 'preact/hooks';
+import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import type { FormKind, MovedShift, OnCallPreview } from '../../../../service/api/forms.ts';
+import type { BackupOffer } from '../../../../service/api/schedules.ts';
+import { Icon } from '../../../components/icon.tsx';
+import { momentText } from '../../../core/days.ts';
+import { linkTo } from '../../../core/router.ts';
+import { BackupButton, saveBackupKey } from '../backup-button.tsx';
+import type { Editing } from '../editor/editing.ts';
+import { hasStatus, request } from '../editor/requests.ts';
+import { useAnswer } from '../editor/use-answer.ts';
+import { namesText } from '../sentences.ts';
+import type { Definition } from '../words.ts';
+import { keptItems } from './rotation-order.ts';
+import { withoutBlanks } from './shifts-preview.tsx';
+import { listOf } from './values.ts';
+
+const PAUSE_MS = 250;
+/** The most moved shifts that the form names. More would cover the page. */
+const NAMED_MAX = 3;
+
+function askPreview(body: object, signal?: AbortSignal): Promise<OnCallPreview> {
+  const options = { body, ...(signal && { signal }) };
+  return request<OnCallPreview>('POST', 'tocsin/v1/on-call-preview', options).catch(
+    (error: unknown) => {
+      // The editor would take a 404 for a deleted definition.
+      if (!hasStatus(error, 404)) throw error;
+      throw new Error(
+        'A member of an earlier release has answered. Try again, or finish the upgrade.',
+      );
+    },
+  );
+}
+
+/**
+ * Asks the server which rotations of a stored schedule have ended. `trimmed` is the schedule without these rotations, or
+ * null if there is nothing to drop. A person cannot be deleted while an ended rotation still names them.
+ */
+export function useWithoutEndedRotations(kind: FormKind, item: DefinitionItem | null) {
+  const { definition = {}, name = '', owner } = item ?? {};
+  const rotations = listOf(definition['rotations']);
+  const key = kind === 'schedules' && owner === 'api' && rotations.length > 1 ? name : null;
+  const { isBusy, value } = useAnswer(key, 0, () => askPreview({ kind, name, definition }));
+  const kept = keptItems(rotations, (i) => !value?.endedRotations.includes(i));
+  // A schedule needs at least one rotation.
+  const canDrop = kept.length > 0 && kept.length < rotations.length;
+  return { isBusy, trimmed: canDrop ? { ...definition, rotations: kept } : null };
+}
+
+export type RunningShift = ReturnType<typeof useRunningShift>;
+
+export function useRunningShift(editing: Editing) {
+  const { base, edits: definition, isChanged, kind, name, refusals } = editing;
+  const [isDeferring, setDeferring] = useState(true);
+  const [addedKeys, setAddedKeys] = useState(0);
+  /** The warning with which the last save was held back. Saving again confirms that warning. */
+  const confirmed = useRef('');
+  const canMove = base !== null && (kind === 'schedules' || kind === 'time_intervals');
+  const draft = kind === 'schedules' ? withoutBlanks(definition) : definition;
+  // A refused save asks again, because a shift may have ended since the last answer.
+  const key = canMove && isChanged && draft ? JSON.stringify([draft, refusals, addedKeys]) : null;
+  const { isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
+    askPreview({ kind, name, definition: draft }, signal),
+  );
+  const deferred = isDeferring ? value?.deferred : null;
+  const moved = (deferred ?? value)?.movedShifts ?? [];
+  return {
+    isDeferring,
+    setDeferring,
+    moved,
+    name,
+    /** The people whom saving would make their own backup. */
+    ownBackups: (deferred ?? value)?.ownBackups ?? [],
+    /** Adds the key `backs_up`: to the draft if the offer is about the edited schedule, and otherwise at once. */
+    addBackupKey: (offer: BackupOffer): Promise<void> | void =>
+      offer.schedule === name
+        ? editing.change((before) => ({ ...before, backs_up: offer.backsUp }))
+        : saveBackupKey(offer),
+    onKeyAdded: (): void => setAddedKeys(addedKeys + 1),
+    absenceWarnings: (deferred ?? value)?.absenceWarnings ?? [],
+    /** When the new list of people would apply, or undefined if no list needs to wait. */
+    deferredFrom: value?.deferred?.from,
+    /** The definition that saving would store. Until the server's first answer, it is the stored definition. */
+    outcome:
+      deferred?.definition ?? (isBusy && value === null ? base?.definition : null) ?? definition,
+    /** Returns the definition to store. Rejects if it would move a shift about which the form has not warned. */
+    prepare: async (edited: Definition): Promise<Definition> => {
+      if (!canMove) return edited;
+      const preview = await askPreview({ kind, name, definition: edited });
+      const chosen = (isDeferring && preview.deferred) || { ...preview, definition: edited };
+      const shown = new Set(moved.map(movedText));
+      const unseen = chosen.movedShifts.map(movedText).find((text) => !shown.has(text));
+      if (unseen === undefined || unseen === confirmed.current) return chosen.definition;
+      confirmed.current = unseen;
+      throw new Error(`Not saved yet. ${unseen} Save again if you want that.`);
+    },
+  };
+}
+
+function movedText({ from, schedule, to }: MovedShift): string {
+  return `Saving moves the running shift of ${schedule} from ${namesText(from)} to ${namesText(to)}.`;
+}
+
+/** Says what saving does to the running shift, and lets the user apply a new list of people at once. */
+export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) {
+  const { deferredFrom, isDeferring, moved, setDeferring } = shift;
+  return (
+    <>
+      {deferredFrom !== undefined && (
+        <label class="notice tone-info deferral">
+          <input
+            type="checkbox"
+            checked={isDeferring}
+            onChange={({ currentTarget }) => setDeferring(currentTarget.checked)}
+          />
+          <span>
+            Apply the new list of people from the next change of shifts, {momentText(deferredFrom)}.
+            {isDeferring && ' The rotation ends then, and the turns go on in a second rotation.'}
+          </span>
+        </label>
+      )}
+      {moved.length > 0 && (
+        <p class="notice tone-warn" role="status">
+          <Icon name="warning" />
+          <span>
+            {moved.slice(0, NAMED_MAX).map(movedText).join(' ')}{' '}
+            {moved.length > NAMED_MAX && `In all, the shifts of ${moved.length} schedules move. `}
+            {deferredFrom !== undefined && !isDeferring
+              ? 'To avoid that, tick the box above.'
+              : 'To avoid that, first add an override, or make this change when the shift has ended.'}
+          </span>
+        </p>
+      )}
+      {shift.absenceWarnings.map((text) => (
+        <p key={text} class="notice tone-warn" role="status">
+          <Icon name="warning" />
+          <bdi>{text}</bdi>
+        </p>
+      ))}
+      <OwnBackupNotice shift={shift} />
+    </>
+  );
+}
+
+/** Warns that two steps of a policy would page the same person, and offers the key `backs_up`, or to edit both rotations together. */
+function OwnBackupNotice({ shift }: { readonly shift: RunningShift }) {
+  const { addBackupKey, name, onKeyAdded, ownBackups } = shift;
+  const [first] = ownBackups;
+  if (first === undefined) return null;
+  const { from, offer, other, policy } = first;
+  const people = [...new Set(ownBackups.map(({ person }) => person))];
+  return (
+    <p class="notice tone-warn" role="status">
+      <Icon name="warning" />
+      <span>
+        <bdi>
+          Saving makes {namesText(people)} their own backup: two steps of the policy {policy} would
+          page the same person, first on {momentText(from)}.
+        </bdi>{' '}
+        {offer && <BackupButton offer={offer} add={addBackupKey} onAdded={onKeyAdded} />}{' '}
+        {other !== null && (
+          <a href={linkTo(['setup', 'team'], { schedule: name })}>
+            Edit <bdi>{name}</bdi> and <bdi>{other}</bdi> together
+          </a>
+        )}
+      </span>
+    </p>
+  );
+}

@@ -1,0 +1,123 @@
+/**
+ * The values with which a new person, channel, schedule or policy loses no page. The forms and the guided setup both take
+ * them from here. They are written into the definition, so the user sees them and can change them.
+ */
+
+import type { FormKind, SetupProgress } from '../../../../service/api/forms.ts';
+import { isMap, type Definition } from '../words.ts';
+import { listOf, valueAt, withValue, type Path } from './values.ts';
+
+/** What the defaults need to know of the cluster. */
+export type Surroundings = Pick<SetupProgress, 'omittedKeys' | 'providers' | 'reach'>;
+
+/** The value that a key should have. Undefined means that the key should be absent. */
+type Default = readonly [path: Path, value: unknown];
+
+const TWILIO = 'twilio_configs';
+
+/** Returns a new definition with the defaults of the keys that it lacks. */
+export function withSafeDefaults(
+  kind: FormKind,
+  definition: Definition,
+  around: Surroundings,
+): Definition {
+  return defaultsOf(kind, definition, around)
+    .filter(([path, value]) => value !== undefined && valueAt(definition, path) === undefined)
+    .reduce(withDefault, definition);
+}
+
+interface Edit {
+  readonly before: Definition;
+  readonly after: Definition;
+  /** The definition that the server has, or null if the draft is a new definition. */
+  readonly stored: Definition | null;
+}
+
+/**
+ * Returns the draft after an edit, with the defaults that this edit has changed. For example, an SMS loses `urgency: high`
+ * when the user removes the channel that took the quiet messages. A value that the user has chosen stays. In a stored
+ * definition, only the channels that the user has added or edited can change. The exception is an edit that leaves a
+ * person without a channel for quiet messages: a stored SMS then loses `urgency: high` too.
+ */
+export function withUpdatedDefaults(
+  kind: FormKind,
+  { after, before, stored }: Edit,
+  around: Surroundings,
+): Definition {
+  const earlier = new Map(defaultsOf(kind, before, around).map(([at, each]) => [at.join(), each]));
+  const storedChannels = listOf(stored?.[TWILIO]).map((each) => JSON.stringify(each));
+  const losesQuietMessages =
+    hasChannelForQuietMessages(before) &&
+    !hasChannelForQuietMessages(after) &&
+    !listOf(after[TWILIO]).some(takesQuietMessages);
+  const mayChange = (path: Path): boolean =>
+    stored === null ||
+    (losesQuietMessages && path.at(-1) === 'urgency') ||
+    (path[0] === TWILIO &&
+      !storedChannels.includes(JSON.stringify(valueAt(after, path.slice(0, 2)))));
+  return defaultsOf(kind, after, around)
+    .filter(([path, value]) => {
+      const was = earlier.get(path.join());
+      return value !== was && valueAt(after, path) === was && mayChange(path);
+    })
+    .reduce(withDefault, after);
+}
+
+function withDefault(definition: Definition, [path, value]: Default): Definition {
+  return withValue(definition, path, value) as Definition;
+}
+
+function defaultsOf(
+  kind: FormKind,
+  definition: Definition,
+  around: Surroundings,
+): readonly Default[] {
+  const defaults: Default[] = [];
+  if (kind === 'escalations')
+    defaults.push([['ack_timeout'], definition['urgency'] === 'low' ? undefined : '4h']);
+  if (kind === 'schedules') defaults.push([['announce', 'people'], true]);
+  if (kind === 'people')
+    defaults.push([['shift_notice'], '12h'], ...twilioDefaults(definition, around));
+  return defaults.filter(([path]) => !around.omittedKeys.some((key) => path.includes(key)));
+}
+
+function twilioDefaults(person: Definition, around: Surroundings): readonly Default[] {
+  // An SMS always makes a sound. But if no other channel takes the quiet messages, the SMS must take them.
+  const smsUrgency = hasChannelForQuietMessages(person) ? 'high' : undefined;
+  return listOf(person[TWILIO]).flatMap((channel, i): readonly Default[] => {
+    if (!isMap(channel)) return [];
+    const isCall = channel['type'] === 'call';
+    const takesAnswers = isCall ? takesKeys(channel, around) : takesReplies(channel, around);
+    return [
+      [[TWILIO, i, 'urgency'], isCall ? undefined : smsUrgency],
+      // A finalized cluster omits this key. It decides by itself, also after the provider or the external URL has changed.
+      [[TWILIO, i, 'interactive'], takesAnswers || undefined],
+    ];
+  });
+}
+
+/** Whether a channel other than an SMS or a call gets the quiet messages of a person. */
+function hasChannelForQuietMessages(person: Definition): boolean {
+  return Object.entries(person)
+    .flatMap(([key, list]) => (key.endsWith('_configs') && key !== TWILIO ? listOf(list) : []))
+    .some(takesQuietMessages);
+}
+
+function takesQuietMessages(channel: unknown): boolean {
+  if (!isMap(channel) || channel['type'] === 'call') return false;
+  return channel['after'] === undefined && channel['urgency'] !== 'high';
+}
+
+/** Whether a person can reply to an SMS. That needs a number as the sender, and a number as the destination. */
+function takesReplies(sms: Definition, { providers }: Surroundings): boolean {
+  const isNumber = (key: string): boolean => !/[a-z{]/i.test(JSON.stringify(sms[key] ?? ''));
+  if (!isNumber('to')) return false;
+  if (sms['from'] !== undefined) return isNumber('from');
+  return sms['messaging_service_sid'] === undefined && providers.sms?.takesAnswers !== false;
+}
+
+/** Whether Twilio can report a pressed key. It signs the key with the auth token, and posts it to the external URL. */
+function takesKeys(call: Definition, { providers, reach }: Surroundings): boolean {
+  if (reach?.isUrlPublic !== true || call['api_key_sid'] !== undefined) return false;
+  return call['auth_token'] !== undefined || providers.call?.takesAnswers !== false;
+}

@@ -1,0 +1,59 @@
+/** Renders a definition as YAML, where it is edited, and the button that opens its editor. Also builds the link to the alerts of a definition. */
+
+import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import { ButtonLink } from '../../../components/button.tsx';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
+import { filtersText } from '../../../core/filters.ts';
+import { linkTo } from '../../../core/router.ts';
+import { editLink } from '../kinds.ts';
+import { isOtherTeam, maySave } from '../ownership.ts';
+import { yamlText } from '../words.ts';
+
+interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | 'owner' | 'team'> {
+  readonly kind: DefinitionKind;
+}
+
+export function DefinitionText({ definition, kind, name, owner, team }: DefinitionProps) {
+  const readOnly = isOtherTeam(team) ? `owned by the team ${team}` : 'read-only for you';
+  const editable = maySave(kind, team) ? 'editable here' : readOnly;
+  return (
+    <figure class="definition">
+      <figcaption>
+        Definition, {owner === 'file' ? 'from the configuration file' : editable}
+      </figcaption>
+      <pre>{yamlText(definition)}</pre>
+      {kind !== 'checks' && <EditButton {...{ kind, name, owner, team }} />}
+    </figure>
+  );
+}
+
+/** Opens the editor. The button says Edit only if the user can save the definition. */
+export function EditButton({ kind, name, owner, team }: Omit<DefinitionProps, 'definition'>) {
+  const title = owner === 'file' ? 'How to edit' : maySave(kind, team) ? 'Edit' : 'View';
+  return (
+    <ButtonLink icon={title === 'Edit' ? 'edit' : 'info'} href={editLink(kind, { name })}>
+      {title}
+    </ButtonLink>
+  );
+}
+
+export function Owner({ kind, owner, team }: Pick<DefinitionProps, 'kind' | 'owner' | 'team'>) {
+  return (
+    <>
+      {team !== undefined && (
+        <>
+          <span class="owner team">
+            team <bdi>{team}</bdi>
+          </span>{' '}
+        </>
+      )}
+      {owner === 'file' && <span class="owner">from the file</span>}
+      {owner === 'api' && maySave(kind, team) && <span class="owner editable">editable here</span>}
+    </>
+  );
+}
+
+/** Returns the link to the firing and pending alerts with this `alertname`. */
+export function alertsLink(name: string): string {
+  return linkTo(['alerts'], { filter: filtersText(equalTo({ alertname: name })) });
+}

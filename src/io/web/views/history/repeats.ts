@@ -1,0 +1,168 @@
+/** Collapses the repeated events of a range into one entry each. */
+
+import type { IntakeStatus } from '../../../service/api/definitions.ts';
+import { alertName } from '../../components/notifications/alert-names.ts';
+import { counted } from '../../core/counted.ts';
+
+type LastEvent = NonNullable<IntakeStatus['lastEvent']>;
+
+/** An event from `GET /history/timeline?texts=true`. Only some kinds of events have the optional fields. */
+export interface HistoryEvent {
+  readonly what: string;
+  readonly index: number;
+  readonly at: string | null;
+  readonly subject: string;
+  readonly text: string;
+  /** The word that labels the event, such as `fired`. A member of an earlier release sends no `label` and no `shortText`. */
+  readonly label?: string;
+  readonly shortText?: string;
+  readonly fingerprint?: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly value?: number | null;
+  readonly group?: string;
+  readonly result?: string;
+  /** For a `firing` event: the alerts that an edit has replaced with this alert. */
+  readonly replaces?: readonly string[];
+  /** For an event about a notification: its id, the key of its integration, and the receiver's answer. */
+  readonly notification?: string;
+  readonly integration?: string;
+  readonly status?: number;
+  readonly detail?: string;
+  /** For a failed attempt: the time since which every attempt of its integration has failed. */
+  readonly failingSince?: string;
+  /** For a `replaced` event: the id of the notification that is sent instead, or null if there is none. */
+  readonly replacedBy?: unknown;
+  readonly id?: string;
+  /** For a `definition` event: the kind and the name of the definition, and how it changed. */
+  readonly kind?: string;
+  readonly name?: string;
+  readonly change?: string;
+  /** In a rename: the former name if `change` is `created`, and the new name if it is `deleted`. */
+  readonly otherName?: string;
+  /** For an `intakeEvent`: what the sender asked for, and what that did. The effect is null if it is not known. */
+  readonly action?: LastEvent['action'];
+  readonly effect?: LastEvent['effect'] | null;
+  /** The name of the intake; for a `firing` or `resolved` event of an intake's alert, an object with the summary. */
+  readonly intake?: string | { readonly summary: string };
+  /** For a `resolved` event: the person who has closed the alert. */
+  readonly closedBy?: { readonly author: string };
+  readonly firing?: readonly string[];
+  readonly resolved?: readonly string[];
+  /** The alerts in `resolved` that have ended without a recovery. */
+  readonly unrecovered?: readonly string[];
+  readonly alerts?: readonly string[];
+}
+
+/** Returns the name of the event's alert, as the list of alerts shows it. */
+export function alertNameOf({ intake, labels = {} }: HistoryEvent): string | undefined {
+  return alertName(labels, typeof intake === 'object' ? { summary: intake.summary } : {});
+}
+
+/** The occurrences of one repeated event, newest first. */
+export type Repeats = readonly [HistoryEvent, ...HistoryEvent[]];
+
+/**
+ * Groups repeated events. `events` must be ordered newest first, and each group takes the position of its newest event.
+ */
+export function groupRepeats(events: readonly HistoryEvent[]): ReadonlyMap<string, Repeats> {
+  const groups = new Map<string, [HistoryEvent, ...HistoryEvent[]]>();
+  for (const event of events) {
+    // A newer notification takes over, so nothing is lost, and the attempts of that notification are listed.
+    if (event.what === 'replaced' && typeof event.replacedBy === 'string') continue;
+    // A rename is a `deleted` and a `created` event. The `created` event stands for both.
+    if (event.change === 'deleted' && event.otherName !== undefined) continue;
+    const key = JSON.stringify(keyOf(event));
+    const repeats = groups.get(key);
+    if (repeats === undefined) groups.set(key, [event]);
+    else repeats.push(event);
+  }
+  return groups;
+}
+
+/** Alike alerts share an entry if there are at least this many, and their newest events are at most this far apart. */
+const ALIKE_MIN = 3;
+const ALIKE_GAP_MS = 5 * 60_000;
+
+/**
+ * Merges the entries of alerts that have the same name and severity, and to which the same thing happened at about the
+ * same time. An alert that has done more than fire and resolve once keeps its own entry, so that flapping stays visible.
+ */
+export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<string, Repeats> {
+  const runs: { readonly entries: [string, Repeats][]; oldestAt: number }[] = [];
+  const latest = new Map<string, (typeof runs)[number]>();
+  for (const entry of groups) {
+    const [, repeats] = entry;
+    const [{ at, closedBy, fingerprint, labels, text, shortText = text, what }] = repeats;
+    const isOfAlert = labels !== undefined && fingerprint !== undefined && repeats.length <= 2;
+    const detail = what === 'firing' || what === 'resolved' ? (closedBy?.author ?? '') : shortText;
+    const kind = JSON.stringify([
+      wordOf(repeats[0]),
+      alertNameOf(repeats[0]),
+      labels?.['severity'],
+      detail,
+    ]);
+    const atMs = Date.parse(at ?? '');
+    const run = isOfAlert ? latest.get(kind) : undefined;
+    if (run !== undefined && run.oldestAt - atMs <= ALIKE_GAP_MS) {
+      run.entries.push(entry);
+      run.oldestAt = atMs;
+      continue;
+    }
+    const begun = { entries: [entry], oldestAt: atMs };
+    runs.push(begun);
+    if (isOfAlert) latest.set(kind, begun);
+  }
+  const merged = new Map(groups);
+  for (const { entries } of runs) {
+    const [first, ...others] = entries;
+    if (first === undefined || entries.length < ALIKE_MIN) continue;
+    const [key, [newest, ...rest]] = first;
+    const older = [...rest, ...others.flatMap(([, repeats]) => repeats)];
+    merged.set(key, [newest, ...older.sort((a, b) => b.index - a.index)]);
+    for (const [each] of others) merged.delete(each);
+  }
+  return merged;
+}
+
+function keyOf({
+  failingSince,
+  fingerprint,
+  firing = [],
+  group,
+  resolved = [],
+  result,
+  subject,
+  text,
+  unrecovered = [],
+  what,
+}: HistoryEvent): readonly unknown[] {
+  if (what === 'firing' || what === 'resolved') return [fingerprint];
+  // All failed attempts of one outage share an entry, whichever alerts they were about.
+  if (result === 'retry' && failingSince !== undefined) return [subject, failingSince];
+  // An entry shows only its newest message, so a page and its resolution must not count as repeats of each other.
+  return [what, subject, result, group ?? text, firing.length, resolved.length, unrecovered.length];
+}
+
+/** Returns the word that labels an event. Without a `label`, nothing says that an alert has recovered, so it has `ended`. */
+export function wordOf({ label, what }: HistoryEvent): string {
+  return label ?? (what === 'resolved' ? 'ended' : what);
+}
+
+/** Counts the occurrences in words, such as `fired 14 times, resolved 13 times`. */
+export function timesText(repeats: Repeats): string {
+  const counts = new Map<string, number>();
+  for (const word of repeats.map(wordOf).sort()) counts.set(word, (counts.get(word) ?? 0) + 1);
+  return [...counts]
+    .map(([word, count]) => `${word} ${count === 1 ? 'once' : counted(count, 'time')}`)
+    .join(', ');
+}
+
+/** Returns the fingerprints of the alerts that an event concerns. */
+export function alertsOf({
+  alerts = [],
+  fingerprint,
+  firing = [],
+  resolved = [],
+}: HistoryEvent): readonly string[] {
+  return fingerprint === undefined ? [...firing, ...resolved, ...alerts] : [fingerprint];
+}

@@ -1,0 +1,67 @@
+/** Describes the events of the History view for a person, with the channels, numbers and times in the form that the page uses. */
+
+import { failureReason } from '../../../base/lib/text/failure-text.ts';
+import { channelName } from '../../core/integrations.ts';
+import { numberText } from '../../core/numbers.ts';
+import { inPageZone, spanText } from '../../core/time.ts';
+import { effectText } from '../definitions/intakes/words.ts';
+import { alertNameOf, type HistoryEvent } from './repeats.ts';
+
+/** Returns the name that an entry begins with: an alert, a receiver or a definition. */
+export function nameOf(event: HistoryEvent): string {
+  const { integration, name, subject, what } = event;
+  if (what === 'intakeEvent') return subject;
+  // The sentences of these events begin with whoever acted.
+  if (what === 'silence' || what === 'expired') return 'Silence';
+  if (what === 'admin') return 'Cluster';
+  if (integration?.includes('/')) return integration.slice(0, integration.lastIndexOf('/'));
+  return alertNameOf(event) ?? (what === 'definition' ? name : undefined) ?? subject;
+}
+
+/** Returns the text that follows the name, for one event. */
+export function textOf(event: HistoryEvent): string {
+  const {
+    action = 'trigger',
+    effect,
+    id,
+    integration = '',
+    text,
+    shortText = text,
+    value,
+    what,
+  } = event;
+  if (what === 'intakeEvent')
+    return `${effect ? effectText({ action, effect }) : `sent the event “${action}”`} (ID ${id})`;
+  if (what === 'firing' && typeof value === 'number' && event.replaces === undefined)
+    return `value ${numberText(value)}`;
+  if (event.notification === undefined) return inPageZone(shortText);
+  const channel = channelName(integration);
+  return channel === '' ? shortText : `${shortText} · ${channel}`;
+}
+
+/**
+ * Returns the text for an entry whose newest event is `event`. For a failed attempt it says how long the integration had
+ * been failing by then. `isOver` says that the integration has delivered since.
+ */
+export function headlineOf(event: HistoryEvent, isOver: boolean): string {
+  const ms = Date.parse(event.at ?? '') - Date.parse(event.failingSince ?? '');
+  if (event.result !== 'retry' || !(ms >= 1_000)) return textOf(event);
+  const [is, failed] = isOver ? ['was', 'failed'] : ['is', 'has failed'];
+  const channel = channelName(event.integration ?? '') || 'a channel';
+  return `${is} not reached by ${channel}, which ${failed} for ${spanText(ms)} (${reasonOf(event)})`;
+}
+
+/** Returns the failed attempts after which their integration has delivered again. `events` is ordered newest first. */
+export function endedFailures(events: readonly HistoryEvent[]): ReadonlySet<HistoryEvent> {
+  const recovered = new Set<string>();
+  return new Set(
+    events.filter(({ result, subject }) => {
+      if (result === 'delivered') recovered.add(subject);
+      return result === 'retry' && recovered.has(subject);
+    }),
+  );
+}
+
+function reasonOf({ detail = '', result = '', status = 0 }: HistoryEvent): string {
+  return failureReason(`${result}${status === 0 ? '' : ` ${status}`}${detail && `: ${detail}`}`);
+}

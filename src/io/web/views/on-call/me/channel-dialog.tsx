@@ -1,0 +1,155 @@
+/** The dialog that adds, changes or removes one of the user's own channels. */
+
+import { useState } from 'preact/hooks';
+import type {
+  ChangedChannels,
+  OwnChannel,
+  OwnOverview,
+} from '../../../../service/api/people/me.ts';
+import { Button } from '../../../components/button.tsx';
+import { Confirm } from '../../../components/confirm.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { submitWith } from '../../../components/submit.ts';
+import { request } from '../../definitions/editor/requests.ts';
+import { randomKey } from '../../definitions/forms/values.ts';
+import { SelectField, useAction } from '../../setup/parts.tsx';
+import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
+
+/** The server waits up to 30 seconds for the provider that sends the code. */
+const TIMEOUT_MS = 40_000;
+
+const DELAYS = ['1m', '2m', '3m', '5m', '10m', '15m'];
+
+interface ChannelDialogProps {
+  readonly overview: OwnOverview;
+  /** The key of the channel to change, or null to add a channel. */
+  readonly integration: string | null;
+  readonly onSaved: (answer: ChangedChannels) => void;
+  readonly onClose: () => void;
+}
+
+function isPhone({ type }: Pick<OwnChannel, 'type'>): boolean {
+  return type === 'sms' || type === 'call';
+}
+
+function newTopic(): string {
+  return `tocsin-${randomKey().slice(0, 24)}`;
+}
+
+/** Returns the values with which a new channel starts. They are the same as in the guided setup. */
+function proposalOf(type: OwnChannel['type'], { integrations }: OwnOverview): OwnChannel {
+  const number = integrations.find(({ channel }) => channel && isPhone(channel))?.channel?.to ?? '';
+  const hasQuietChannel = integrations.some(
+    (each) => !each.integration.includes('/twilio[') && !each.after && each.urgency !== 'high',
+  );
+  if (type === 'call') return { type, to: number, after: '5m' };
+  if (type === 'sms') return { type, to: number, urgency: hasQuietChannel ? 'high' : null };
+  return { type, to: type === 'ntfy' ? newTopic() : '' };
+}
+
+export function ChannelDialog({ integration, onClose, onSaved, overview }: ChannelDialogProps) {
+  const { integrations, ntfyServer, types } = overview;
+  const stored = integrations.find((each) => each.integration === integration)?.channel;
+  const others = integrations.flatMap(({ channel }) => (channel === stored ? [] : (channel ?? [])));
+  const [draft, setDraft] = useState(() => stored ?? proposalOf(types[0] ?? 'sms', overview));
+  const [isRemoving, setRemoving] = useState(false);
+  const { isBusy, problem, run } = useAction();
+  const change = (part: Partial<OwnChannel>): void => setDraft({ ...draft, ...part });
+  const save = (channels: readonly OwnChannel[]): void =>
+    run(async () => {
+      // Without null, an SMS to a new number would get the default urgency, and not the urgency that the user sees.
+      const body = { channels: channels.map((each) => ({ urgency: null, ...each })) };
+      const signal = AbortSignal.timeout(TIMEOUT_MS);
+      onSaved(await request<ChangedChannels>('PUT', CHANNELS_PATH, { body, signal }));
+    });
+  const sharing = others.filter(
+    (each) => isPhone(each) && isPhone(draft) && each.to === stored?.to,
+  );
+  const moved = others.map((each) => (sharing.includes(each) ? { ...each, to: draft.to } : each));
+  const { field, help, title } = TYPES[draft.type];
+  const isKnown = [stored, ...others].some((each) => each?.to === draft.to);
+  return (
+    <Dialog title={stored ? `Change ${title}` : 'Add a channel'} onClose={onClose}>
+      <form class="travel my-channel" onSubmit={submitWith(() => save([...moved, draft]))}>
+        {stored === undefined && (
+          <SelectField
+            label="Channel"
+            value={draft.type}
+            options={types.map((type) => [type, TYPES[type].title])}
+            onInput={(type) => setDraft(proposalOf(type, overview))}
+          />
+        )}
+        {isMask(draft.to) ? (
+          <div class="bar">
+            <span class="soft">Your {field.toLowerCase()} is secret, and stays as it is.</span>
+            <Button onClick={() => change({ to: draft.type === 'ntfy' ? newTopic() : '' })}>
+              Replace it
+            </Button>
+          </div>
+        ) : (
+          <div class="my-destination">
+            <label class="field">
+              <span>{field}</span>
+              <input
+                class="input"
+                required
+                inputMode={isPhone(draft) ? 'tel' : 'text'}
+                autocomplete="off"
+                autocapitalize="none"
+                spellcheck={false}
+                value={draft.to}
+                onInput={(event) => change({ to: event.currentTarget.value })}
+              />
+            </label>
+            <p class="soft small">
+              {help} {draft.type === 'ntfy' && `The server is ${ntfyServer}`}
+              {sharing.length > 0 && 'Your SMS and your calls both change to a new number.'}
+            </p>
+          </div>
+        )}
+        <SelectField
+          label="When a page reaches me"
+          value={draft.after ?? ''}
+          options={[...new Set(['', ...DELAYS, stored?.after ?? ''])].map((delay) => [
+            delay,
+            delay === '' ? 'At once' : `After ${delay}, if nobody has answered`,
+          ])}
+          onInput={(after) => change({ after: after || null })}
+        />
+        <SelectField
+          label="Use it for"
+          value={draft.urgency ?? ''}
+          options={[
+            ['', 'Urgent pages and quiet messages'],
+            ['high', URGENCY_TEXTS.high],
+            ['low', URGENCY_TEXTS.low],
+          ]}
+          onInput={(urgency) => change({ urgency: urgency || null })}
+        />
+        {/* The place of an error is an index in the request, which means nothing to the user. */}
+        <Problem message={problem?.replace(/^channels\[\d+\]\.to:/i, 'This') ?? null} />
+        <div class="actions">
+          {stored && (
+            <Button kind="danger" disabled={isBusy} onClick={() => setRemoving(true)}>
+              Remove
+            </Button>
+          )}
+          <Button kind="primary" type="submit" disabled={isBusy}>
+            {isKnown ? 'Save' : 'Send me a code'}
+          </Button>
+        </div>
+      </form>
+      {isRemoving && (
+        <Confirm
+          title={`Remove ${title}?`}
+          does="Remove channel"
+          onConfirm={() => save(others)}
+          onClose={() => setRemoving(false)}
+        >
+          <p>Pages no longer reach you through this channel.</p>
+        </Confirm>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,138 @@
+/** The tab Me, which is made for a phone: the user's own channels, shifts and calendar links, and "I am away". */
+
+import { useState } from 'preact/hooks';
+import type { ScheduleDetails } from '../../../../service/api/schedules.ts';
+import { knownAuthor, waitingForAuthor } from '../../../components/account/author.tsx';
+import { Button, ButtonLink } from '../../../components/button.tsx';
+import { Loading, Problem } from '../../../components/notices.tsx';
+import { Note } from '../../../components/signs.tsx';
+import { access } from '../../../core/access.ts';
+import { watchedLink } from '../../../core/attention.ts';
+import { pastPoint } from '../../../core/past.ts';
+import { editLink } from '../../definitions/kinds.ts';
+import { OnlyNow, SectionHead } from '../../definitions/section.tsx';
+import { useOnCall } from '../data.ts';
+import { hasShifts, MyShifts } from '../my-shifts.tsx';
+import { Absences } from '../people/absences.tsx';
+import { AwayDialog } from '../people/dialogs.ts';
+import { SubscribeDialog } from '../subscribe.tsx';
+import './me.css';
+import { MyChannels } from './my-channels.tsx';
+
+export function Me() {
+  const { problem, value: onCall } = useOnCall();
+  const [isAway, setAway] = useState(false);
+  const verified = access.value?.signedIn?.person ?? null;
+  // Shifts and overrides need no proof of who the user is, so the name that this browser remembers is enough for them.
+  const person = verified ?? onCall?.people.find((each) => each === knownAuthor()) ?? null;
+  const schedules = onCall?.schedules.filter((each) => hasShifts(each, person, onCall.now)) ?? [];
+  const isLoading = access.value === null || (onCall === null && problem === null);
+  return (
+    <div class="page on-call me">
+      <SectionHead view="On call" tab="me">
+        {person !== null && (
+          <>
+            <bdi class="soft">{person}</bdi>
+            <span class="end changes">
+              <Button icon="on-call" needs="silence" onClick={() => setAway(true)}>
+                I am away
+              </Button>
+            </span>
+          </>
+        )}
+      </SectionHead>
+      <Problem message={problem} />
+      {pastPoint !== null ? (
+        <OnlyNow />
+      ) : isLoading ? (
+        <Loading />
+      ) : (
+        <div class="halves">
+          {verified === null ? <NoPerson named={person} /> : <MyChannels key={verified} />}
+          {person !== null && onCall !== null && (
+            <div class="parts">
+              <MyShifts title="My shifts" person={person} schedules={schedules} now={onCall.now} />
+              <Absences title="My absences" person={person} onCall={onCall} />
+              {schedules.length > 0 && <MyCalendar person={person} schedules={schedules} />}
+            </div>
+          )}
+        </div>
+      )}
+      {isAway && person !== null && <AwayDialog person={person} onClose={() => setAway(false)} />}
+    </div>
+  );
+}
+
+/** Says what lets Tocsin recognize the user. `named` is the person whose name this browser remembers, or null. */
+function NoPerson({ named }: { readonly named: string | null }) {
+  const { actor, scopes = [], signedIn } = access.value ?? {};
+  const isAdmin = scopes.includes('admin');
+  const who = isAdmin ? 'Enter' : 'Ask an administrator to enter';
+  return (
+    <section class="card parts">
+      <h2>My channels</h2>
+      <Note tone="info">
+        <p>Tocsin cannot tell which person you are, so it cannot show your channels here.</p>
+        {signedIn !== undefined ? (
+          <p>
+            You are signed in as <bdi>{actor?.name}</bdi>. {who} your e-mail address in your person,
+            under “E-mail address for signing in”. Your sign-in must have verified that address.
+          </p>
+        ) : actor?.kind === 'user' ? (
+          <p>
+            {who} <code>{actor.name}</code> in your person, under “User name of a password”. If
+            others share this password, you need a user of your own first.
+          </p>
+        ) : actor?.kind === 'token' ? (
+          <p>
+            A token is no person. Use single sign-on or your own password
+            {isAdmin ? '.' : ', or ask an administrator for either.'}
+          </p>
+        ) : (
+          <p>Nobody has to sign in here, so you can change your channels in your person.</p>
+        )}
+      </Note>
+      <div class="bar">
+        {isAdmin && (
+          <ButtonLink
+            href={named === null ? watchedLink('people') : editLink('people', { name: named })}
+          >
+            {named === null ? 'Open the people' : 'Edit my person'}
+          </ButtonLink>
+        )}
+        {signedIn === undefined && (
+          <Button onClick={() => (waitingForAuthor.value = () => undefined)}>
+            {named === null ? 'Choose my name, to see my shifts' : 'I am somebody else'}
+          </Button>
+        )}
+      </div>
+    </section>
+  );
+}
+
+interface MyCalendarProps {
+  readonly person: string;
+  readonly schedules: readonly ScheduleDetails[];
+}
+
+function MyCalendar({ person, schedules }: MyCalendarProps) {
+  const [open, setOpen] = useState<ScheduleDetails | null>(null);
+  return (
+    <section class="card parts">
+      <h2>My calendar</h2>
+      <p class="soft">A link puts your shifts of one schedule into your calendar app.</p>
+      <div class="bar">
+        {schedules.map((schedule) => (
+          <Button key={schedule.name} icon="link" onClick={() => setOpen(schedule)}>
+            <span>
+              Link for <bdi>{schedule.name}</bdi>
+            </span>
+          </Button>
+        ))}
+      </div>
+      {open && (
+        <SubscribeDialog schedule={open} people={[]} only={person} onClose={() => setOpen(null)} />
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,175 @@
+/** Creates and cancels the overrides of a schedule, and lists the current and future overrides. */
+
+import type {
+  AddedOverride,
+  ListedOverride,
+  ScheduleDetails,
+} from '../../../service/api/schedules.ts';
+import { authorText } from '../../../base/lib/text/author-text.ts';
+import { Button } from '../../components/button.tsx';
+import { Mark } from '../../components/mark.tsx';
+import { showMessage } from '../../components/messages.tsx';
+import { showError } from '../../components/show-error.ts';
+import { send } from '../../core/request.ts';
+import { momentText } from '../../core/days.ts';
+import { namesText } from '../definitions/sentences.ts';
+import { PeopleLinks } from './names.tsx';
+import { useShowMore } from './show-more.tsx';
+
+type NewOverride = Pick<ListedOverride, 'author' | 'comment' | 'endsAt' | 'people' | 'startsAt'> & {
+  readonly replaces?: string;
+};
+
+export function pathOf({ name }: ScheduleDetails): string {
+  return `tocsin/v1/schedules/${encodeURIComponent(name)}`;
+}
+
+/** Says who is on call, such as `mia and raj are on call`. */
+export function onCallText(people: readonly string[]): string {
+  if (people.length === 0) return 'Nobody is on call';
+  return `${namesText(people)} ${people.length > 1 ? 'are' : 'is'} on call`;
+}
+
+/** The number of the server's warnings that the confirmation shows. More would cover the page. */
+const WARNINGS_MAX = 3;
+
+/** Matches the server's warnings about a person who is away, and about a person who is their own backup. */
+const NEEDS_CONFIRMATION = / is away | page the same person/;
+
+/**
+ * Creates an override, and confirms it in a message that begins with `outcome`. With `replaces`, the server creates as
+ * many overrides as it needs to replace only that person.
+ *
+ * With `hold`, an override that names an absent person or removes the backup is not created, and `hold` gets its preview.
+ * Resolves to whether the override was created.
+ */
+export async function postOverride(
+  schedule: ScheduleDetails,
+  { people, ...rest }: NewOverride,
+  outcome: string,
+  hold?: (preview: AddedOverride) => void,
+): Promise<boolean> {
+  // During an upgrade, a member of an earlier release knows only `person`.
+  const who = people.length === 1 ? { person: people[0] } : { people };
+  const post = (dryRun: boolean) =>
+    send<AddedOverride>('POST', `${pathOf(schedule)}/overrides`, {
+      ...who,
+      ...rest,
+      ...(dryRun && { dryRun }),
+    });
+  let answer = await post(hold !== undefined);
+  // Only a dry run has no id.
+  if (answer?.id === '') {
+    if (answer.warnings?.some((each) => NEEDS_CONFIRMATION.test(each))) {
+      hold?.(answer);
+      return false;
+    }
+    answer = await post(false);
+  }
+  const added = answer?.overrides ?? [{ ...rest, id: answer?.id ?? '' }];
+  const caveat = (answer?.warnings ?? []).slice(0, WARNINGS_MAX).join('; and ');
+  const [from, until] = [added[0]?.startsAt ?? '', added.at(-1)?.endsAt ?? ''];
+  const changed = answer?.backups?.flatMap(({ shifts }) => shifts).find((each) => each.passedOver);
+  const backup = changed === undefined ? '' : ` The backup is then ${namesText(changed.people)}.`;
+  showMessage(
+    `${outcome} from ${momentText(from)} until ${momentText(until)}${caveat === '' ? '' : `, but ${caveat}`}.${backup}`,
+    { isProblem: caveat !== '', undo: () => cancel(schedule, added) },
+  );
+  return true;
+}
+
+async function remove(schedule: ScheduleDetails, added: readonly AddedOverride[]): Promise<void> {
+  for (const { id } of added) await send('DELETE', `${pathOf(schedule)}/overrides/${id}`);
+}
+
+function cancel(
+  schedule: ScheduleDetails,
+  added: readonly AddedOverride[],
+  undo?: () => unknown,
+): void {
+  const text = added.length > 1 ? 'The overrides are cancelled.' : 'The override is cancelled.';
+  remove(schedule, added).then(() => showMessage(text, { undo }), showError);
+}
+
+interface ItemProps {
+  readonly schedule: ScheduleDetails;
+  readonly override: ListedOverride;
+  readonly onCancel?: () => void;
+}
+
+export function OverrideItem({ schedule, override, onCancel }: ItemProps) {
+  const { author, comment, endsAt, id, ignored, missingPeople = [], people, startsAt } = override;
+  const restore = () =>
+    postOverride(schedule, { author, comment, endsAt, people, startsAt }, onCallText(people)).catch(
+      showError,
+    );
+  return (
+    <li>
+      <p>
+        {people.length === 0 ? (
+          <Mark tone="bad" icon="warning">
+            Nobody on call
+          </Mark>
+        ) : (
+          <strong>
+            <PeopleLinks people={people} />
+          </strong>
+        )}{' '}
+        {momentText(startsAt)} to {momentText(endsAt)}
+        <span class="soft">
+          , by <bdi>{authorText(author, override.user)}</bdi>
+          {comment !== '' && ': '}
+          <bdi>{comment}</bdi>
+        </span>
+        {ignored && (
+          <strong>
+            {' '}
+            (ignored: the {people.length > 1 ? 'people have' : 'person has'} left the configuration)
+          </strong>
+        )}
+        {!ignored && missingPeople.length > 0 && (
+          <strong>
+            {' '}
+            (without <bdi>{namesText(missingPeople)}</bdi>, who left the configuration)
+          </strong>
+        )}
+      </p>
+      <span class="changes">
+        <Button
+          needs="silence"
+          onClick={() => {
+            cancel(schedule, [{ id }], restore);
+            onCancel?.();
+          }}
+        >
+          Cancel override
+        </Button>
+      </span>
+    </li>
+  );
+}
+
+interface OverridesProps {
+  readonly schedule: ScheduleDetails;
+  readonly present: number;
+}
+
+export function Overrides({ schedule, present }: OverridesProps) {
+  const coming = schedule.overrides
+    // The shifts that a stored absence covers are listed once, as that absence.
+    .filter(({ absence, endsAt }) => Date.parse(endsAt) > present && absence?.id === undefined)
+    .toSorted((a, b) => a.startsAt.localeCompare(b.startsAt));
+  const [shown, more] = useShowMore(coming, 10, 'override');
+  if (coming.length === 0) return null;
+  return (
+    <div class="overrides">
+      <h3>Overrides</h3>
+      <ul>
+        {shown.map((override) => (
+          <OverrideItem key={override.id} schedule={schedule} override={override} />
+        ))}
+      </ul>
+      {more}
+    </div>
+  );
+}

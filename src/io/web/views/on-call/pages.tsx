@@ -1,0 +1,164 @@
+/** The button and the dialog that page somebody by hand, and the list of open pages. */
+
+import { useState } from 'preact/hooks';
+import type { OpenedPage, PageList } from '../../../service/api/pages.ts';
+import { withAuthor } from '../../components/account/author.tsx';
+import { Button } from '../../components/button.tsx';
+import { Dialog } from '../../components/dialog.tsx';
+import { Help } from '../../components/help.tsx';
+import { closePage } from '../../components/notifications/escalate.ts';
+import { showMessage } from '../../components/messages.tsx';
+import { Problem } from '../../components/notices.tsx';
+import { submitWith } from '../../components/submit.ts';
+import { Time } from '../../components/time/time.tsx';
+import { counted } from '../../core/counted.ts';
+import { messageOf, useData, usePolling } from '../../core/data.ts';
+import { send } from '../../core/request.ts';
+import { pastPoint } from '../../core/past.ts';
+import { go, linkTo, route, setQuery } from '../../core/router.ts';
+import { PeopleLinks } from './names.tsx';
+import { pageChoices } from './page-choices.ts';
+import { useShowMore } from './show-more.tsx';
+
+interface PageButtonProps extends Pick<PageList, 'targets'> {
+  /** The name that is chosen when the dialog opens. */
+  readonly to?: string | undefined;
+}
+
+export function PageButton({ targets, to }: PageButtonProps) {
+  // The dialog is open while the URL has the parameter `to`, so that the palette can link to it.
+  const { path, query } = route.value;
+  const asked = pastPoint === null ? query.get('to') : null;
+  const open = (): void =>
+    go(linkTo(path, { ...Object.fromEntries(query), to: to ?? '' }), { replace: true });
+  const close = (): void => setQuery({ to: null }, { replace: true });
+  if (targets.length === 0) return null;
+  return (
+    <span class="changes">
+      <Button kind="primary" icon="person" needs="silence" onClick={open}>
+        {to === undefined ? 'Page somebody' : 'Page'}
+      </Button>
+      {asked !== null && <PageDialog targets={targets} to={asked} onClose={close} />}
+    </span>
+  );
+}
+
+interface PageDialogProps extends PageButtonProps {
+  readonly onClose: () => void;
+}
+
+function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
+  const [to, setTo] = useState(first);
+  const [summary, setSummary] = useState('');
+  const [isBusy, setBusy] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  // The end of a shift causes no event, so the courses are polled too.
+  const { refresh, value } = useData<PageList>('tocsin/v1/pages?courses=true', [
+    'config',
+    'overrides',
+  ]);
+  usePolling(refresh, true);
+  const current = value?.targets ?? targets;
+  const course = current.find(({ name }) => name === to)?.course;
+  const page = async (author: string): Promise<void> => {
+    setBusy(true);
+    try {
+      const answer = await send<OpenedPage>('POST', 'tocsin/v1/pages', { to, summary, author });
+      const [warning] = answer?.warnings ?? [];
+      const { notifies = [to] } = answer?.course ?? {};
+      if (warning === undefined && notifies.length > 0)
+        showMessage(`Paging ${notifies.join(', ')}.`);
+      else
+        showMessage(`The page is open, but ${warning ?? 'it reaches nobody now'}.`, {
+          isProblem: true,
+        });
+      onClose();
+    } catch (error) {
+      setProblem(messageOf(error));
+      setBusy(false);
+    }
+  };
+  return (
+    <Dialog title="Page somebody" onClose={onClose}>
+      <form class="travel" onSubmit={submitWith(() => withAuthor(page))}>
+        <label class="field">
+          <span>Whom</span>
+          <select
+            class="input"
+            required
+            autofocus={first === ''}
+            value={to}
+            onChange={(event) => setTo(event.currentTarget.value)}
+          >
+            <option value="">Choose…</option>
+            {pageChoices(current).map(({ options, title }) => (
+              <optgroup key={title} label={title}>
+                {options.map(({ label, name }) => (
+                  <option key={name} value={name}>
+                    {label}
+                  </option>
+                ))}
+              </optgroup>
+            ))}
+          </select>
+        </label>
+        <p role="status" class={course?.notifies.length === 0 ? 'ink-bad' : undefined}>
+          {course?.text}
+        </p>
+        <label class="field">
+          <span>Message</span>
+          <input
+            class="input"
+            required
+            autofocus={first !== ''}
+            value={summary}
+            onInput={(event) => setSummary(event.currentTarget.value)}
+          />
+        </label>
+        <Problem message={problem} />
+        <div class="actions">
+          <Help page="on-call-reference" section="paging-by-hand" />
+          <Button kind="primary" type="submit" disabled={isBusy}>
+            Page now
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}
+
+interface OpenPagesProps extends Pick<PageList, 'pages'> {
+  /** The names of all people. */
+  readonly people: readonly string[];
+}
+
+export function OpenPages({ pages, people }: OpenPagesProps) {
+  const [shown, more] = useShowMore(pages, 5, 'page');
+  if (pages.length === 0) return null;
+  return (
+    <section class="card pages">
+      <h2>{counted(pages.length, 'open page')} by hand</h2>
+      <ul>
+        {shown.map(({ at, author, fingerprint, summary, to }) => (
+          <li key={fingerprint}>
+            <p>
+              <a href={linkTo(['alerts', fingerprint])}>
+                <bdi>{summary}</bdi>
+              </a>{' '}
+              <span class="soft">
+                · <PeopleLinks people={[author]} known={people} /> paged{' '}
+                <PeopleLinks people={[to]} known={people} /> <Time at={at} />
+              </span>
+            </p>
+            <span class="changes">
+              <Button icon="cross" needs="silence" onClick={() => closePage(fingerprint, to)}>
+                Close page
+              </Button>
+            </span>
+          </li>
+        ))}
+      </ul>
+      {more}
+    </section>
+  );
+}

@@ -1,0 +1,130 @@
+/** The dialog that gives a person's shifts in every schedule to a cover, for the time of an absence. */
+
+import { useState } from 'preact/hooks';
+import type { AwayAnswer, PostedAway } from '../../../../service/api/people/absences.ts';
+import { knownAuthor, withAuthor } from '../../../components/account/author.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { Help } from '../../../components/help.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { Note } from '../../../components/signs.tsx';
+import { TimeField } from '../../../components/time/time-field.tsx';
+import { messageOf } from '../../../core/data.ts';
+import { dayOf, daysAfter, momentText, startOf } from '../../../core/days.ts';
+import { send } from '../../../core/request.ts';
+import { now, zoneName } from '../../../core/time.ts';
+import { request } from '../../definitions/editor/requests.ts';
+import { useAnswer } from '../../definitions/editor/use-answer.ts';
+import { useOnCall } from '../data.ts';
+import { cancelAbsence } from './absences.tsx';
+import { ColleagueField, PAUSE_MS, personPath, ResultingCalendars, Warnings } from './preview.tsx';
+
+const NOT_STORED =
+  'Nothing is saved: an absence without a shift can be stored only once the upgrade is finalized.';
+
+type Span = readonly [startsAt: number, endsAt: number];
+
+interface AwayDialogProps {
+  readonly person: string;
+  /** The proposed time. By default, the absence begins now and lasts a week. */
+  readonly span?: Span;
+  readonly onClose: () => void;
+}
+
+export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
+  const onCall = useOnCall();
+  const [[start, end], setSpan] = useState<Span>(
+    () => span ?? [now.peek(), startOf(daysAfter(dayOf(now.peek()), 7))],
+  );
+  const [cover, setCover] = useState('');
+  const [isSaving, setSaving] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  const [addedKeys, setAddedKeys] = useState(0);
+  const path = personPath(person, 'away');
+  const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
+  const key = cover === '' || end <= start ? null : JSON.stringify([cover, times, addedKeys]);
+  const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) => {
+    const body: PostedAway = { ...times, cover, author: 'preview', dryRun: true };
+    return request<AwayAnswer>('POST', path, { body, signal });
+  });
+  const save = (author: string): void => {
+    setSaving(true);
+    send<AwayAnswer>('POST', path, { ...times, cover, author } satisfies PostedAway).then(
+      (saved) => {
+        const id = saved?.id;
+        const text = `${cover} covers for ${person} from ${momentText(start)} until ${momentText(end)}.`;
+        if (id) showMessage(text, { undo: () => cancelAbsence({ id, person }) });
+        else if (saved?.overrides.length) showMessage(text);
+        else showMessage(NOT_STORED, { isProblem: true });
+        onClose();
+      },
+      (failure) => {
+        setProblem(messageOf(failure));
+        setSaving(false);
+      },
+    );
+  };
+  return (
+    <Dialog title={person === knownAuthor() ? 'I am away' : `${person} is away`} onClose={onClose}>
+      <div class="travel absence">
+        <div class="pair">
+          <label class="field">
+            <span>From ({zoneName()})</span>
+            <TimeField at={start} onChange={(at) => setSpan([at, end])} />
+          </label>
+          <label class="field">
+            <span>Until</span>
+            <TimeField at={end} onChange={(at) => setSpan([start, at])} />
+          </label>
+        </div>
+        <ColleagueField
+          title="Who covers?"
+          person={person}
+          onCall={onCall.value}
+          value={cover}
+          onChange={setCover}
+        />
+        {end <= start && <Note tone="warn">The end must be after the start.</Note>}
+        {cover === '' && (
+          <p class="soft">
+            The cover takes the shifts of <bdi>{person}</bdi> in every schedule, also after later
+            edits. Choose a person to see the calendar.
+          </p>
+        )}
+        {value !== null && (
+          <div class="travel" aria-busy={isBusy} aria-live="polite">
+            {value.overrides.length === 0 && (
+              <Note tone="info">
+                At present, <bdi>{person}</bdi> has no shift in this time.
+              </Note>
+            )}
+            {value.partlyCovered?.map(({ endsAt, schedule, startsAt }) => (
+              <Note key={schedule + startsAt} tone="info">
+                <bdi>
+                  {person} stays on call in {schedule}
+                </bdi>{' '}
+                from {momentText(startsAt)} until {momentText(endsAt)}.
+              </Note>
+            ))}
+            <Warnings {...value} onKeyAdded={() => setAddedKeys(addedKeys + 1)} />
+            <ResultingCalendars calendars={value.schedules} marked={cover} />
+          </div>
+        )}
+        <Problem message={problem ?? (error ? messageOf(error) : onCall.problem)} />
+        <div class="actions">
+          <Help page="schedules" section="away" />
+          <Button onClick={onClose}>Cancel</Button>
+          <Button
+            kind="primary"
+            needs="silence"
+            disabled={value === null || isBusy || isSaving}
+            onClick={() => withAuthor(save)}
+          >
+            Save
+          </Button>
+        </div>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,126 @@
+/** The dialog that deletes a person who leaves, and gives their duties to a successor. */
+
+import { useState } from 'preact/hooks';
+import type { LeaveAnswer } from '../../../../service/api/people/absences.ts';
+import { Button } from '../../../components/button.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { Help } from '../../../components/help.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { watchedLink } from '../../../core/attention.ts';
+import { messageOf } from '../../../core/data.ts';
+import { nounOf } from '../../../core/nouns.ts';
+import { send } from '../../../core/request.ts';
+import { go } from '../../../core/router.ts';
+import { request } from '../../definitions/editor/requests.ts';
+import { useAnswer } from '../../definitions/editor/use-answer.ts';
+import { namesText } from '../../definitions/sentences.ts';
+import { useOnCall } from '../data.ts';
+import { ColleagueField, PAUSE_MS, personPath, ResultingCalendars, Warnings } from './preview.tsx';
+
+interface LeaveDialogProps {
+  readonly person: string;
+  readonly onClose: () => void;
+}
+
+export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
+  const onCall = useOnCall();
+  const [successor, setSuccessor] = useState('');
+  const [isSaving, setSaving] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  const path = personPath(person, 'leave');
+  const [addedKeys, setAddedKeys] = useState(0);
+  const key = successor === '' ? null : `${addedKeys} ${successor}`;
+  const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
+    request<LeaveAnswer>('POST', path, { body: { successor, dryRun: true }, signal }),
+  );
+  const save = (): void => {
+    setSaving(true);
+    send('POST', path, { successor }).then(
+      () => {
+        showMessage(`${person} has left, and ${successor} has taken over.`);
+        onClose();
+        go(watchedLink('people'));
+      },
+      (failure) => {
+        setProblem(messageOf(failure));
+        setSaving(false);
+      },
+    );
+  };
+  return (
+    <Dialog title={`${person} leaves`} onClose={onClose}>
+      <div class="travel absence">
+        <p>
+          <bdi>{person}</bdi> is deleted at once, and a successor takes their turns. Nobody else's
+          shifts move. This cannot be undone.
+        </p>
+        <ColleagueField
+          title="Who is the successor?"
+          person={person}
+          onCall={onCall.value}
+          value={successor}
+          onChange={setSuccessor}
+        />
+        {value !== null && (
+          <div class="travel" aria-busy={isBusy} aria-live="polite">
+            <ul class="effects">
+              {effectsOf(value, person, successor).map((text) => (
+                <li key={text}>
+                  <bdi>{text}</bdi>
+                </li>
+              ))}
+            </ul>
+            <Warnings {...value} onKeyAdded={() => setAddedKeys(addedKeys + 1)} />
+            <ResultingCalendars calendars={value.schedules} marked={successor} />
+          </div>
+        )}
+        <Problem message={problem ?? (error ? messageOf(error) : onCall.problem)} />
+        <div class="actions">
+          <Help page="schedules" section="leaving" />
+          <Button onClick={onClose}>Cancel</Button>
+          <Button
+            kind="danger"
+            needs="admin"
+            disabled={value === null || isBusy || isSaving}
+            onClick={save}
+          >
+            Hand over
+          </Button>
+        </div>
+      </div>
+    </Dialog>
+  );
+}
+
+/** Returns one sentence for each kind of thing that the change affects. */
+function effectsOf(
+  { changed, ended, handedOver }: LeaveAnswer,
+  person: string,
+  successor: string,
+): readonly string[] {
+  const counted = (count: number, one: string, many = `${one}s`): readonly string[] =>
+    count === 0 ? [] : [`${count} ${count === 1 ? one : many}`];
+  const titles = (isTeam: boolean): readonly string[] =>
+    changed
+      .filter(({ kind }) => (kind === 'teams') === isTeam)
+      .map(({ kind, name }) => `the ${nounOf(kind)} ${name}`);
+  const sentence = (start: string, items: readonly string[], end = ''): readonly string[] =>
+    items.length === 0 ? [] : [`${start} ${namesText(items)}${end}.`];
+  return [
+    ...sentence(`${successor} takes the place of ${person} in`, titles(false)),
+    ...sentence(`${successor} takes`, [
+      ...counted(handedOver.overrides, 'override'),
+      ...counted(handedOver.pages, 'open page by hand', 'open pages by hand'),
+    ]),
+    ...sentence(`${person} leaves`, titles(true), `. The teams of ${successor} stay as they are`),
+    ...counted(ended.acknowledgements, 'acknowledged alert pages', 'acknowledged alerts page').map(
+      (text) => `${text} again.`,
+    ),
+    ...sentence(`${person} loses`, [
+      ...counted(ended.sessions, 'session'),
+      ...counted(ended.calendarLinks, 'calendar link'),
+    ]),
+    `The links in pages that went to ${person} stop working.`,
+  ];
+}

@@ -1,0 +1,72 @@
+/** Lists the users who are signed in, and lets an admin end the sessions of one user. */
+
+import { useState } from 'preact/hooks';
+import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
+import { Button } from '../../../components/button.tsx';
+import { Confirm } from '../../../components/confirm.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { showError } from '../../../components/show-error.ts';
+import { Time } from '../../../components/time/time.tsx';
+import { useData, usePolling } from '../../../core/data.ts';
+import { send } from '../../../core/request.ts';
+import { PeopleLinks } from '../names.tsx';
+import { useShowMore } from '../show-more.tsx';
+import { warningText } from './preview.tsx';
+
+/** Shows nothing while nobody is signed in, as in an installation without single sign-on. Only an admin may load it. */
+export function Sessions() {
+  const { refresh, value } = useData<readonly SignedInUser[]>('tocsin/v1/sessions', ['config']);
+  // A sign-in causes no event.
+  usePolling(refresh, true);
+  const [chosen, setChosen] = useState<string | null>(null);
+  const [shown, more] = useShowMore(value ?? [], 10, 'user');
+  const end = (user: string): void => {
+    send<EndedSessions>('DELETE', `tocsin/v1/sessions/${encodeURIComponent(user)}`).then(
+      (answer) => {
+        const [warning] = answer?.warnings ?? [];
+        const caveat = warning === undefined ? '' : ` ${warningText(warning)}`;
+        showMessage(`${user} is signed out.${caveat}`, { isProblem: caveat !== '' });
+        refresh();
+      },
+      showError,
+    );
+  };
+  if (shown.length === 0) return null;
+  return (
+    <section class="card parts sessions">
+      <h2>Signed in</h2>
+      <ul>
+        {shown.map(({ person, sessions, signedInAt, user }) => (
+          <li key={user}>
+            <p>
+              <strong>
+                <bdi>{user}</bdi>
+              </strong>{' '}
+              {person !== null && <PeopleLinks people={[person]} />}
+              <br />
+              <span class="soft small">
+                {sessions} {sessions === 1 ? 'session' : 'sessions'}, last sign-in{' '}
+                <Time at={signedInAt} />
+              </span>
+            </p>
+            <Button onClick={() => setChosen(user)}>End sessions</Button>
+          </li>
+        ))}
+      </ul>
+      {more}
+      {chosen !== null && (
+        <Confirm
+          title={`End the sessions of ${chosen}?`}
+          does="End sessions"
+          onConfirm={() => end(chosen)}
+          onClose={() => setChosen(null)}
+        >
+          <p>
+            The user is signed out on every device and every member. They can sign in again, unless
+            you also disable their account at the provider.
+          </p>
+        </Confirm>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,178 @@
+/** The tab Policies. Each row has the steps of a policy as sentences, and says which alerts lead to the policy. */
+
+import { Fragment, type ComponentChildren } from 'preact';
+import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { ListedRoute, RoutingAnswer } from '../../../service/api/routing.ts';
+import { ButtonLink } from '../../components/button.tsx';
+import { Mark } from '../../components/mark.tsx';
+import { NameLink } from '../../components/name-link.tsx';
+import { Problem } from '../../components/notices.tsx';
+import { useData } from '../../core/data.ts';
+import { filterText } from '../../core/filters.ts';
+import { nounOf } from '../../core/nouns.ts';
+import { recipientsOf } from '../../core/recipients.ts';
+import { linkTo } from '../../core/router.ts';
+import { editLink } from '../definitions/kinds.ts';
+import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
+import type { TabProps } from '../definitions/list/listing.tsx';
+import { lengthText, mapsOf, policyRemarks, textsOf } from '../definitions/sentences.ts';
+import { useOnCall } from './data.ts';
+import { PeopleLinks } from './names.tsx';
+import { useShowMore } from './show-more.tsx';
+
+export function Policies({ query }: TabProps) {
+  const { problem, value: routing } = useData<RoutingAnswer>('tocsin/v1/routing', ['config']);
+  const heartbeats = useData<readonly DefinitionItem[]>('tocsin/v1/heartbeats', ['config']).value;
+  const schedules = useOnCall().value?.schedules ?? [];
+  const routes = new Map(routing?.routes.map((route) => [route.id, route]));
+  const entries = entriesOf(routes);
+
+  /** Names one recipient of a step. People, receivers and schedules share one set of names. */
+  const recipient = (name: string): ComponentChildren => {
+    const schedule = schedules.find((each) => each.name === name);
+    if (schedule !== undefined) {
+      return (
+        <>
+          whoever is on call in <NameLink kind="schedules" name={name} /> (now{' '}
+          <PeopleLinks people={schedule.peopleOnCall} />)
+        </>
+      );
+    }
+    const known = routing === null ? undefined : recipientsOf(routing).get(name);
+    if (known === undefined) return <bdi>{name}</bdi>;
+    return <NameLink kind={known.isPerson ? 'people' : 'receivers'} name={name} />;
+  };
+
+  const source = (route: ListedRoute): ComponentChildren => {
+    const { ownRouteOf, parent, subscription } = route;
+    if (subscription !== undefined) {
+      return (
+        <>
+          the subscription <NameLink kind="subscriptions" name={subscription} />
+        </>
+      );
+    }
+    if (ownRouteOf !== null) {
+      const isHeartbeat = heartbeats?.some(({ name }) => name === ownRouteOf) === true;
+      const kind = route.isOfIntake ? 'intakes' : isHeartbeat ? 'heartbeats' : 'checks';
+      return (
+        <>
+          the {nounOf(kind)} <NameLink kind={kind} name={ownRouteOf} />
+        </>
+      );
+    }
+    return (
+      <>
+        the {parent !== null && 'route '}
+        <a href={linkTo(['routing'])}>
+          <bdi>
+            {parent === null
+              ? 'default route'
+              : matchersOf(route, routes).join(', ') || 'for any labels'}
+          </bdi>
+        </a>
+      </>
+    );
+  };
+
+  const row = (item: DefinitionItem) => {
+    const { definition, name } = item;
+    const steps = mapsOf(definition['steps']);
+    const sources = (entries.get(name) ?? []).map(source);
+    const subscribe = (
+      <ButtonLink icon="plus" needs="define" href={editLink('subscriptions', { escalation: name })}>
+        Send alerts to this policy
+      </ButtonLink>
+    );
+    return (
+      <Row key={name} kind="escalations" item={item} tools={subscribe}>
+        <ol class="policy-steps">
+          {steps.map(({ notify }, i) => (
+            <li key={i}>
+              {i === 0 ? 'At once' : `${lengthText(steps[i - 1]?.['wait'])} later`}, it notifies{' '}
+              {joined(textsOf(notify).map(recipient))}.
+            </li>
+          ))}
+        </ol>
+        <p class="soft">{policyRemarks(definition).join(' ')}</p>
+        {routing !== null && (
+          <Sources sources={sources} isComplete={routing.count === routing.routes.length} />
+        )}
+      </Row>
+    );
+  };
+  const purpose = 'A policy pages step by step until somebody acknowledges.';
+  return (
+    <>
+      <Problem message={problem} />
+      <DefinitionList kind="escalations" query={query} purpose={purpose}>
+        {row}
+      </DefinitionList>
+    </>
+  );
+}
+
+/** The routes by their id. */
+type Routes = ReadonlyMap<number, ListedRoute>;
+
+/** Returns all matchers that an alert must satisfy on its way from the root to a route. */
+function matchersOf(route: ListedRoute | undefined, routes: Routes): readonly string[] {
+  if (route === undefined) return [];
+  return [...matchersOf(routes.get(route.parent ?? -1), routes), ...route.matchers.map(filterText)];
+}
+
+/**
+ * Returns, for each policy, the routes at which alerts enter it. A route that only inherits the policy of its parent is
+ * left out, and so is every route of a check but the first.
+ */
+function entriesOf(routes: Routes): ReadonlyMap<string, readonly ListedRoute[]> {
+  const entries = new Map<string, ListedRoute[]>();
+  for (const route of routes.values()) {
+    const { escalation, ownRouteOf, parent, subscription } = route;
+    const isInherited =
+      subscription === undefined && routes.get(parent ?? -1)?.escalation === escalation;
+    if (escalation === null || isInherited) continue;
+    const own = entries.get(escalation) ?? [];
+    entries.set(escalation, own);
+    const last = own.at(-1);
+    const isSameOwner = last?.ownRouteOf === ownRouteOf && last.isOfIntake === route.isOfIntake;
+    if (ownRouteOf === null || !isSameOwner) own.push(route);
+  }
+  return entries;
+}
+
+interface SourcesProps {
+  readonly sources: readonly ComponentChildren[];
+  /** False if the server has listed only some of its routes, so that another route may lead to the policy. */
+  readonly isComplete: boolean;
+}
+
+function Sources({ isComplete, sources }: SourcesProps) {
+  const [shown, more] = useShowMore(sources, 6, 'source');
+  if (sources.length > 0) {
+    return (
+      <p>
+        It gets the alerts of {joined(shown)}. {more}
+      </p>
+    );
+  }
+  if (!isComplete) return null;
+  return (
+    <p>
+      <Mark tone="warn" icon="warning">
+        No alert leads to this policy
+      </Mark>{' '}
+      <span class="soft">It runs only when somebody pages it by hand.</span>
+    </p>
+  );
+}
+
+/** Joins parts as in `a, b and c`. */
+function joined(parts: readonly ComponentChildren[]): ComponentChildren {
+  return parts.map((part, i) => (
+    <Fragment key={i}>
+      {i > 0 && (i === parts.length - 1 ? ' and ' : ', ')}
+      {part}
+    </Fragment>
+  ));
+}

@@ -1,0 +1,30 @@
+/** Builds the links from the figures of a review to their incidents, and to its tables as CSV. */
+
+import type { Review, ReviewPeriod, ReviewTable } from '../../../service/api/review.ts';
+import { withQuery } from '../../core/address.ts';
+import { linkTo } from '../../core/router.ts';
+
+export const REVIEW_PATH = 'tocsin/v1/history/review';
+
+/** Parameters of the tab Incidents of History, such as `person`. */
+export type Selection = Readonly<Record<string, string | readonly string[]>>;
+
+export function incidentsLink(
+  { team, teams }: Review,
+  { from, to }: Pick<ReviewPeriod, 'from' | 'to'>,
+  selection: Selection,
+): string {
+  // A period ends just before `to`, whereas a range of History includes its end.
+  const range = { from, to: new Date(Date.parse(to) - 1).toISOString() };
+  const policy = teams?.find((row) => row.team === team)?.policies;
+  // A page may belong to an incident that the period does not count, such as an incident that began on the day before.
+  const urgency = 'hour' in selection ? undefined : 'high';
+  const query = { show: 'incidents', ...range, urgency, policy, ...selection };
+  return withQuery(linkTo(['history']), query);
+}
+
+/** Returns the path of a table. It names the exact period, so that the file has the figures that the page shows. */
+export function csvPath({ periods, team, zone }: Review, csv: ReviewTable): string {
+  const { from, to } = periods.current;
+  return withQuery(REVIEW_PATH, { from, to, team, days_tz: zone, csv, bom: 'true' });
+}

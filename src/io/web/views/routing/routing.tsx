@@ -1,0 +1,68 @@
+/** The Routing view. It shows the routing tree, and who would be notified of an alert with the labels that one types. */
+
+import { useId, useRef } from 'preact/hooks';
+import type { RoutingAnswer, TakenRoute } from '../../../service/api/routing.ts';
+import { NotLoaded, Problem } from '../../components/notices.tsx';
+import { withQuery } from '../../core/address.ts';
+import { useData, usePolling } from '../../core/data.ts';
+import { useKeys } from '../../core/keys.ts';
+import { pastPoint } from '../../core/past.ts';
+import { setQuery, type Route } from '../../core/router.ts';
+import { useDebounced } from '../../core/use-debounced.ts';
+import { SectionHead } from '../definitions/section.tsx';
+import { Outcome } from './outcome.tsx';
+import './routing.css';
+import { Trees } from './tree.tsx';
+import { parseLabels } from './typed-labels.ts';
+
+export function Routing({ query }: Route) {
+  const id = useId();
+  const input = useRef<HTMLInputElement>(null);
+  useKeys('Routing', [{ keys: '/', does: 'Type labels', run: () => input.current?.focus() }]);
+  const text = query.get('labels') ?? '';
+  const typed = parseLabels(useDebounced(text));
+  const label = typed.ok ? typed.pairs.map((pair) => pair.join('=')) : [];
+  const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config', 'overrides']);
+  const match = useData<readonly TakenRoute[]>(
+    label.length === 0 ? null : withQuery('tocsin/v1/routing/match', { label }),
+    ['config', 'silences'],
+  );
+  // A shift or a time interval can begin without a change of the state, so the server reports no event.
+  usePolling(routing.refresh, pastPoint === null);
+  usePolling(match.refresh, pastPoint === null && label.length > 0);
+  if (routing.value === null) return <NotLoaded title="Routing" problem={routing.problem} />;
+  const hasAnswer = label.length > 0 && match.problem === null;
+  const taken = (hasAnswer && match.value) || [];
+  return (
+    <div class="page routing">
+      <SectionHead view="Notifications" tab="routing" />
+      <Problem message={routing.problem} onRetry={routing.refresh} />
+      <section class="card" aria-label="Try an alert">
+        <label for={id}>Labels of an alert</label>
+        <input
+          id={id}
+          ref={input}
+          class="input"
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          placeholder="severity=critical team=web"
+          aria-invalid={!typed.ok}
+          aria-describedby={`${id}-hint`}
+          value={text}
+          onInput={({ currentTarget }) =>
+            setQuery({ labels: currentTarget.value }, { replace: true })
+          }
+        />
+        <p id={`${id}-hint`} class="soft small">
+          {typed.ok ? 'Type labels to see who would be notified. Nothing is sent.' : typed.message}
+        </p>
+        {label.length > 0 && <Problem message={match.problem} />}
+        <div aria-live="polite" aria-busy={hasAnswer && match.isOld}>
+          {taken.length > 0 && <Outcome taken={taken} routing={routing.value} />}
+        </div>
+      </section>
+      <Trees routing={routing.value} taken={taken} />
+    </div>
+  );
+}

@@ -1,0 +1,23 @@
+/** Keeps asking the server which firing alerts will page if the user saves the setup's subscription. */
+
+import { useState } from 'preact/hooks';
+import type { SubscriptionPreview } from '../../../service/api/routing.ts';
+import { usePolling } from '../../core/data.ts';
+import { request } from '../definitions/editor/requests.ts';
+import { useAnswer } from '../definitions/editor/use-answer.ts';
+import { NewlyPaging } from '../definitions/newly-paging.tsx';
+
+const PAUSE_MS = 250;
+
+/** `subscription` has the unsaved keys. Give this component a new `key` when they change, so that it shows no old answer. */
+export function FiringNow({ subscription }: { readonly subscription: object }) {
+  const [round, setRound] = useState(0);
+  const { isBusy, value } = useAnswer(`${round}`, PAUSE_MS, (signal) =>
+    request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', {
+      body: { subscription, onlyFiring: true },
+      signal,
+    }),
+  );
+  usePolling(() => setRound((before) => before + 1), !isBusy);
+  return <NewlyPaging preview={value} />;
+}

@@ -1,0 +1,219 @@
+/**
+ * The last step of "Add a team". It offers to give the first team's subscriptions `otherwise`, so that the first team is
+ * paged only for the alerts that no other team takes. It also names whoever else still gets the new team's alerts.
+ */
+
+import { useState } from 'preact/hooks';
+import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
+import { Button, ButtonLink } from '../../../components/button.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { Note, Sign } from '../../../components/signs.tsx';
+import { submitWith } from '../../../components/submit.ts';
+import { messageOf } from '../../../core/data.ts';
+import { request } from '../../definitions/editor/requests.ts';
+import { useAnswer } from '../../definitions/editor/use-answer.ts';
+import { namesText } from '../../definitions/sentences.ts';
+import type { Cluster } from '../cluster.ts';
+import { named } from '../names.ts';
+import { isForSomeAlerts } from '../own.ts';
+import {
+  formLink,
+  InputError,
+  Onward,
+  ServerWarnings,
+  stepLink,
+  TextField,
+  useAction,
+} from '../parts.tsx';
+import { firstTeamOf, makeCatchAllsYield, nameFirstTeam } from './first-team.ts';
+
+interface Props {
+  readonly cluster: Cluster;
+}
+
+export function isCatchAllDone(cluster: Cluster): boolean {
+  return cluster.subscription !== undefined && firstTeamOf(cluster).unyielding.length === 0;
+}
+
+export function CatchAllStep({ cluster }: Props) {
+  const { isBusy, problem, run } = useAction();
+  const { policies, unyielding } = firstTeamOf(cluster);
+  const [warnings, setWarnings] = useState<readonly string[]>([]);
+  const save = async (): Promise<void> =>
+    setWarnings(await makeCatchAllsYield(cluster).finally(cluster.refresh));
+  const namesOf = (owner: string): string =>
+    unyielding.flatMap((each) => (each.owner === owner ? each.name : [])).join(', ');
+  if (cluster.subscription === undefined) {
+    return (
+      <>
+        <p>
+          The team has no subscription, so it takes no alerts from the first team.{' '}
+          <a href={stepLink('alerts')}>Choose its alerts</a>
+        </p>
+        <Onward to="done" isDone={false} />
+      </>
+    );
+  }
+  return (
+    <>
+      {unyielding.length === 0 ? (
+        <>
+          <CatchAllSign cluster={cluster} />
+          <StillNotified cluster={cluster} />
+        </>
+      ) : (
+        <p>
+          The policy <bdi>{policies[0]?.name}</bdi> is still paged for every alert, also for the
+          alerts of <bdi>{cluster.team?.name}</bdi>. As a catch-all, it gets only the alerts that no
+          other team takes, and the alerts of a team that can wake nobody. So an alert with a wrong
+          or missing label still pages somebody.
+        </p>
+      )}
+      {namesOf('file') !== '' && (
+        <Note tone="warn">
+          In the configuration file, add <code>otherwise: true</code> to these subscriptions:{' '}
+          <bdi>{namesOf('file')}</bdi>.
+        </Note>
+      )}
+      {namesOf('api') !== '' && (
+        <p class="soft">
+          This adds <code>otherwise: true</code> to these subscriptions: <bdi>{namesOf('api')}</bdi>
+          .
+        </p>
+      )}
+      <Problem message={problem} />
+      <ServerWarnings warnings={warnings} />
+      {unyielding.length === 0 ? (
+        <FirstTeamName cluster={cluster} />
+      ) : (
+        <Onward to="done" isDone={false}>
+          {namesOf('api') !== '' && (
+            <Button kind="primary" disabled={isBusy} onClick={() => run(save)}>
+              Make the first team the catch-all
+            </Button>
+          )}
+        </Onward>
+      )}
+    </>
+  );
+}
+
+/** Says who gets the alerts that no team takes. */
+export function CatchAllSign({ cluster }: Props) {
+  const { catchAlls, policies, unyielding } = firstTeamOf(cluster);
+  const policy = <bdi>{policies[0]?.name}</bdi>;
+  if (cluster.run === 'first')
+    return <Sign state="done">This team gets the alerts that no other team takes.</Sign>;
+  if (catchAlls.length === 0) {
+    return (
+      <Sign state="waiting">
+        No subscription is a catch-all, so only the routes of the file take an alert with a wrong or
+        missing label.
+      </Sign>
+    );
+  }
+  return unyielding.length === 0 ? (
+    <Sign state="done">
+      The policy {policy} is the catch-all. It is paged for alerts that no other team takes, and for
+      the alerts of a team that can wake nobody.
+    </Sign>
+  ) : (
+    <Sign state="waiting">
+      The policy {policy} also gets the alerts of this team.{' '}
+      <a href={stepLink('catch-all')}>Make it the catch-all</a>
+    </Sign>
+  );
+}
+
+/**
+ * Names the routes and catch-alls that get the team's alerts all the same, such as a subscription that pages for
+ * warnings, and so does not yield to quiet messages. Other teams are left out: an alert can have the labels of two teams.
+ */
+function StillNotified({ cluster }: Props) {
+  const { quietSubscription, subscription, subscriptions } = cluster;
+  const own = [subscription ?? [], quietSubscription ?? []].flat();
+  const key = JSON.stringify(subscriptions.map(({ version }) => version));
+  const { error, value } = useAnswer(key, 0, (signal) =>
+    Promise.all(
+      own.map(({ definition, name }) =>
+        request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', {
+          body: { subscription: { ...definition, name }, onlyFiring: true },
+          signal,
+        }),
+      ),
+    ),
+  );
+  const others = (value ?? [])
+    .flatMap(({ alsoPaged }) => alsoPaged)
+    .filter((each) => {
+      const other = named(subscriptions, each.subscription);
+      return other === undefined || !isForSomeAlerts(other);
+    });
+  return (
+    <>
+      <Problem message={error ? messageOf(error) : null} />
+      {others.map(({ example, policy, subscription: name }, i) => (
+        <Note key={i} tone="warn">
+          An alert with{' '}
+          <bdi>{namesText(Object.entries(example).map((pair) => pair.join('=')))}</bdi> still goes
+          to the policy <bdi>{policy}</bdi> too. To stop that, narrow{' '}
+          {name === null ? (
+            'its route in the configuration file'
+          ) : (
+            <a href={formLink('subscriptions', 'catch-all', { name })}>
+              the subscription <bdi>{name}</bdi>
+            </a>
+          )}
+          .
+        </Note>
+      ))}
+    </>
+  );
+}
+
+/**
+ * Ends the step, and first offers to make the first team a team too. Until then, anybody with the scope `define` can
+ * change its schedules.
+ */
+function FirstTeamName({ cluster }: Props) {
+  const [typed, setName] = useState('');
+  const { isBusy, problem, run } = useAction();
+  const [policy] = firstTeamOf(cluster).policies;
+  if (policy?.owner !== 'api' || policy.team !== undefined || !cluster.isAdmin)
+    return <Onward to="done" isDone />;
+  const save = async (): Promise<void> => {
+    const name = typed.trim();
+    if (name === cluster.team?.name)
+      throw new InputError(`${name} is the new team. Choose another name for the first team.`);
+    await nameFirstTeam(name, cluster).finally(cluster.refresh);
+    showMessage(`The first team is now the team ${name}.`);
+  };
+  return (
+    <form class="flow source" onSubmit={submitWith(() => run(save))}>
+      <h3>Name the first team too</h3>
+      <p>
+        The policy <bdi>{policy.name}</bdi> belongs to no team, so the leads of all teams can change
+        it and its schedules. With a name, the people of these schedules become a team that owns
+        them.
+      </p>
+      <div class="abreast">
+        <TextField
+          label="Name of the first team"
+          placeholder="e.g. platform"
+          value={typed}
+          onInput={setName}
+        />
+      </div>
+      <Problem message={problem} />
+      <div class="onward">
+        <Button kind="primary" type="submit" disabled={isBusy}>
+          Name the first team
+        </Button>
+        <ButtonLink kind="quiet" href={stepLink('done')}>
+          Finish without a name
+        </ButtonLink>
+      </div>
+    </form>
+  );
+}

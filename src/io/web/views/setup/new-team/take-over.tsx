@@ -1,0 +1,94 @@
+/** Warns before a team takes alerts from a catch-all, and asks for a confirmation if they may be another team's alerts. */
+
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
+import { Problem } from '../../../components/notices.tsx';
+import { messageOf, usePolling } from '../../../core/data.ts';
+import { request } from '../../definitions/editor/requests.ts';
+import { useAnswer } from '../../definitions/editor/use-answer.ts';
+import { namesText } from '../../definitions/sentences.ts';
+import type { Cluster } from '../cluster.ts';
+import { ServerWarnings } from '../parts.tsx';
+
+const PAUSE_MS = 250;
+
+interface TakeOver {
+  /** False until the server has answered, and the user has given any confirmation that is needed. */
+  readonly maySave: boolean;
+  /** The warnings and the confirmation. Null if nothing is asked. */
+  readonly notice: ComponentChildren;
+}
+
+/**
+ * `lists` has the unsaved matchers of the paging subscription, and of any subscription for warnings. It is null if there is
+ * nothing to save. `otherTeams` are the teams whose names these matchers select.
+ */
+export function useTakeOver(
+  { policy, quietPolicy, quietSubscription, run, subscription, subscriptions }: Cluster,
+  lists: readonly (readonly string[])[] | null,
+  otherTeams: readonly string[],
+): TakeOver {
+  const hasCatchAll = subscriptions.some(({ definition }) => definition['otherwise'] === true);
+  const drafts = lists?.map((matchers, i) => {
+    // A new team has no policy for warnings yet. Its paging policy stands in, and takes at least the same alerts.
+    const [stored, to] =
+      i === 0 ? [subscription, policy] : [quietSubscription, quietPolicy ?? policy];
+    return { ...stored?.definition, name: stored?.name, matchers, escalation: to?.name };
+  });
+  const key = drafts && (run === 'team' || hasCatchAll) ? JSON.stringify(drafts) : null;
+  const [attempt, setAttempt] = useState(0);
+  const { error, isBusy, value } = useAnswer(key && `${attempt} ${key}`, PAUSE_MS, (signal) =>
+    Promise.all(
+      (drafts ?? []).map((draft) =>
+        request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', {
+          body: { subscription: draft, onlyFiring: true },
+          signal,
+        }),
+      ),
+    ),
+  );
+  usePolling(() => setAttempt((before) => before + 1), Boolean(error));
+  // A confirmation holds only for the matchers that the user saw.
+  const [confirmedKey, setConfirmedKey] = useState<string | null>(null);
+  if (key === null) return { maySave: true, notice: null };
+  const previews = value ?? [];
+  const count = previews.reduce((sum, { takenOver = 0 }) => sum + takenOver, 0);
+  // The warnings about the second subscription repeat the first, except for the alerts that move.
+  const warnings = previews.flatMap((each, i) =>
+    i === 0 || each.takenOver !== undefined ? each.warnings : [],
+  );
+  const isAsking = count > 0 || otherTeams.length > 0;
+  const notice = (
+    <>
+      <Problem message={error ? messageOf(error) : null} />
+      <ServerWarnings warnings={[...new Set(warnings)]} />
+      {isAsking && (
+        <div class="options">
+          <label>
+            <input
+              type="checkbox"
+              checked={confirmedKey === key}
+              onChange={({ currentTarget }) => setConfirmedKey(currentTarget.checked ? key : null)}
+            />
+            <strong>Yes, this team takes these alerts</strong>
+            <span class="soft">
+              {otherTeams.length > 0 && (
+                <>
+                  <bdi>{namesText(otherTeams)}</bdi>{' '}
+                  {otherTeams.length === 1
+                    ? 'is the name of another team'
+                    : 'are the names of other teams'}
+                  .{' '}
+                </>
+              )}
+              {count > 0 &&
+                `Saving takes ${count} firing ${count === 1 ? 'alert' : 'alerts'} from the catch-all, which then stops paging for ${count === 1 ? 'that alert' : 'these alerts'}.`}
+            </span>
+          </label>
+        </div>
+      )}
+    </>
+  );
+  return { maySave: !isBusy && value !== null && (!isAsking || confirmedKey === key), notice };
+}

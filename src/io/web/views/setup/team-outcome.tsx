@@ -1,0 +1,66 @@
+/** Says in the step Team whom a page would reach with the edited turns. */
+
+import type { ListedShift } from '../../../service/api/schedules.ts';
+import { Time } from '../../components/time/time.tsx';
+import { namesText } from '../definitions/sentences.ts';
+import type { Team } from './team.ts';
+
+export const waitText = (wait: string): string => wait.replace(/^(\d+)m$/, '$1 minutes');
+
+export function peopleOf(shift: ListedShift | undefined): string {
+  return namesText(shift?.people ?? []);
+}
+
+interface OutcomeProps {
+  readonly team: Team;
+  readonly stored: Team | null;
+  /** Whether the policy has further steps after the two schedules. */
+  readonly hasLaterSteps: boolean;
+  /** The running shifts of the primary and the secondary schedule. */
+  readonly running: readonly (ListedShift | undefined)[];
+}
+
+/** Says what a page would do now, and whether saving gives the running shift to somebody else. */
+export function Outcome({ hasLaterSteps, running, stored, team }: OutcomeProps) {
+  const [now] = team.turns.people;
+  const before = stored?.turns.people[0] ?? now;
+  const wait = waitText(team.wait);
+  const [first, second = first] = running;
+  const whom = (shift: ListedShift | undefined) => (
+    <>
+      <bdi>{peopleOf(shift)}</bdi>
+      {shift?.override !== undefined && (
+        <>
+          {' '}
+          (an override that ends <Time at={shift.endsAt} />)
+        </>
+      )}
+    </>
+  );
+  return (
+    <p class="outlook" role="status">
+      A page goes to {whom(first)}
+      {peopleOf(second) === peopleOf(first) ? (
+        hasLaterSteps ? (
+          '.'
+        ) : (
+          `, and repeats every ${wait} until it is acknowledged.`
+        )
+      ) : (
+        <>
+          . Without an answer in {wait}, it goes to the next in turn, {whom(second)}.
+          {!hasLaterSteps && ' It repeats until one of them acknowledges.'}
+        </>
+      )}{' '}
+      {hasLaterSteps && 'Then the later steps of the policy follow. '}
+      {stored === null &&
+        'For an hour after that, the same alert on further hosts of the same environment causes only quiet messages.'}
+      {before !== now && (
+        <strong>
+          {' '}
+          Saving takes the running shift from <bdi>{before}</bdi>.
+        </strong>
+      )}
+    </p>
+  );
+}
