@@ -10,30 +10,45 @@ import { WORKERS } from './test/support/workers.ts';
 const below = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`);
 
 /** These run whole programs. They take longest, so they start first. */
-const PROGRAMS = below('blackbox', 'released', 'ui');
+const PROGRAMS = below('system/blackbox', 'released', 'io/web');
 /**
  * These leave no global value changed, and share a process and its modules: to load them again takes
  * longer than most of their tests.
  */
 const SHARED = [
-  ...below('commands', 'config', 'log', 'projections', 'raft', 'template'),
-  ...below('answers', 'node', 'pipeline-test', 'replay', 'sim'),
+  ...below('commands', 'io/config', 'log', 'projections', 'raft', 'io/base/template'),
+  ...below(
+    'io/daemon/answers',
+    'io/daemon/node',
+    'io/tools/pipeline-test',
+    'io/replay',
+    'system/sim',
+  ),
 ];
 /** These are below folders of `SHARED`, but each of their files gets a process of its own. */
-const NOT_SHARED = below('answers/chat', 'answers/phone', 'projections/steps');
+const NOT_SHARED = below('io/daemon/answers/chat', 'io/daemon/answers/phone', 'projections/steps');
 /** These measure V8's heap and hidden classes, which depend on all that the process has run before. */
 const OF_V8 = ['series/breach-memory', 'store/hidden-classes'].map(
   (name) => `test/projections/${name}.test.ts`,
 );
 /** These need the files of `release`, and only `npm run test:packages` runs them. */
-const PACKAGES = below('packages');
+const PACKAGES = below('system/packages');
 /**
  * These share processes too, but only with each other, because they open sockets. The notifiers are not among them: they
  * remember tokens for the whole process.
  */
-const SOCKETS = below('http', 'http-client', 'lib', 'lives', 'metrics', 'monitors', 'net', 'week');
+const SOCKETS = below(
+  'io/daemon/http',
+  'io/base/http-client',
+  'io/base/lib',
+  'system/lives',
+  'io/daemon/metrics',
+  'io/connectors/monitors',
+  'io/daemon/net',
+  'system/week',
+);
 /** So do these, which all load the subcommands. */
-const TOOLS = below('cli', 'reference');
+const TOOLS = below('io/cli', 'repo/reference');
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 /**
@@ -93,7 +108,7 @@ export default defineConfig({
     pool: 'forks',
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
     maxWorkers: WORKERS,
-    // test/tidy/purity.test.ts links ES modules inside a bare context; Node hides that behind a flag.
+    // test/repo/tidy/purity.test.ts links ES modules inside a bare context; Node hides that behind a flag.
     execArgv: [
       '--experimental-vm-modules',
       '--disable-warning=ExperimentalWarning',

@@ -23,7 +23,7 @@ import { encodeGroup } from '../src/log/group.ts';
 import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
-import { configCommand } from '../test/node/world.ts';
+import { configCommand } from '../test/io/daemon/node/world.ts';
 import { config, route } from '../test/support/scenario-config.ts';
 
 const ALERTS = 10_240;

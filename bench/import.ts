@@ -10,11 +10,11 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { OPSGENIE } from '../src/io/tools/importer/opsgenie/opsgenie.ts';
 import { fetchAnswers } from '../src/io/tools/importer/source/live.ts';
-import type { MockAccount, MockSchedule } from '../test/importer/opsgenie/description.ts';
-import * as example from '../test/importer/opsgenie/example.ts';
-import { opsgenieMock } from '../test/importer/opsgenie/mock.ts';
-import { virtualAccess } from '../test/importer/support/read-from.ts';
-import { serveVendor } from '../test/importer/support/vendor-server.ts';
+import type { MockAccount, MockSchedule } from '../test/io/tools/importer/opsgenie/description.ts';
+import * as example from '../test/io/tools/importer/opsgenie/example.ts';
+import { opsgenieMock } from '../test/io/tools/importer/opsgenie/mock.ts';
+import { virtualAccess } from '../test/io/tools/importer/support/read-from.ts';
+import { serveVendor } from '../test/io/tools/importer/support/vendor-server.ts';
 import { Cluster, MAIN } from './cluster/members.ts';
 import { inScratch, progress } from './cluster/process.ts';
 

@@ -23,7 +23,7 @@ import { Cluster } from './cluster/members.ts';
 import { cpuSeconds, inScratch, percentile, until } from './cluster/process.ts';
 import { programToMeasure } from './cluster/program.ts';
 import { stallsSince } from './storm/stalls.ts';
-import { SlackMock } from '../test/answers/chat/slack-mock.ts';
+import { SlackMock } from '../test/io/daemon/answers/chat/slack-mock.ts';
 import { pressAll, type PressFigures } from './cluster/presses.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
 

@@ -10,18 +10,18 @@
 import type { ApplyConfig } from '../src/commands/config/config.ts';
 import type { Observe } from '../src/commands/input/observe.ts';
 import { nodeDigest } from '../src/io/storage/disk/digest.ts';
-import { createSimulatedDisk } from '../test/simulator/simulated-disk.ts';
+import { createSimulatedDisk } from '../test/support/simulator/simulated-disk.ts';
 import type { NodeObserver } from '../src/io/base/ports/node.ts';
 import type { Logger } from '../src/io/base/ports/system.ts';
-import { openSnapshots, startProcess, type Process } from '../test/simulator/process.ts';
-import { SimulatedDatabase } from '../test/simulator/simulated-database.ts';
-import { Receivers } from '../test/simulator/receivers.ts';
-import { FIRST_ACTIONS } from '../test/simulator/schedule.ts';
+import { openSnapshots, startProcess, type Process } from '../test/support/simulator/process.ts';
+import { SimulatedDatabase } from '../test/support/simulator/simulated-database.ts';
+import { Receivers } from '../test/support/simulator/receivers.ts';
+import { FIRST_ACTIONS } from '../test/support/simulator/schedule.ts';
 import { SeededRandom } from '../src/io/base/lib/seeded-random.ts';
-import { VirtualClock } from '../test/simulator/virtual-clock.ts';
-import { VirtualTime } from '../test/simulator/virtual-time.ts';
+import { VirtualClock } from '../test/support/simulator/virtual-clock.ts';
+import { VirtualTime } from '../test/support/simulator/virtual-time.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
-import { runCluster, type RunOptions } from '../test/sim/runs.ts';
+import { runCluster, type RunOptions } from '../test/system/sim/runs.ts';
 
 const EPOCH_MS = Date.parse('2026-01-05T00:00:00Z');
 /** A case runs at least so long, and is measured after as long a warm-up. */

@@ -23,8 +23,8 @@ import type { NotifiedAlert } from '../src/projections/state/state.ts';
 import { runToCompletion, type Steps } from '../src/projections/state/store/steps.ts';
 import { entries } from '../src/projections/state/store/table.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
-import { configCommand, pushed, silence } from '../test/node/world.ts';
-import { notification } from '../test/notify/notifications.ts';
+import { configCommand, pushed, silence } from '../test/io/daemon/node/world.ts';
+import { notification } from '../test/io/connectors/notify/notifications.ts';
 import { config, inhibit, route } from '../test/support/scenario-config.ts';
 import { coreMs, longestPiece, PIECE_MS_MAX } from './turns/pieces.ts';
 

@@ -10,7 +10,7 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
-import { openBrowser } from '../test/ui/browser.ts';
+import { openBrowser } from '../test/io/web/browser.ts';
 import { Cluster } from './cluster/members.ts';
 import { programToMeasure } from './cluster/program.ts';
 import { cpuSeconds, inScratch, pause, percentile } from './cluster/process.ts';

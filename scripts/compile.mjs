@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { ensureInstalled, root, run } from './prepare.mjs';
 
 /**
- * Calls `use` with the module of `source`, such as `test/sim/main.ts`, and with the address from which
+ * Calls `use` with the module of `source`, such as `test/system/sim/main.ts`, and with the address from which
  * another thread can import it; cleans up afterwards.
  */
 export async function withProgram(source, use) {

@@ -13,7 +13,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-mutants-'));
 const table = path.join(folder, 'table.tsv');
 try {
   writeFileSync(table, 'mutant\tchaos or simulator, within 200 seeds\tscenarios\tother tests\n');
-  const tests = ['test/raft/mutants', 'test/sim/mutants'];
+  const tests = ['test/raft/mutants', 'test/system/sim/mutants'];
   const vitest = path.join(root, 'node_modules/vitest/vitest.mjs');
   const { code, output } = await run(
     [process.execPath, vitest, 'run', '--no-file-parallelism', ...tests, ...process.argv.slice(2)],

@@ -7,4 +7,4 @@ import { ensureBuilt, root } from './prepare.mjs';
 // `npm run test:all` has unpacked Chromium into a folder of this PATH.
 process.env.PATH = PATH;
 await ensureBuilt();
-await withProgram('test/ui/pictures.ts', ({ takePictures }) => takePictures(root));
+await withProgram('test/io/web/pictures.ts', ({ takePictures }) => takePictures(root));

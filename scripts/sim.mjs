@@ -41,7 +41,7 @@ async function runAll() {
     else if (done % 100 === 0) process.stderr.write(`${done} runs, ${failed} failed\n`);
   };
 
-  await withProgram('test/sim/main.ts', async ({ Coverage }, program) => {
+  await withProgram('test/system/sim/main.ts', async ({ Coverage }, program) => {
     coverage = new Coverage();
     startedAt = Date.now();
     const work = Array.from({ length: cores }, () => {

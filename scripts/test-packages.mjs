@@ -1,6 +1,6 @@
 /**
  * `npm run test:packages`: writes a release, then installs and runs each of its files. Arguments go to
- * vitest: `npm run test:packages -- test/packages/deb.test.ts`.
+ * vitest: `npm run test:packages -- test/system/packages/deb.test.ts`.
  */
 
 import { ensurePackageTools, PATH } from './debian-tools.mjs';

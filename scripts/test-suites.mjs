@@ -15,23 +15,23 @@ export const QUICK = readFileSync(path.join(root, 'test/quick.txt'), 'utf8')
  * `test/`. Split a part that takes over 30 minutes on two cores.
  */
 export const PARTS = {
-  mutants: ['raft/mutants/', 'sim/mutants/'],
-  simulator: ['sim/'],
+  mutants: ['raft/mutants/', 'system/sim/mutants/'],
+  simulator: ['system/sim/'],
   laws: ['projections/laws/'],
   conditions: ['projections/conditions/', 'projections/legacy/', 'projections/steps/'],
   fold: ['projections/'],
   releases: ['released/'],
-  browser: ['ui/'],
-  operator: ['blackbox/operator/'],
-  clusters: ['blackbox/cluster/', 'answers/chat/', 'answers/phone/'],
-  story: ['blackbox/story/'],
-  compatibility: ['blackbox/alertmanager/', 'graphite/'],
+  browser: ['io/web/'],
+  operator: ['system/blackbox/operator/'],
+  clusters: ['system/blackbox/cluster/', 'io/daemon/answers/chat/', 'io/daemon/answers/phone/'],
+  story: ['system/blackbox/story/'],
+  compatibility: ['system/blackbox/alertmanager/', 'system/graphite/'],
   // Each of these files keeps a core busy for minutes, and nears its time limit beside the files of `program`.
-  security: ['blackbox/hostile-bodies.', 'blackbox/secrets.'],
-  program: ['blackbox/'],
-  senders: ['intakes/tools/', 'importer/'],
-  replay: ['replay/'],
-  storage: ['raft/', 'log/', 'snapshots/', 'node/', 'daemon/'],
+  security: ['system/blackbox/hostile-bodies.', 'system/blackbox/secrets.'],
+  program: ['system/blackbox/'],
+  senders: ['io/connectors/intakes/tools/', 'io/tools/importer/'],
+  replay: ['io/replay/'],
+  storage: ['raft/', 'log/', 'io/storage/snapshots/', 'io/daemon/node/', 'io/daemon/app/'],
   rest: [''],
 };
 
@@ -67,11 +67,11 @@ export function hasLongForm(file) {
   return false;
 }
 
-/** All test files, as paths from the root of the checkout. Only `npm run test:packages` runs `test/packages`. */
+/** All test files, as paths from the root of the checkout. Only `npm run test:packages` runs `test/system/packages`. */
 export function testFiles() {
   return readdirSync(path.join(root, 'test'), { recursive: true, encoding: 'utf8' })
     .map((name) => `test/${name.replaceAll(path.sep, '/')}`)
-    .filter((file) => file.endsWith('.test.ts') && !isIn(['packages/'], file))
+    .filter((file) => file.endsWith('.test.ts') && !isIn(['system/packages/'], file))
     .toSorted();
 }
 

@@ -1,7 +1,7 @@
 /** Presses buttons in a mock of Slack at a steady rate, and measures how long each reply takes. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SlackMessage, SlackMock } from '../../test/answers/chat/slack-mock.ts';
+import type { SlackMessage, SlackMock } from '../../test/io/daemon/answers/chat/slack-mock.ts';
 import { percentile } from './process.ts';
 
 /** A press without a reply by then counts as lost. */

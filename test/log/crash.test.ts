@@ -4,7 +4,11 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { createSimulatedDisk, type Loss, type SimulatedDisk } from '../simulator/simulated-disk.ts';
+import {
+  createSimulatedDisk,
+  type Loss,
+  type SimulatedDisk,
+} from '../support/simulator/simulated-disk.ts';
 import type { Append } from '../../src/log/append.ts';
 import { FRESH_HARD_STATE, type HardState } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';

@@ -1,7 +1,7 @@
 /** A majority is permanently lost: the log of one node continues as that of another cluster. */
 
 import { expect, test } from 'vitest';
-import { createSimulatedDisk } from '../simulator/simulated-disk.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
 import { entries, entry, hardState, on, open, OWNER, reading } from './world.ts';

@@ -5,7 +5,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createSimulatedDisk } from '../simulator/simulated-disk.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';

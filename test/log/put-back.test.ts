@@ -4,7 +4,7 @@
  */
 
 import { beforeAll, describe, expect, test } from 'vitest';
-import { createSimulatedDisk } from '../simulator/simulated-disk.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { GENESIS } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';

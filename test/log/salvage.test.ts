@@ -11,7 +11,7 @@ import {
   type Loss,
   type SimulatedDisk,
   type SimulatedDiskOptions,
-} from '../simulator/simulated-disk.ts';
+} from '../support/simulator/simulated-disk.ts';
 import { GENESIS, type LogPoint } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog, type OpenLogResult } from '../../src/log/open-log.ts';

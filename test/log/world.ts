@@ -4,7 +4,7 @@
  */
 
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
-import type { SimulatedDiskOptions } from '../simulator/simulated-disk.ts';
+import type { SimulatedDiskOptions } from '../support/simulator/simulated-disk.ts';
 import type {
   Compressor,
   Disk,

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { checkState } from '../invariants/state.ts';
+import { checkState } from '../support/invariants/state.ts';
 import type { Group, Notification, State } from '../../src/projections/state/state.ts';
 import { changedTable, entries, type Table } from '../../src/projections/state/store/table.ts';
 import { Desk } from '../support/scenario.ts';

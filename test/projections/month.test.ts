@@ -13,7 +13,7 @@ import { SeriesExpiry } from '../../src/io/daemon/node/admission/series-expiry.t
 import type { Outcomes } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { checkState } from '../invariants/state.ts';
+import { checkState } from '../support/invariants/state.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';

@@ -12,7 +12,7 @@ import {
   start,
   until,
   type Daemon,
-} from '../blackbox/program.ts';
+} from '../system/blackbox/program.ts';
 import { releasedBuild } from './builds.ts';
 import { push } from './traffic.ts';
 

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import type { TestContext } from 'vitest';
-import { scratch } from '../blackbox/program.ts';
+import { scratch } from '../system/blackbox/program.ts';
 import { buildFromGit, type Release } from './from-git.ts';
 
 export { RELEASES, type Release } from './from-git.ts';

@@ -9,7 +9,7 @@ import {
   together,
   type Daemon,
   type StartOptions,
-} from '../blackbox/program.ts';
+} from '../system/blackbox/program.ts';
 import { lasting } from '../support/ports.ts';
 
 /** A small retention makes segments small and snapshots frequent. */

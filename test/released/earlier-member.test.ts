@@ -1,8 +1,8 @@
 /** What today's commands say to a member that still runs the previous release. */
 
 import { expect, it } from 'vitest';
-import { inProcess } from '../blackbox/in-process.ts';
-import { configFile, scratch, start, until } from '../blackbox/program.ts';
+import { inProcess } from '../system/blackbox/in-process.ts';
+import { configFile, scratch, start, until } from '../system/blackbox/program.ts';
 import { releasedBuild } from './builds.ts';
 
 const FILE = `

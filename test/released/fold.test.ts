@@ -6,8 +6,8 @@ import { expect, it, type TestContext } from 'vitest';
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
-import { FIRST_ACTIONS } from '../simulator/schedule.ts';
-import { simulate } from '../simulator/simulation.ts';
+import { FIRST_ACTIONS } from '../support/simulator/schedule.ts';
+import { simulate } from '../support/simulator/simulation.ts';
 import { decodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
@@ -20,7 +20,7 @@ import {
   type StatePage,
 } from '../../src/projections/state/tables/snapshot-pages.ts';
 import * as edits from '../projections/definitions/histories.ts';
-import { CONFIG } from '../sim/runs.ts';
+import { CONFIG } from '../system/sim/runs.ts';
 import { ruleMonitors } from '../support/rule-groups.ts';
 import { expressionCheck, heartbeat } from '../support/scenario-config.ts';
 import {

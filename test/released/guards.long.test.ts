@@ -9,7 +9,7 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
 import { RULES, type Rule } from '../../src/projections/state/rules.ts';
-import { scratch } from '../blackbox/program.ts';
+import { scratch } from '../system/blackbox/program.ts';
 import { guardedFold, type GuardedFold } from './guarded-fold.ts';
 import {
   LOGS,

@@ -19,7 +19,7 @@ import {
   together,
   until,
   type Daemon,
-} from '../blackbox/program.ts';
+} from '../system/blackbox/program.ts';
 import { releasedBuild } from './builds.ts';
 import { Cluster } from './cluster.ts';
 import { pushBallast } from './traffic.ts';

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { verifyJournal } from '../../src/io/replay/verify/journal.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import { temporaryFolder } from '../cli/recording.ts';
-import * as tools from '../replay/journal/journals.ts';
+import { temporaryFolder } from '../io/cli/recording.ts';
+import * as tools from '../io/replay/journal/journals.ts';
 import { sampled, thorough } from '../support/thorough.ts';
 import { LOGS, pinnedFiles, readLogs } from './pinned-logs.ts';
 

@@ -2,7 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { PROGRAM, until, type Daemon } from '../blackbox/program.ts';
+import { PROGRAM, until, type Daemon } from '../system/blackbox/program.ts';
 import { releasedBuild } from './builds.ts';
 import { Cluster } from './cluster.ts';
 

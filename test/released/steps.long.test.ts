@@ -4,7 +4,14 @@ import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import type { EvaluationAnswer } from '../../src/io/service/api/evaluations.ts';
-import { leaderOf, PROGRAM, Receiver, tocsin, until, type Daemon } from '../blackbox/program.ts';
+import {
+  leaderOf,
+  PROGRAM,
+  Receiver,
+  tocsin,
+  until,
+  type Daemon,
+} from '../system/blackbox/program.ts';
 import { releasedBuild } from './builds.ts';
 import { Cluster } from './cluster.ts';
 

@@ -15,7 +15,7 @@ import {
   start,
   until,
   type Daemon,
-} from '../blackbox/program.ts';
+} from '../system/blackbox/program.ts';
 import { lasting } from '../support/ports.ts';
 
 /** Each group is decided once, so that what is recorded does not depend on timing. */

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import type { Daemon } from '../blackbox/program.ts';
+import type { Daemon } from '../system/blackbox/program.ts';
 import { thorough } from '../support/thorough.ts';
 
 const HOUR_MS = 3_600_000;

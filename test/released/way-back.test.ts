@@ -13,7 +13,7 @@ import {
   together,
   until,
   type Daemon,
-} from '../blackbox/program.ts';
+} from '../system/blackbox/program.ts';
 import { thorough } from '../support/thorough.ts';
 import { releasedBuild, RELEASES, type Release } from './builds.ts';
 import { Cluster } from './cluster.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { command } from '../blackbox/program.ts';
+import { command } from '../system/blackbox/program.ts';
 
 /** The clock of one process: the real one plus an offset in seconds. */
 export class Leaping {

@@ -1,5 +1,5 @@
 /**
- * Answers of a third-party program, recorded in test/recorded, so that a comparison with it is quick
+ * Answers of a third-party program, recorded in test/support/recorded, so that a comparison with it is quick
  * and runs on every machine. The program is asked only what has no recording; the long run asks it
  * everything. `TOCSIN_RECORD=1 npm test -- FILE` records the answers of a test file anew.
  */
@@ -50,7 +50,7 @@ function lookUp<Answer>(
   { context, kept, program }: Omit<Oracle<Answer>, 'ask'>,
 ) {
   const name = path.relative(TESTS, expect.getState().testPath ?? '').replace(/\.test\.ts$/, '');
-  const file = path.join(TESTS, 'recorded', `${name.replaceAll(path.sep, '-')}.tsv`);
+  const file = path.join(TESTS, 'support/recorded', `${name.replaceAll(path.sep, '-')}.tsv`);
   const recording = recordings.get(file) ?? read(file);
   recordings.set(file, recording);
   const prefix = createHash('sha256').update(JSON.stringify([program, context]));

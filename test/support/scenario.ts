@@ -20,7 +20,7 @@ import { keyOf } from '../../src/projections/alerting/notifications/uncertain-de
 import type { Ping } from '../../src/commands/input/heartbeats.ts';
 import { nextCommands, nextWakeAt } from '../../src/projections/decisions/next-commands.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { checkSources } from '../invariants/state.ts';
+import { checkSources } from './invariants/state.ts';
 import { hasRule } from '../../src/projections/state/rules.ts';
 import { messageOfAttempt } from '../../src/projections/alerting/bundles/bundles.ts';
 import { receiptFor } from '../../src/projections/alerting/notifications/notifications.ts';

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { onTestFinished } from 'vitest';
-import { scratch, until } from '../blackbox/program.ts';
+import { scratch, until } from '../system/blackbox/program.ts';
 import { freePort } from './ports.ts';
 
 /** Starts Prometheus with an empty disk, and gives the function that kills it. */

@@ -8,7 +8,7 @@ import { labelValue, type Labels } from '../../../src/commands/labels.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { compileFormula } from '../../../src/projections/sources/conditions/formula.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { checkState } from '../../invariants/state.ts';
+import { checkState } from '../../support/invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { listeningTime } from '../../../src/projections/state/time/gaps.ts';

@@ -8,8 +8,8 @@ import { readableCommands } from '../../../src/projections/decisions/readable-co
 import { hasRule } from '../../../src/projections/state/rules.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
-import { RULES, translated } from '../../intakes/fixtures.ts';
-import * as sent from '../../intakes/kind-bodies.ts';
+import { RULES, translated } from '../../io/connectors/intakes/fixtures.ts';
+import * as sent from '../../io/connectors/intakes/kind-bodies.ts';
 import { edited, Site } from '../reload/site.ts';
 import { BASE, ZABBIX } from './tools.ts';
 

@@ -9,8 +9,13 @@ import { fingerprint } from '../../../src/commands/labels.ts';
 import { translate } from '../../../src/io/connectors/intakes/translate.ts';
 import { intakesOf } from '../../../src/projections/state/config/intakes.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
-import { RULES } from '../../intakes/fixtures.ts';
-import { FORMATS, KNOWN_SENDERS, type Problem, type Sender } from '../../intakes/sender-bodies.ts';
+import { RULES } from '../../io/connectors/intakes/fixtures.ts';
+import {
+  FORMATS,
+  KNOWN_SENDERS,
+  type Problem,
+  type Sender,
+} from '../../io/connectors/intakes/sender-bodies.ts';
 import { thorough } from '../../support/thorough.ts';
 import { edited } from '../reload/site.ts';
 import { BASE, Tools, ZABBIX } from './tools.ts';

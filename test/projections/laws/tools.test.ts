@@ -7,7 +7,7 @@ import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
-import { ask, recorded } from '../../replay/incident.ts';
+import { ask, recorded } from '../../io/replay/incident.ts';
 import type { ReceivedNotification } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 import { DRIVERS } from './drivers.ts';

@@ -17,9 +17,9 @@ import {
 } from '../../../src/projections/sources/conditions/check-census.ts';
 import { configOf as appliedIn } from '../../../src/projections/state/match/routing.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
-import { Captured, temporaryFolder } from '../../cli/recording.ts';
-import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
-import { ask, recorded } from '../../replay/incident.ts';
+import { Captured, temporaryFolder } from '../../io/cli/recording.ts';
+import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
+import { ask, recorded } from '../../io/replay/incident.ts';
 import { longIt } from '../../support/long.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { Desk } from '../../support/scenario.ts';

@@ -8,9 +8,9 @@ import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { relayExpression } from '../../../src/io/config/sharding/series-paths.ts';
 import { versionRefusal } from '../../../src/io/daemon/app/config/versioned-settings.ts';
-import { Captured, temporaryFolder } from '../../cli/recording.ts';
-import { BASE, configOf, problemsOf } from '../../config/reading.ts';
-import { ask, recorded } from '../../replay/incident.ts';
+import { Captured, temporaryFolder } from '../../io/cli/recording.ts';
+import { BASE, configOf, problemsOf } from '../../io/config/reading.ts';
+import { ask, recorded } from '../../io/replay/incident.ts';
 import { Desk } from '../../support/scenario.ts';
 
 const fileWith = (...checks: readonly string[]): string =>

@@ -14,7 +14,7 @@ import { sendLimits } from '../../../src/projections/decisions/next-commands.ts'
 import type { Failure, Notification, State } from '../../../src/projections/state/state.ts';
 import { changedTable, entries } from '../../../src/projections/state/store/table.ts';
 import { changedTimers, type TimerChange } from '../../../src/projections/state/store/timers.ts';
-import { notification } from '../../notify/notifications.ts';
+import { notification } from '../../io/connectors/notify/notifications.ts';
 import { thorough } from '../../support/thorough.ts';
 
 /** Notifications of which some are owed, others in progress or final. */

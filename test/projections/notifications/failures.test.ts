@@ -6,7 +6,7 @@ import { failingChannel } from '../../../src/io/service/queries/alerts/alert-det
 import { deliveries } from '../../../src/projections/alerting/notifications/deliveries.ts';
 import { mayForget } from '../../../src/projections/sources/series/series-forgetting.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
-import { BASE, configOf } from '../../config/reading.ts';
+import { BASE, configOf } from '../../io/config/reading.ts';
 import { config, receiver } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
 

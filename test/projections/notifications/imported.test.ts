@@ -7,7 +7,7 @@ import { labelHash } from '../../../src/projections/alerting/notifications/label
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { labelsObject } from '../../../src/projections/views/views.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { configCommand, pushed } from '../../node/world.ts';
+import { configCommand, pushed } from '../../io/daemon/node/world.ts';
 import { Desk } from '../../support/scenario.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Monitor } from '../../../src/commands/config/config.ts';
 import type { ReplicaStatus } from '../../../src/commands/input/evaluation.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { checkState } from '../../invariants/state.ts';
+import { checkState } from '../../support/invariants/state.ts';
 import { isOver } from '../../../src/projections/alerting/life-cycle/successors.ts';
 import { evaluationCommands } from '../../../src/projections/views/prometheus/changes.ts';
 import { ruleIndexOf } from '../../../src/projections/sources/prometheus/definitions.ts';

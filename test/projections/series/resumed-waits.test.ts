@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { gapsSince, listenedSince } from '../../../src/projections/state/time/gaps.ts';
-import { configOf } from '../../config/reading.ts';
-import { World } from '../../node/world.ts';
+import { configOf } from '../../io/config/reading.ts';
+import { World } from '../../io/daemon/node/world.ts';
 import { span } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 

@@ -8,7 +8,7 @@ import { owns } from '../../../src/projections/state/match/ownership.ts';
 import { rowsOf } from '../../../src/projections/state/store/pages.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
 import { dueTimers } from '../../../src/projections/state/store/timers.ts';
-import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
+import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
 
 // Of a, b and c: a owns h11.x, b owns h2.x and h3.x, c owns h1.x and job2.

@@ -5,7 +5,7 @@ import type { Command } from '../../../src/commands/command.ts';
 import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { rowsOf } from '../../../src/projections/state/store/pages.ts';
-import { BASE, configOf } from '../../config/reading.ts';
+import { BASE, configOf } from '../../io/config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { withoutKeptValues } from '../../../src/projections/state/config/written-stale-after.ts';
-import { BASE } from '../../config/reading.ts';
+import { BASE } from '../../io/config/reading.ts';
 
 const read = (keys: string) =>
   readConfig(`${BASE}checks:\n  - {name: A, above: 1, ${keys}}\n`, { file: 'tocsin.yml' });

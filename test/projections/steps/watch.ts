@@ -9,7 +9,7 @@ import {
   type AnyCheck,
 } from '../../../src/projections/sources/conditions/check-census.ts';
 import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
-import { BASE, configOf } from '../../config/reading.ts';
+import { BASE, configOf } from '../../io/config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
 
 export class Watch {

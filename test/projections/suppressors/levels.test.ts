@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
-import { ask, recorded } from '../../replay/incident.ts';
+import { ask, recorded } from '../../io/replay/incident.ts';
 import { Desk } from '../../support/scenario.ts';
 
 const [FINE, WARNING, CRITICAL, FATAL] = [0, 6, 11, 21];

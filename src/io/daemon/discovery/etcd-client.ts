@@ -2,7 +2,7 @@
  * Creates the client `etcd3`, and replaces two of its parts: the login, and the start of a TLS connection.
  *
  * Neither etcd3 nor gRPC has options for these parts, so this file uses their private members. The types below list
- * those members. test/discovery/security.test.ts fails if an update of either library changes them.
+ * those members. test/io/daemon/discovery/security.test.ts fails if an update of either library changes them.
  */
 
 import type { ConnectionOptions } from 'node:tls';

@@ -1,0 +1,95 @@
+/** The SMS and calls of a person of the API take answers whenever they can arrive, however old the person is. */
+
+import { expect, onTestFinished, test } from 'vitest';
+import { globalIn, readConfig } from '../../../../../src/io/config/read.ts';
+import { startDefinitions } from '../../../../../src/io/daemon/app/config/follow-global.ts';
+import { realClock, realRandom } from '../../../../../src/io/daemon/app/process/system-ports.ts';
+import { interactiveIntegrations } from '../../../../../src/projections/alerting/answers/interactive.ts';
+import { twilioProvider } from '../../http/me/rig.ts';
+import { ANA, BEN, EXTERNAL, PhoneDesk, settled } from './phone-desk.ts';
+import { OUR_NUMBER, type Call } from './twilio-mock.ts';
+
+const OFFICE = 'http://10.0.0.7:9093';
+const [SMS, CALL] = ['ana/twilio[0]', 'ana/twilio[1]'];
+
+/** ana is a person of the API, and ben is a person of the file. Each has an SMS and a call, and both are paged. */
+async function open(keys: object = {}, reducers?: number) {
+  const phone = await PhoneDesk.open('', reducers);
+  const { desk, logger, twilio } = phone;
+  const apply = (externalUrl: string, from = OUR_NUMBER): void => {
+    const source = `global: {${twilioProvider(twilio).replace(OUR_NUMBER, from)}}
+route: {receiver: team, group_wait: 0s}
+receivers: [{name: team}]
+people: [{name: ben, twilio_configs: [{to: '${BEN}'}, {to: '${BEN}', type: call, from: '${OUR_NUMBER}'}]}]`;
+    const read = readConfig(source, { file: 'c.yml', externalUrl });
+    if (!read.ok) throw new Error(JSON.stringify(read.problems));
+    desk.node.fold([{ kind: 'config', ...read.command }]);
+  };
+  apply(OFFICE, 'Tocsin');
+  const channels = [{}, { type: 'call', from: OUR_NUMBER }].map((each) => ({
+    to: ANA,
+    ...each,
+    ...keys,
+  }));
+  const definitions = {
+    'people/ana': { twilio_configs: channels },
+    'escalations/ops': { steps: [{ notify: ['ana'], wait: '1d' }] },
+    'subscriptions/all': { matchers: ['alertname=~".+"'], escalation: 'ops' },
+  };
+  for (const [path, value] of Object.entries(definitions)) {
+    const request = { method: 'PUT', body: JSON.stringify(value) };
+    const { status, text } = await desk.request(`/tocsin/v1/definitions/${path}`, request);
+    if (status !== 201) throw new Error(text);
+  }
+  const file = { globalOf: (source: string) => Promise.resolve(globalIn(source, null)) };
+  const modules = { node: desk.node, logger, clock: realClock, random: realRandom };
+  onTestFinished(startDefinitions(file, false, modules).stop);
+  const answering = (): readonly string[] => [
+    ...interactiveIntegrations(phone.state.config?.command.config ?? { receivers: [] }).keys(),
+  ];
+  /** Waits until the leader has stored the person again, and exactly the channels `wanted` take answers. */
+  const until = (...wanted: readonly string[]) =>
+    settled(() => answering().join() === wanted.join());
+  return { phone, apply, answering, until };
+}
+
+test('the default follows the sender and the external URL, and leaves a person of the file alone', async () => {
+  const { answering, apply, phone, until } = await open();
+  expect(answering()).toEqual([]);
+
+  apply(OFFICE);
+  await until(SMS);
+  apply(EXTERNAL);
+  await until(SMS, CALL);
+  await phone.fire('A');
+
+  const { desk, twilio } = phone;
+  expect(twilio.textsTo(ANA)).toEqual([expect.stringMatching(/Reply \d{6} to acknowledge$/)]);
+  expect(await twilio.press(twilio.calls[0] as Call, '1', desk.url)).toBe('Acknowledged by ana.');
+  apply(OFFICE);
+  await until(SMS);
+});
+
+test('interactive: false stays off', async () => {
+  const { answering, apply, phone } = await open({ interactive: false });
+  apply(EXTERNAL);
+  // Only the new sender shows that the leader has stored the person again.
+  await settled(() => !JSON.stringify(phone.state.config?.command.config).includes('Tocsin\\"'));
+  expect(answering()).toEqual([]);
+});
+
+test('a person whom 0.5.0 has stored takes answers once the upgrade is finalized, and a page under way still arrives', async () => {
+  const { answering, apply, phone, until } = await open({}, 11);
+  apply(EXTERNAL);
+  await settled(() => !JSON.stringify(phone.state.config?.command.config).includes('Tocsin\\"'));
+  expect(answering()).toEqual([]);
+  await phone.desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
+  phone.desk.node.decide(['twilio']);
+
+  phone.desk.node.fold([{ kind: 'reducers', version: 12 }]);
+  await until(SMS, CALL);
+  await phone.notify();
+
+  expect(phone.twilio.calls).toMatchObject([{ twiml: expect.stringContaining('Press 1') }]);
+  expect(phone.twilio.textsTo(ANA)).toHaveLength(1);
+});

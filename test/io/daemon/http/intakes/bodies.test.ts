@@ -1,0 +1,147 @@
+/** An intake reads a body with one clear meaning, however the sender has encoded or wrapped it. */
+
+import { deflateSync, gzipSync } from 'node:zlib';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { KEY } from '../../../connectors/intakes/fixtures.ts';
+import type { Desk } from '../harness.ts';
+import {
+  ENQUEUE,
+  lastRefusal,
+  open,
+  openAlerts,
+  openIds,
+  pagerDutyEvent,
+  WEBHOOK,
+} from './desk.ts';
+
+const FORM = 'application/x-www-form-urlencoded';
+const TITLE = 'Störung: a&b + 90%';
+const FIELDS = { alert_uid: 'shop', title: TITLE };
+const JSON_TEXT = JSON.stringify(FIELDS);
+const FORM_TEXT = new URLSearchParams(FIELDS).toString();
+
+const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
+const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
+const part = (name: string, value: string): string =>
+  `--b0\r\nContent-Type: text/plain\r\nContent-Disposition: form-data; name=${name}\r\n\r\n${value}\r\n`;
+const MULTIPART = `${part('"alert_uid"', 'shop')}${part('title', TITLE)}--b0--\r\n`;
+
+function post(desk: Desk, body: string | Buffer, type = 'application/json', path = WEBHOOK) {
+  const headers = { 'content-type': type };
+  return desk.request(path, { method: 'POST', headers, body: new Uint8Array(Buffer.from(body)) });
+}
+
+const summaries = (desk: Desk) =>
+  openAlerts(desk).map(({ annotations, id }) => [id, annotations['summary']]);
+
+describe('a body', () => {
+  it.each<[string, string | Buffer, string?]>([
+    ['a form', FORM_TEXT, FORM],
+    ['a form that claims to be JSON', FORM_TEXT],
+    ['a form in Latin-1', FORM_TEXT.replace('%C3%B6', '%F6'), FORM],
+    ['a form with few escapes', 'alert_uid=shop&&title=Störung: a%26b %2B 90%\n', FORM],
+    ['a multipart form', MULTIPART, 'multipart/form-data; boundary=b0'],
+    ['JSON that claims to be a form', JSON_TEXT, FORM],
+    ['JSON in a field', `alert=${encodeURIComponent(JSON_TEXT)}`, FORM],
+    ['JSON in one of several fields', `token=1&payload=${encodeURIComponent(JSON_TEXT)}`, FORM],
+    ['unescaped JSON in a field', `payload=${JSON_TEXT}`, FORM],
+    ['JSON in a part', `${part('"payload"', JSON_TEXT)}--b0--`, 'multipart/form-data; boundary=b0'],
+    ['URL-encoded JSON', encodeURIComponent(JSON_TEXT), FORM],
+    ['JSON in a string', JSON.stringify(JSON_TEXT)],
+    ['JSON in two strings', JSON.stringify(JSON.stringify(JSON_TEXT))],
+    ['JSON in a list', `[${JSON_TEXT}]`],
+    ['JSON in single quotes', `'${JSON_TEXT}'`],
+    ['JSON with escaped quotes', JSON_TEXT.replaceAll('"', '\\"')],
+    ['declared Latin-1', latin1(JSON_TEXT), 'application/json; charset=iso-8859-1'],
+    ['undeclared Latin-1', latin1(JSON_TEXT)],
+    ['Latin-1 that claims to be UTF-8', latin1(JSON_TEXT), 'application/json; charset=utf-8'],
+    ['Latin-1 with an unknown charset', latin1(JSON_TEXT), 'text/plain; charset=ansi'],
+    ['UTF-8 that claims to be Latin-1', JSON_TEXT, 'text/plain; charset=ISO-8859-1'],
+    ['UTF-8 with a byte order mark', `\uFEFF${JSON_TEXT}\r\n`],
+    ['UTF-16 with a byte order mark', utf16(`\uFEFF${JSON_TEXT}\r\n`)],
+    ['UTF-16BE', utf16(JSON_TEXT).swap16(), 'application/json; charset=utf-16be'],
+    ['a form in UTF-16', utf16(`\uFEFF${FORM_TEXT}`), FORM],
+  ])('opens its alert if it is %s', async (_, body, type) => {
+    const desk = await open();
+    expect((await post(desk, body, type)).text).toBe('OK');
+    expect(summaries(desk)).toEqual([['shop', TITLE]]);
+    await post(desk, 'alert_uid=shop&state=ok', FORM);
+    expect(openIds(desk)).toEqual([]);
+  });
+
+  it.each<[string | Buffer, string, string?]>([
+    ['a\r\n\tb\\n\\"c\\" \\u00e4', 'a\r\n\tb\n"c" ä'],
+    ['C:\\Windows\\temp\\new is \\"full\\"', 'C:\\Windows\\temp\\new is "full"'],
+    ['C:\\users', 'C:\\users'],
+    ["it\\'s\\ndown", "it's\ndown"],
+    [latin1('5 \x80 \x96 \x93ok\x94'), '5 € – “ok”', 'text/plain; charset="windows-1252"'],
+    [latin1('\xd1\xe1\xee\xe9'), 'Сбой', 'application/json;charset=windows-1251'],
+    [latin1('\x95\x5c'), '表', 'application/json; charset=Shift_JIS'],
+    [Buffer.from('Störung ä').subarray(0, -1), 'Störung \uFFFD'],
+  ])('keeps the text of a template (%#)', async (written, expected, type) => {
+    const desk = await open();
+    const pieces = ['{"title": "t", "message": "', written, '"}'].map((each) => Buffer.from(each));
+    await post(desk, Buffer.concat(pieces), type);
+    expect(openAlerts(desk)[0]?.annotations['description']).toBe(expected);
+  });
+
+  it.each([
+    ['deflate', deflateSync(JSON_TEXT)],
+    ['GZIP', gzipSync(JSON_TEXT)],
+    ['UTF-8', Buffer.from(JSON_TEXT)],
+  ])('is read with the Content-Encoding %s', async (packing, body) => {
+    const desk = await open();
+    const headers = { 'content-encoding': packing };
+    await desk.request(WEBHOOK, { method: 'POST', headers, body: new Uint8Array(body) });
+    expect(summaries(desk)).toEqual([['shop', TITLE]]);
+  });
+
+  it('that is a form with the fields of an alert is not replaced by JSON in a field', async () => {
+    const desk = await open();
+    const json = encodeURIComponent('{"alert_uid": "a", "state": "ok"}');
+    await post(desk, `alert_uid=a&title=Down&payload=${json}&message=${json}`, FORM);
+    const payload = encodeURIComponent('{"summary": "Full"}');
+    const event = `routing_key=${encodeURIComponent(KEY)}&event_action=trigger&dedup_key=b`;
+    await post(desk, `${event}&payload=${payload}`, FORM, ENQUEUE);
+    expect(Object.fromEntries(summaries(desk))).toEqual({ a: 'Down', b: 'Full' });
+  });
+
+  it("that is a form of one field opens an alert at OnCall's URL", async () => {
+    const desk = await open();
+    await post(desk, 'title=Down', FORM, `/integrations/v1/formatted_webhook/${KEY}/`);
+    expect(summaries(desk)).toEqual([['fresh-1', 'Down']]);
+  });
+
+  it.each([
+    ['{"alert_uid": "shop", "title": "a=b&c', FORM],
+    ['{"alert_uid": "shop", "title": "a\nb"', FORM],
+    ['payload={"alert_uid": "shop"', FORM],
+    [`payload=${encodeURIComponent('{"alert_uid": "shop"')}`, FORM],
+    [JSON.stringify('{"alert_uid": "shop"'), FORM],
+    ['{alert_uid: shop, title: Shop is down}', FORM],
+    ['The shop is down', FORM],
+    ['[{"labels": {"alertname": "Down"}}]', FORM],
+    [MULTIPART.slice(0, -12), 'multipart/form-data; boundary=b0'],
+  ])('gets 400 if it is cut off or unclear: %j', async (body, type) => {
+    const desk = await open();
+    expect((await post(desk, body, type)).status).toBe(400);
+    expect([openIds(desk), lastRefusal(desk)]).toEqual([[], expect.stringContaining('JSON')]);
+  });
+
+  it('of PagerDuty is parsed only once if its key is known', async () => {
+    const desk = await open();
+    const body = JSON.stringify(pagerDutyEvent('trigger', 'a'));
+    const parse = vi.spyOn(JSON, 'parse');
+    onTestFinished(() => parse.mockRestore());
+    await post(desk, body, 'application/json', ENQUEUE);
+    expect(parse.mock.calls.filter(([text]) => text === body)).toHaveLength(1);
+    expect(openIds(desk)).toEqual(['a']);
+  });
+
+  it('gets 413 if it has too many fields, or can never fit into memory', async () => {
+    const desk = await open({}, { bodyBytesMax: 500_000 });
+    const answer = await desk.post(WEBHOOK, { alerts: Array(10_000).fill({ status: 'ok' }) });
+    expect([answer.status, lastRefusal(desk)]).toEqual([413, expect.stringContaining('memory')]);
+    expect((await post(desk, 'a=1&'.repeat(2_000), FORM)).text).toContain('over 1024 fields');
+  });
+});

@@ -1,0 +1,46 @@
+/** A server with one intake, and the requests of each vendor's API. */
+
+import type { Intake } from '../../../../../src/commands/input/intakes.ts';
+import type { HttpOptions } from '../../../../../src/io/daemon/http/modules.ts';
+import { entries, get } from '../../../../../src/projections/state/store/table.ts';
+import { intake, KEY, objectOf } from '../../../connectors/intakes/fixtures.ts';
+import { heartbeat } from '../../../../support/scenario-config.ts';
+import { openDesk, type Answer, type Desk } from '../harness.ts';
+
+export const WEBHOOK = `/in/webhook/${KEY}`;
+export const ENQUEUE = '/in/pagerduty/v2/enqueue';
+export const ALERTS = '/in/opsgenie/v2/alerts';
+export const GENIE_KEY = { authorization: `GenieKey ${KEY}` };
+
+export function open(settings: Partial<Intake> = {}, options: Partial<HttpOptions> = {}) {
+  const heartbeats = [heartbeat({ name: 'db_backup' }), heartbeat({ name: 'zabbix' })];
+  return openDesk(options, { intakes: [intake(settings)], heartbeats });
+}
+
+export function genie(desk: Desk, path: string, body?: unknown, method = 'POST'): Promise<Answer> {
+  const text = body === undefined ? null : JSON.stringify(body);
+  return desk.request(path, { method, headers: GENIE_KEY, body: text });
+}
+
+export const pagerDutyEvent = (event_action: string, dedup_key?: unknown) => ({
+  routing_key: KEY,
+  event_action,
+  dedup_key,
+  payload: { summary: 'Disk full', source: 'db1', severity: 'error' },
+});
+
+export function openAlerts({ node }: Desk) {
+  return [...entries(node.view().state.intakeAlerts)].map(([, row]) => ({
+    ...row,
+    labels: objectOf(row.labels),
+    annotations: objectOf(row.annotations),
+  }));
+}
+
+export const openIds = (desk: Desk): string[] =>
+  openAlerts(desk)
+    .map(({ id }) => id)
+    .sort();
+
+export const lastRefusal = ({ node }: Desk): string | undefined =>
+  get(node.view().state.intakes, 'zabbix')?.lastRefusal?.reason;

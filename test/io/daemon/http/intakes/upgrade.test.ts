@@ -1,0 +1,21 @@
+/** A member gives a message its new id only once the upgrade is finalized, and still closes the alerts from before. */
+
+import { expect, it } from 'vitest';
+import { intake } from '../../../connectors/intakes/fixtures.ts';
+import { consoleEvent, type Sent } from '../../../connectors/intakes/kind-bodies.ts';
+import { NOON, openDesk } from '../harness.ts';
+import { openIds, WEBHOOK } from './desk.ts';
+
+it("closes an event of Checkmk's Event Console that was opened under its former id", async () => {
+  const desk = await openDesk({}, { intakes: [intake()] }, 11);
+  const post = (message: Sent) =>
+    desk.request(WEBHOOK, { method: 'POST', body: JSON.stringify(message(NOON).body) });
+  await post(consoleEvent('PROBLEM', 1));
+
+  await desk.node.propose([{ kind: 'reducers', version: 12 }]);
+  await post(consoleEvent('PROBLEM', 2));
+  expect(openIds(desk)).toEqual(['db-1/kernel', 'db-1/kernel/ec-id-2']);
+
+  await post(consoleEvent('RECOVERY', 1));
+  expect(openIds(desk)).toEqual(['db-1/kernel/ec-id-2']);
+});

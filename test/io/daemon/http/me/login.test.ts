@@ -1,0 +1,124 @@
+/** A user of `basic_auth_users` acts as the person who has that user as `login`. */
+
+import { createHash } from 'node:crypto';
+import { hashSync } from 'bcryptjs';
+import { expect, it } from 'vitest';
+import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
+import { PEOPLE, rotation } from '../../../../support/schedules.ts';
+import { receiver } from '../../../../support/scenario-config.ts';
+import { NOON, openDesk } from '../harness.ts';
+
+const HASH = hashSync('secret', 4);
+const CHANNEL = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
+
+const MODEL = {
+  receivers: [receiver('team'), ...PEOPLE.filter(({ name }) => name === 'cy')],
+  schedules: [{ name: 'week', zone: 'UTC', rotations: [{ ...rotation(), people: ['cy'] }] }],
+};
+
+function passwordOf(user: string): string {
+  return `Basic ${btoa(`${user}:secret`)}`;
+}
+
+/** Opens a server with the users `root`, `a.silva` and `shared`, and a token that is also named `a.silva`. */
+async function open(reducers?: number) {
+  const scopes = ['read', 'silence'] as const;
+  const users = new Map([
+    ['root', { hash: HASH, scopes: ['admin'] as const, hasDefaultScopes: true }],
+    ...['a.silva', 'shared'].map((name) => [name, { hash: HASH, scopes }] as const),
+  ] as const);
+  const digest = createHash('sha256').update('token').digest('hex');
+  const tokens = new Map([[digest, { name: 'a.silva', scopes }]]);
+  const desk = await openDesk({ web: { ...OPEN, users, tokens } }, MODEL, reducers);
+  const send = (authorization: string, method: string, path: string, body?: object) =>
+    desk.request(`/tocsin/v1${path}`, {
+      method,
+      headers: { authorization },
+      body: JSON.stringify(body),
+    });
+  const putPerson = (name: string, login: string) =>
+    send(passwordOf('root'), 'PUT', `/definitions/people/${name}`, { ...CHANNEL, login });
+  return { desk, send, putPerson };
+}
+
+it('is the person of a password, and never of a token with the same name', async () => {
+  const { putPerson, send } = await open();
+  await putPerson('ana', 'a.silva');
+
+  const accessOf = async (authorization: string) =>
+    (await send(authorization, 'GET', '/access')).json();
+
+  expect(await accessOf(passwordOf('a.silva'))).toMatchObject({
+    signedIn: { by: 'password', person: 'ana' },
+  });
+  expect(await accessOf(passwordOf('shared'))).not.toHaveProperty('signedIn');
+  expect(await accessOf('Bearer token')).not.toHaveProperty('signedIn');
+});
+
+it('makes the person the author, while other passwords keep the author that they send', async () => {
+  const { putPerson, send } = await open();
+  await putPerson('ana', 'a.silva');
+
+  for (const user of ['a.silva', 'shared'])
+    await send(passwordOf(user), 'POST', '/pages', { to: 'ana', summary: user, author: 'mona' });
+
+  const { text } = await send(passwordOf('root'), 'GET', '/pages');
+  expect(text.match(/"author":"\w+"/g)?.toSorted()).toEqual(['"author":"ana"', '"author":"mona"']);
+});
+
+it.each([
+  [11, 'a.silva'],
+  [10, undefined],
+])(
+  'at version %d, a silence and an override keep their author, beside the user %s',
+  async (version, user) => {
+    const { desk, send } = await open(version);
+    const authorization = passwordOf('a.silva');
+    const [startsAt, endsAt] = [NOON, NOON + 60_000].map((at) => new Date(at).toISOString());
+    const matchers = [{ name: 'a', value: 'b', isRegex: false }];
+    const body = JSON.stringify({ matchers, startsAt, endsAt, createdBy: 'mona', comment: 'why' });
+
+    await desk.request('/api/v2/silences', { method: 'POST', headers: { authorization }, body });
+    await send(authorization, 'POST', '/schedules/week/overrides', {
+      person: 'cy',
+      endsAt,
+      author: 'mona',
+    });
+
+    const beside = user === undefined ? '' : `"user":"${user}",`;
+    expect((await send(authorization, 'GET', '/silences')).text).toContain(
+      `"createdBy":"mona",${beside}"endsAt"`,
+    );
+    expect((await send(authorization, 'GET', '/on-call')).text).toContain(
+      `"author":"mona",${beside}"comment"`,
+    );
+  },
+);
+
+it('refuses a login that another person has', async () => {
+  const { putPerson } = await open();
+  await putPerson('ana', 'a.silva');
+
+  const answer = await putPerson('ben', 'a.silva');
+
+  expect([answer.status, answer.text]).toEqual([400, expect.stringContaining('the same login')]);
+});
+
+it.each([
+  ['root', [expect.stringContaining('the user "root" is an admin')]],
+  ['a.sliva', [expect.stringContaining('has no user "a.sliva"')]],
+  ['a.silva', undefined],
+])('%s gets the warnings %j', async (login, warnings) => {
+  const { putPerson } = await open();
+
+  const answer = (await putPerson('ana', login)).json() as { warnings?: readonly string[] };
+
+  expect(answer.warnings).toEqual(warnings);
+});
+
+it('is refused, and left out of the form, until the upgrade is finalized', async () => {
+  const { putPerson, send } = await open(10);
+
+  expect((await putPerson('ana', 'a.silva')).status).toBe(409);
+  expect((await send(passwordOf('root'), 'GET', '/forms/people')).text).not.toContain('"login"');
+});

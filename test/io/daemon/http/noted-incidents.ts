@@ -1,0 +1,26 @@
+/** Answers the one history query that a request for a note needs, from what an `InstantNode` has folded. */
+
+import type { Work } from '../../../../src/io/daemon/app/history/event-queries.ts';
+import { notedIncidents } from '../../../../src/io/daemon/app/history/noted-incidents.ts';
+import type { HistoryAnswer } from '../../../../src/io/daemon/http/history-port.ts';
+import { encodeBatch } from '../../../../src/log/codec.ts';
+import { ALL, recordingOf } from '../../replay/journal/journals.ts';
+import type { InstantNode } from '../../../support/instant-node.ts';
+
+/** Returns the node's batches as a log. The node has its reducer version from the start, whereas a log must switch to it. */
+export function logOf(node: InstantNode): readonly Uint8Array[] {
+  const { version } = node.view().state.reducers;
+  return node.batches.map(({ at, commands }, i) =>
+    encodeBatch({
+      at,
+      commands: i === 0 ? [{ kind: 'reducers', version }, ...commands] : commands,
+    }),
+  );
+}
+
+export async function askNotedIncidents(node: InstantNode, url: string): Promise<HistoryAnswer> {
+  const asked = { onProgress: () => undefined, present: { appliedAt: node.view().at } };
+  const work = { asked, query: new URL(url, 'http://past').searchParams, range: ALL };
+  const { body, status } = await notedIncidents(recordingOf(logOf(node)), work as unknown as Work);
+  return { ok: true, status, headers: {}, body: body! };
+}

@@ -1,0 +1,276 @@
+/** A person who leaves, and the end of a user's sessions. `projections/definitions/leavers.test.ts` has who is paged. */
+
+import { createHash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import type { LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
+import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
+import { pairingSince } from '../../../../../src/projections/alerting/reload/renames.ts';
+import { runToCompletion } from '../../../../../src/projections/state/store/steps.ts';
+import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
+import { NOON } from '../harness.ts';
+import { Company, day, person, shiftsText, weekly } from './company.ts';
+
+const leave = (company: Company, more: object = {}) =>
+  company.ok<LeaveAnswer>('POST', 'people/ben/leave', { successor: 'dan', ...more });
+
+function signIn({ desk }: Company, id: string, name: string): void {
+  const user = { name, email: name.includes('@') ? name : null, groups: ['sre'] };
+  desk.node.fold([
+    { kind: 'signIn', id, issuer: 'http://127.0.0.1:1', ...user, endsAt: NOON + 1e6 },
+  ]);
+}
+
+const sessionsOf = ({ desk }: Company): readonly string[] =>
+  [...entries(desk.node.view().state.sessions)].map(([id]) => id).sort();
+
+describe('a person who leaves', () => {
+  it('gives their turns and overrides to the successor in one entry, and nobody else moves', async () => {
+    const company = await Company.open();
+    await company.override('filed', ['ben', 'cem'], 2, 4);
+    const [{ index }, before] = [company, company.desk.node.view().state];
+    const answer = await leave(company);
+    const { state } = company.desk.node.view();
+    expect([company.index, [...faultsOfDefinitions(state)]]).toEqual([index + 1, []]);
+    expect(await company.shifts('primary', 28)).toBe('0 ana, 7 dan, 14 cem, 21 ana');
+    expect(await company.shifts('secondary', 28)).toBe('0 dan, 7 cem, 14 ana, 21 dan');
+    expect(await company.shifts('filed')).toBe('0 fay, 2 cem+dan, 4 fay');
+    expect((await company.send('GET', 'definitions/people/ben'))[0]).toBe(404);
+    expect(answer).toMatchObject({ handedOver: { overrides: 1 }, warnings: [] });
+    // The journal and the timeline take their renames from this pairing.
+    const { receivers, schedules } = runToCompletion(
+      pairingSince(state, before.config?.command.config),
+    );
+    expect([...receivers, ...schedules]).toEqual([]);
+  });
+
+  it('is no rename, even if the successor has the same channels', async () => {
+    const company = await Company.open();
+    await company.put('people/dan', person('ben', { email: 'dan@example.com' }));
+    const { config } = company.desk.node.view().state;
+    await leave(company);
+    const pairing = pairingSince(company.desk.node.view().state, config?.command.config);
+    expect([...runToCompletion(pairing).receivers]).toEqual([]);
+  });
+
+  it('leaves an override that has ended as it was', async () => {
+    const company = await Company.open();
+    await company.override('filed', ['ben'], -3, -2);
+    await leave(company);
+    expect(await company.ok('GET', 'on-call?schedule=filed')).toMatchObject({
+      schedules: [{ overrides: [{ people: ['ben'] }] }],
+    });
+  });
+
+  it('is in no step or shared turn twice afterwards, and every turn stays', async () => {
+    const company = await Company.open();
+    await company.put('schedules/shared', weekly(['ben', 'dan'], 'ben', 'dan', 'ana'));
+    await company.put('escalations/all', { steps: [{ notify: ['ben', 'ana', 'dan'] }] });
+    await leave(company);
+    expect(await company.definition('schedules/shared')).toMatchObject(
+      weekly(['dan'], 'dan', 'dan', 'ana'),
+    );
+    expect(await company.definition('escalations/all')).toMatchObject({
+      steps: [{ notify: ['dan', 'ana'] }],
+    });
+  });
+
+  it('leaves their teams, which the successor does not join', async () => {
+    const company = await Company.open();
+    await company.put('teams/search', { people: ['ana', 'ben'] });
+    await company.put('teams/alone', { people: ['ben'] });
+    await company.put('schedules/owned', { ...weekly('ben'), team: 'search' });
+    await leave(company);
+    expect(await company.definition('teams/search')).toMatchObject({ people: ['ana'] });
+    expect(await company.definition('teams/alone')).toMatchObject({ people: [] });
+    expect(await company.definition('schedules/owned')).toMatchObject({
+      ...weekly('dan'),
+      team: 'search',
+    });
+  });
+
+  it('loses their sessions and calendar links, and other people keep theirs', async () => {
+    const company = await Company.open();
+    signIn(company, 'laptop', 'Ben@example.com');
+    signIn(company, 'other', 'ana@example.com');
+    for (const [comment, author, own] of [
+      ['his shifts', 'ana', 'ben'],
+      ['all, by him', 'ben', undefined],
+      ['her shifts', 'ben', 'ana'],
+      ['all, by her', 'ana', undefined],
+    ])
+      await company.ok('POST', 'calendar-links', {
+        schedule: 'primary',
+        person: own,
+        author,
+        comment,
+      });
+    expect((await leave(company)).ended).toEqual({
+      acknowledgements: 0,
+      sessions: 1,
+      calendarLinks: 2,
+    });
+    const links = await company.ok<{ comment: string }[]>('GET', 'calendar-links');
+    expect(links.map(({ comment }) => comment).sort()).toEqual(['all, by her', 'her shifts']);
+    expect(sessionsOf(company)).toEqual(['other']);
+  });
+
+  it('causes a warning that names their silences', async () => {
+    const company = await Company.open();
+    for (const [createdBy, value] of [
+      ['Ben', 'Disk'],
+      ['ana', 'Load'],
+    ]) {
+      const matchers = [{ name: 'alertname', value, isRegex: false }];
+      const times = { startsAt: day(0), endsAt: day(90) };
+      await company.desk.post('/api/v2/silences', { matchers, ...times, createdBy, comment: 'x' });
+    }
+    expect((await leave(company)).warnings).toEqual([
+      expect.stringMatching(
+        /^the silences of "ben" stay.*: \S+ for \{alertname="Disk"\} until \S+ \(/,
+      ),
+    ]);
+  });
+
+  it('gets the same answer in a dry run, which changes nothing', async () => {
+    const company = await Company.open();
+    const { index } = company;
+    const preview = await leave(company, { successor: 'ana', dryRun: true });
+    expect(company.index).toBe(index);
+    expect(shiftsText(preview.schedules[0]?.shifts.slice(0, 3) ?? [])).toBe(
+      '0 ana, 14 cem, 21 ana',
+    );
+    expect(preview.warnings).toEqual([
+      expect.stringMatching(/^"ana" is their own backup, first on 2024-03-05/),
+    ]);
+    expect(await leave(company, { successor: 'ana' })).toEqual(preview);
+  });
+
+  it('causes a warning if the successor is away, also if the leaver was their cover', async () => {
+    const company = await Company.open();
+    const holiday = { startsAt: day(21), endsAt: day(28), cover: 'ben', author: 'ana' };
+    await company.ok('POST', 'people/ana/away', holiday);
+    expect((await leave(company, { successor: 'ana' })).warnings).toContainEqual(
+      expect.stringMatching(
+        /^"ana" is away from 2024-03-26T12:00 until 2024-04-02T12:00 .*no cover is left/,
+      ),
+    );
+  });
+
+  /** Lets ben leave a cluster with single sign-on, in which the user `login` has a password. */
+  async function warningsWithSignIn(company: Company, login: string): Promise<readonly string[]> {
+    const scopes = ['read'] as const;
+    const client = { clientId: 'a', clientSecret: 'b', groupsClaim: 'groups', trustEmail: false };
+    company.desk.use({
+      ...OPEN,
+      tokens: new Map([
+        [createHash('sha256').update('secret').digest('hex'), { name: 'root', scopes: ['admin'] }],
+      ]),
+      users: new Map([[login, { hash: '', scopes }]]),
+      oidc: {
+        issuer: 'http://127.0.0.1:1',
+        ...client,
+        scopes: null,
+        grants: [
+          { by: 'domain', value: 'example.com', scopes },
+          { by: 'group', value: 'sre', scopes },
+          { by: 'group', value: 'sales', scopes },
+          { by: 'email', value: 'ana@example.com', scopes },
+        ],
+      },
+    });
+    const answer = await company.desk.request('/tocsin/v1/people/ben/leave', {
+      method: 'POST',
+      headers: { authorization: 'Bearer secret' },
+      body: '{"successor": "dan"}',
+    });
+    return (answer.json() as LeaveAnswer).warnings;
+  }
+
+  it('causes warnings about sessions and a password, even without an address and a login', async () => {
+    const company = await Company.open();
+    await company.put('people/ben', person('ben', { email: undefined }));
+    signIn(company, 'laptop', 'ben@example.com');
+    expect(await warningsWithSignIn(company, 'ben')).toEqual([
+      expect.stringContaining('the password of the user "ben" still lets "ben" in'),
+      expect.stringMatching(/^"ben" has no email, so .* their sessions.*tocsin session end/),
+    ]);
+  });
+
+  it('causes a warning for each grant and password that still lets them in', async () => {
+    const company = await Company.open();
+    await company.put('people/ben', person('ben', { login: 'bob' }));
+    signIn(company, 'laptop', 'ben@example.com');
+    expect(await warningsWithSignIn(company, 'bob')).toEqual([
+      expect.stringContaining('the password of the user "bob" still lets "ben" in'),
+      expect.stringContaining('the grant for the domain "example.com" in oidc.grants'),
+      expect.stringContaining('the grant for the group "sre" in oidc.grants'),
+    ]);
+  });
+
+  it.each([
+    [
+      'fay',
+      { successor: 'dan' },
+      409,
+      `write the successor's name in the schedule "filed" of the file`,
+    ],
+    ['eve', { successor: 'dan' }, 404, 'unknown person "eve"'],
+    ['ben', {}, 400, 'successor must be a text'],
+    ['ben', { successor: 'ben' }, 400, 'successor is the person who leaves'],
+    ['ben', { successor: 'primary' }, 400, 'successor: unknown person "primary"'],
+    ['ben', { successor: 'dan', dry_run: true }, 400, 'unknown key "dry_run"'],
+    ['ben', { successor: 'dan', dryRun: 'yes' }, 400, 'dryRun must be true or false'],
+  ])('%s with %j is refused', async (name, body, status, text) => {
+    const company = await Company.open();
+    const { index } = company;
+    const answer = await company.send('POST', `people/${name}/leave`, body);
+    expect([...answer, company.index]).toEqual([status, expect.stringContaining(text), index]);
+  });
+
+  it('gets 409 until the upgrade is finalized', async () => {
+    const [status] = await (
+      await Company.open(10)
+    ).send('POST', 'people/ben/leave', { successor: 'dan' });
+    expect(status).toBe(409);
+  });
+});
+
+describe('sessions', () => {
+  it.each([
+    [11, []],
+    [10, ['laptop']],
+  ])('after a plain deletion at reducer version %i are %j', async (reducers, left) => {
+    const company = await Company.open(reducers);
+    signIn(company, 'laptop', 'dan@example.com');
+    await company.ok('DELETE', 'definitions/people/dan');
+    expect(sessionsOf(company)).toEqual(left);
+  });
+
+  it('outlast the rename of their person', async () => {
+    const company = await Company.open();
+    signIn(company, 'laptop', 'dan@example.com');
+    await company.ok('POST', 'definitions/people/dan/rename', { name: 'daniel' });
+    expect(sessionsOf(company)).toEqual(['laptop']);
+  });
+
+  it.each(['Ana@example.com', 'ana@example.com', 'ana'])(
+    'of one user end by the name %s',
+    async (name) => {
+      const company = await Company.open();
+      signIn(company, 'laptop', 'Ana@example.com');
+      signIn(company, 'phone', 'Ana@example.com');
+      signIn(company, 'guest', 'ida (42)');
+      expect(await company.ok('GET', 'sessions')).toMatchObject([
+        { user: 'Ana@example.com', person: 'ana', sessions: 2 },
+        { user: 'ida (42)', person: null, sessions: 1 },
+      ]);
+      expect(await company.ok('DELETE', `sessions/${name}`)).toEqual({ ended: 2, warnings: [] });
+      expect(sessionsOf(company)).toEqual(['guest']);
+      expect(await company.ok('GET', 'audit?limit=1')).toMatchObject({
+        events: [{ action: 'endSessions', subject: 'Ana@example.com' }],
+      });
+      expect((await company.send('DELETE', `sessions/${name}`))[0]).toBe(404);
+    },
+  );
+});

@@ -1,0 +1,127 @@
+/** The files of the web interface: what a browser loads first, its size, and its permissions. */
+
+import { readdirSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { openDesk, type Desk } from './harness.ts';
+
+/** Bytes of gzip that a first visit may cost. */
+const FIRST_LOAD_MAX = 45_000;
+const CHART_MAX = 25_000;
+
+/** What a document loads by itself, as paths from `/`. */
+async function loadedBy(desk: Desk, document: string): Promise<readonly string[]> {
+  const { text } = await desk.get(document);
+  const found = [...text.matchAll(/<(?:script|link)\b[^>]*(?:src|href)="([^"]+)"/g)];
+  return found.map(([, address = '']) => new URL(address, `${desk.url}${document}`).pathname);
+}
+
+describe('the web interface', () => {
+  it('is the same application at / and at /ui/, below any prefix', async () => {
+    const desk = await openDesk({ prefix: '/alerting' });
+    const files = await loadedBy(desk, '/alerting/');
+    expect(files.length).toBeGreaterThan(2);
+    expect(await loadedBy(desk, '/alerting/ui/')).toEqual(files);
+    for (const file of files) {
+      expect(file).toMatch(/^\/alerting\/ui\/assets\/[\w.-]+$/);
+      expect((await desk.get(file)).status).toBe(200);
+    }
+    expect((await desk.get('/alerting/ui/')).text).toContain('href="../status"');
+    expect((await desk.get('/alerting/')).text).toContain('href="./status"');
+  });
+
+  it('runs only its own files, and sends no request to another server', async () => {
+    const desk = await openDesk();
+    const { text, headers } = await desk.get('/');
+    expect(headers.get('content-security-policy')).toContain("script-src 'self';");
+    expect(headers.get('content-security-policy')).toContain("connect-src 'self';");
+    expect(text).not.toMatch(/<script(?![^>]*\bsrc=)/);
+    expect(text).not.toMatch(/\sstyle=|\son\w+=|https?:/);
+  });
+
+  it('is loaded once: file names change with their content, and the document is revalidated', async () => {
+    const desk = await openDesk();
+    const [file = ''] = await loadedBy(desk, '/');
+    expect((await desk.get(file)).headers.get('cache-control')).toContain('immutable');
+    const { headers } = await desk.get('/');
+    expect(headers.get('cache-control')).toBe('no-cache');
+    const again = { headers: { 'If-None-Match': headers.get('etag') ?? '' } };
+    expect((await desk.request('/', again)).status).toBe(304);
+    expect((await desk.get('/ui/assets/index-gone.js')).status).toBe(404);
+  });
+
+  it(`costs a first visit at most ${FIRST_LOAD_MAX} bytes`, async () => {
+    const desk = await openDesk();
+    const files = ['/', ...(await loadedBy(desk, '/'))];
+    // The view that is shown first is loaded by the shared script.
+    const script = (await desk.get(files.find((file) => /shared-.*\.js$/.test(file)) ?? '')).text;
+    const views = new Set(script.match(/alerts-[\w-]+\.(?:js|css)/g));
+    expect(views.size).toBe(2);
+    let bytes = 0;
+    // What the view imports is loaded with it.
+    for (const name of [...views].filter((each) => each.endsWith('.js'))) {
+      const { text } = await desk.get(`/ui/assets/${name}`);
+      for (const [, other = ''] of text.matchAll(/from\s*["`']\.\/([\w-]+\.js)["`']/g))
+        views.add(other);
+    }
+    for (const file of new Set([...files, ...[...views].map((name) => `/ui/assets/${name}`)])) {
+      bytes += gzipSync((await desk.get(file)).text).length;
+    }
+    expect(bytes).toBeLessThanOrEqual(FIRST_LOAD_MAX);
+  });
+
+  it(`costs at most ${CHART_MAX} bytes more with a chart`, async () => {
+    const desk = await openDesk();
+    const names = readdirSync(new URL('../../../../dist/ui/assets', import.meta.url));
+    const chart = names.flatMap((name) => /^plot-.*\.(?:js|css)(?=\.gz$|$)/.exec(name) ?? []);
+    expect(chart).toHaveLength(2);
+    let bytes = 0;
+    for (const name of chart) bytes += gzipSync((await desk.get(`/ui/assets/${name}`)).text).length;
+    expect(bytes).toBeLessThanOrEqual(CHART_MAX);
+  });
+
+  it('has the manual below any prefix, with pictures, and revalidates its files', async () => {
+    const desk = await openDesk({ prefix: '/alerting' });
+    const page = '/alerting/ui/manual/page-on-call.json';
+    const { headers, text } = await desk.get(page);
+    expect(JSON.parse(text)).toMatchObject({ title: 'On-call' });
+    const again = { headers: { 'If-None-Match': headers.get('etag') ?? '' } };
+    expect((await desk.request(page, again)).status).toBe(304);
+    const plain = await fetch(desk.url + page, { headers: { 'Accept-Encoding': 'identity' } });
+    expect(await plain.text()).toBe(text);
+    const picture = await desk.get('/alerting/ui/manual/phone.png');
+    expect(picture.headers.get('content-type')).toBe('image/png');
+  });
+
+  it('serves no other file as a part of the manual', async () => {
+    const desk = await openDesk();
+    const names = [
+      'page-gone.json',
+      '..%2findex.html',
+      '..%2fmanual%2fcontents.json',
+      'a%00.png',
+      '..%2fimg%2fphone.png',
+    ];
+    for (const name of [...names, `${'a'.repeat(300)}.png`]) {
+      expect([name, (await desk.get(`/ui/manual/${name}`)).status]).toEqual([name, 404]);
+    }
+  });
+
+  it('is sent compressed to clients that accept it', async () => {
+    const desk = await openDesk();
+    const script = (await loadedBy(desk, '/')).find((file) => file.includes('shared-')) ?? '';
+    const plain = await fetch(desk.url + script, { headers: { 'Accept-Encoding': 'identity' } });
+    expect(plain.headers.get('content-encoding')).toBeNull();
+    const text = await plain.text();
+    for (const [accepted, encoding] of [
+      ['gzip, deflate', 'gzip'],
+      ['gzip, deflate, br', 'br'],
+      ['gzip, br;q=0', 'gzip'],
+    ] as const) {
+      const answer = await fetch(desk.url + script, { headers: { 'Accept-Encoding': accepted } });
+      expect(answer.headers.get('content-encoding')).toBe(encoding);
+      // The client unpacks it.
+      expect(await answer.text()).toBe(text);
+    }
+  });
+});

@@ -1,0 +1,277 @@
+/** `tocsin export`: one incident as a data directory that every tool reads. */
+
+import { readdir, readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { exportTo } from '../../../src/io/cli/history/export.ts';
+import { replay } from '../../../src/io/cli/history/replay.ts';
+import { report } from '../../../src/io/cli/history/report.ts';
+import { explainCommand } from '../../../src/io/cli/history/explain.ts';
+import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
+import { configCommand } from '../../../src/io/cli/history/config.ts';
+import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
+import { verifyCommand } from '../../../src/io/cli/history/verify.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
+import { INTEGRATIONS } from '../../../src/io/connectors/notify/registry.ts';
+import { revisionsOf } from '../../../src/io/replay/reader/revisions.ts';
+import { openRecording, recordedState } from '../../../src/io/replay/recording/recording.ts';
+import { PageHashes } from '../../../src/io/storage/snapshots/root.ts';
+import type { WrittenRange } from '../../../src/io/replay/recording/written-range.ts';
+import { Captured, flipByte, record, temporaryFolder } from '../cli/recording.ts';
+import { Desk } from '../../support/scenario.ts';
+import { check, config, inhibit, interval, route } from '../../support/scenario-config.ts';
+import { stagedIncident } from '../../support/staged-incident.ts';
+
+const INCIDENT = stagedIncident();
+const at = (clock: string) => ({ kind: 'time', at: Date.parse(`2026-01-05T${clock}Z`) }) as const;
+const RANGE = { from: at('03:10:00'), to: at('03:40:00') };
+const EVERYTHING = { from: null, to: null };
+
+async function stored(sketch: { readonly segmentBytesMax?: number } = {}): Promise<string> {
+  const folder = await temporaryFolder();
+  await record(folder, { batches: INCIDENT.log, snapshotsAt: [30, 200, 400], ...sketch });
+  return folder;
+}
+
+async function exported(
+  directory: string,
+  range: WrittenRange = RANGE,
+  keptLabels: readonly string[] | null = null,
+) {
+  const out = path.join(await temporaryFolder(), 'incident');
+  const [stdout, stderr] = [new Captured(), new Captured()];
+  const code = await exportTo({ directory, range, out, keptLabels }, { stdout, stderr });
+  return { out, code, talk: stderr.text };
+}
+
+async function replayed(directory: string, range: Partial<typeof RANGE> = {}) {
+  const [stdout, stderr] = [new Captured(), new Captured()];
+  const args = { ...EVERYTHING, ...range, alert: null, format: 'jsonl', color: false } as const;
+  const code = await replay({ directory, ...args }, { stdout, stderr });
+  return { code, events: stdout.lines.slice(0, -1), talk: stderr.text };
+}
+
+async function reported(directory: string, range: Partial<typeof RANGE> = {}): Promise<string> {
+  const [stdout, stderr] = [new Captured(), new Captured()];
+  await report({ directory, range: { ...EVERYTHING, ...range } }, { stdout, stderr });
+  return stdout.text;
+}
+
+describe('tocsin export', () => {
+  it('writes a range that is replayed, proven and reported as the directory of the node', async () => {
+    const node = await stored();
+    const { code, out } = await exported(node);
+    expect(code).toBe(0);
+    const whole = await replayed(node, RANGE);
+    const part = await replayed(out);
+    expect(part.code).toBe(0);
+    expect(part.events).toEqual(whole.events);
+    expect(part.talk).toContain(`note: ${out} is an export of entries `);
+    expect(part.talk).toMatch(/[2-9] of [2-9] root hashes match/);
+    expect(await reported(out)).toBe(await reported(node, RANGE));
+  });
+
+  it('each tool says that it is redacted', async () => {
+    const { out } = await exported(await stored(), RANGE, []);
+    for (const [commandOf, ...args] of [
+      [explainCommand, out, 'HighCpu'],
+      [noiseCommand, out],
+      [configCommand, 'log', out],
+      [snapshotCommand, 'ls', out],
+      [verifyCommand, out],
+    ] as const) {
+      const [stdout, stderr] = [new Captured(), new Captured()];
+      await commandOf({ stdout, stderr, finish: () => undefined }).parseAsync(args, {
+        from: 'user',
+      });
+      const [note, ...others] = stderr.lines.filter((line) => line.includes('is an export'));
+      expect(note).toMatch(
+        /^note: .* labels, names and texts are replaced, and the hashes are computed/,
+      );
+      expect(others).toEqual([]);
+    }
+  });
+
+  it('is one record with the node, by the hash chain', async () => {
+    const node = await stored();
+    const { out } = await exported(node);
+    const [stdout, stderr] = [new Captured(), new Captured()];
+    let exit = -1;
+    const command = verifyCommand({ stdout, stderr, finish: (code) => (exit = code) });
+    await command.exitOverride().parseAsync([node, out], { from: 'user' });
+    expect(stdout.text).toContain('2 directories, one record: entries ');
+    expect(exit).toBe(0);
+  });
+
+  it('writes nothing where entries are missing, and all where another member has them', async () => {
+    const [damaged, whole] = [await stored({ segmentBytesMax: 20_000 }), await stored()];
+    for (let segment = 2; segment < 5; segment++)
+      await flipByte(path.join(damaged, 'log'), segment);
+    const failed = await exported(damaged, EVERYTHING);
+    expect(failed).toMatchObject({ code: 3 });
+    expect(failed.talk).toContain('name the directories of other members');
+    expect(await readdir(path.dirname(failed.out))).toEqual([]);
+    const { code, talk } = await exported(`${damaged},${whole}`, EVERYTHING);
+    expect(talk).toContain('healed: ');
+    expect(code).toBe(0);
+  });
+
+  it('does not touch a folder that holds something', async () => {
+    const node = await stored();
+    const [stdout, stderr] = [new Captured(), new Captured()];
+    const code = await exportTo(
+      { directory: node, range: RANGE, out: node, keptLabels: null },
+      { stdout, stderr },
+    );
+    expect(code).toBe(1);
+    expect(stderr.text).toContain('is not empty');
+  });
+});
+
+describe('tocsin export --redact', () => {
+  it('shows the same incident with other names', async () => {
+    const node = await stored();
+    const { code, out, talk } = await exported(node, RANGE, ['alertname']);
+    expect(talk).toContain('with the state before them');
+    expect(code).toBe(0);
+    const [was, is] = [await replayed(node, RANGE), await replayed(out)];
+    expect(is.code).toBe(0);
+    expect(is.talk).toContain('labels, names and texts are replaced');
+    expect(is.talk).toContain('1 of 1 root hashes match');
+    const kinds = (events: readonly string[]): readonly string[] =>
+      events.map((event) => {
+        const { at, index, what } = JSON.parse(event) as Readonly<Record<string, unknown>>;
+        return `${String(index)} ${String(at)} ${String(what)}`;
+      });
+    expect(kinds(is.events).toSorted()).toEqual(kinds(was.events).toSorted());
+    const text = await reported(out);
+    expect(text).toContain('HighCpu ×11');
+    expect(text).not.toMatch(/web-07|rack12|ops-chat|\bben\b|fra\b/);
+  });
+
+  // Late in the log, the state also has failed attempts, and alerts that a silence has withheld.
+  it.each([8, hostile().log.length - 3])(
+    'leaves no trace of a secret, in the state at entry %i or after it',
+    async (index) => {
+      const node = await temporaryFolder();
+      await record(node, { batches: hostile().log, snapshotsAt: [index] });
+      const { code, out, talk } = await exported(
+        node,
+        { from: { kind: 'index', index: index + 1 }, to: null },
+        [],
+      );
+      expect(talk).not.toContain('error');
+      expect(code).toBe(0);
+      const texts = await everythingIn(out);
+      expect(texts.length).toBeGreaterThan(5);
+      for (const text of texts) expect(text.toLowerCase()).not.toContain(SECRET);
+      // The same in the directory of the node, or the search proves nothing.
+      expect(
+        (await everythingIn(node)).filter((text) => text.includes(SECRET)).length,
+      ).toBeGreaterThan(10);
+    },
+  );
+
+  it('has a configuration that is valid and routes as before', async () => {
+    const node = await temporaryFolder();
+    await record(node, { batches: hostile().log });
+    const { out } = await exported(node, EVERYTHING, []);
+    const opened = await openRecording(out);
+    if (!opened.ok) throw new Error(opened.message);
+    for await (const { file } of revisionsOf(opened.recording, { damages: [] })) {
+      expect(readConfig(file.command.source, { file: 'x' })).toMatchObject({ ok: true });
+    }
+    await opened.recording.close();
+    const [was, is] = [await reported(node), await reported(out)];
+    const figures = (text: string) => /<dl.*<\/dl>/.exec(text)?.[0];
+    expect(figures(is)).toBe(figures(was));
+  });
+});
+
+const SECRET = 'hunter2';
+
+/** A secret in every field that takes a text, of every integration, command and row. */
+function hostile(): Desk {
+  const settings = JSON.stringify({ url: `http://${SECRET}`, [SECRET]: { token: [SECRET] } });
+  const receivers = INTEGRATIONS.map(({ schema: { type } }) => ({
+    name: `${type}-${SECRET}`,
+    integrations: [{ type, position: 0, sendResolved: true, settings }],
+  }));
+  const names = receivers.map(({ name }) => name);
+  const model = config({
+    receivers,
+    route: route({
+      to: names[0] ?? '',
+      by: ['alertname', 'host'],
+      wait: '1s',
+      routes: [
+        route({
+          to: `slack-${SECRET}`,
+          when: [`host=~"${SECRET}-[ab]|x.*"`],
+          continue: true,
+          wait: '1s',
+        }),
+        route({
+          to: `email-${SECRET}`,
+          when: [`host!~"${SECRET}-a"`, 'alertname=~".+"'],
+          mute: [SECRET],
+        }),
+      ],
+    }),
+    checks: [
+      check({ name: SECRET, series: `servers.{${SECRET},x}-*.cpu`, annotations: { a: SECRET } }),
+      check({ name: 'Tagged', series: `load;dc=${SECRET}*`, labels: { team: SECRET } }),
+    ],
+    inhibitRules: [inhibit(`host=~"${SECRET}.*"`, 'alertname=Calm', 'dc')],
+    timeIntervals: [interval(SECRET, { times: [[0, 5]], weekdays: [[1, 5]] })],
+    monitors: [{ name: SECRET, type: 'http', intervalMs: 1_000, timeoutMs: 500, settings }],
+  });
+  const integrationTypes = INTEGRATIONS.map(({ schema }) => schema.type);
+  const desk = new Desk({ config: null, integrationTypes });
+  const actor = { kind: 'user', name: SECRET } as const;
+  const templates = [{ name: `${SECRET}.tmpl`, text: SECRET }];
+  const said = {
+    origin: `/${SECRET}.yml`,
+    source: `# ${SECRET}`,
+    externalUrl: `http://${SECRET}`,
+    templates,
+    actor,
+  };
+  desk.append({ kind: 'config', ...said, config: model }).leads(`node-${SECRET}`);
+  const times = { startsAt: desk.now, endsAt: desk.now + 600_000 };
+  const about = { createdBy: SECRET, comment: SECRET, annotations: [SECRET, SECRET], actor };
+  const matchers = [{ name: 'host', op: '=~', value: `${SECRET}-b.*` }] as const;
+  for (let round = 0; round < 2; round++) {
+    desk.answers(`slack-${SECRET}/slack[0]`, 500, { receipt: { ts: SECRET } });
+    for (const host of ['a', 'b', 'c']) {
+      const labels = { alertname: 'Pushed', host: `${SECRET}-${host}`, dc: SECRET };
+      desk.push({ ...labels, round: `${SECRET}${round}` }, { annotations: { summary: SECRET } });
+    }
+    desk.push({ alertname: 'Calm', host: 'x1', dc: SECRET });
+    desk.readings({ [`servers.${SECRET}-${round}.cpu`]: 99, [`load;dc=${SECRET}-1`]: 95 + round });
+    desk.at(`${round * 3 + 2}:00`);
+    const id = `2a6e1f00-7b1c-4c55-9d0e-5a3c1f8e2b1${round}`;
+    desk.append({ kind: 'silence', id: '', freshId: id, matchers, ...times, ...about });
+    desk.append({ kind: 'admin', action: 'backup', subject: SECRET, detail: SECRET, actor });
+  }
+  return desk.at('9:00');
+}
+
+/** What a directory holds, as texts: every entry, every page of every snapshot, and the files as they are. */
+async function everythingIn(directory: string): Promise<readonly string[]> {
+  const opened = await openRecording(directory);
+  if (!opened.ok) throw new Error(opened.message);
+  const { recording } = opened;
+  const texts: string[] = [];
+  for await (const item of recording.read({})) {
+    if (item.kind === 'entry') texts.push(Buffer.from(item.entry.data).toString('latin1'));
+  }
+  for (const manifest of recording.manifests) {
+    texts.push(JSON.stringify(await recordedState(recording, manifest, new PageHashes())));
+  }
+  await recording.close();
+  for (const file of await readdir(directory, { recursive: true, withFileTypes: true })) {
+    if (file.isFile()) texts.push(await readFile(path.join(file.parentPath, file.name), 'latin1'));
+  }
+  return texts;
+}

@@ -1,0 +1,106 @@
+/** A recorded incident for what-ifs: its configuration has a text, like that of a node. */
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { Command } from 'commander';
+import type { Config } from '../../../src/commands/config/config.ts';
+import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
+import { createSimulatedDisk } from '../../support/simulator/simulated-disk.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { Captured, record, temporaryFolder } from '../cli/recording.ts';
+import { Desk } from '../../support/scenario.ts';
+
+export const FILE = `
+route:
+  receiver: chat
+  group_by: [alertname]
+  group_wait: 5s
+  group_interval: 1m
+  repeat_interval: 1h
+  routes:
+    - {matchers: ['team="web"'], receiver: web-pager}
+receivers:
+  - {name: chat, webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]}
+  - {name: web-pager, webhook_configs: [{url: 'http://127.0.0.1:1/web'}]}
+inhibit_rules:
+  - {source_matchers: ['alertname="DatacenterDown"'], target_matchers: ['alertname="InstanceDown"']}
+checks:
+  - {name: HighCpu, series: 'servers.*.cpu', above: 90, for: 10s, labels: {team: web}}
+`;
+
+export function configOf(source: string): Config {
+  const read = readConfig(source, { file: 'tocsin.yml' });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  return read.command.config;
+}
+
+/** A desk whose log has the text of its configuration, as that of a node has. */
+export function deskWith(source = FILE, reducers = REDUCERS_MAX): Desk {
+  const desk = new Desk({ config: null, reducers });
+  return desk.append({
+    kind: 'config',
+    origin: 'tocsin.yml',
+    source,
+    externalUrl: null,
+    config: configOf(source),
+  });
+}
+
+/**
+ * Two machines are busy, one of them for eight seconds only; a datacenter is down, and there is a
+ * silence.
+ */
+export function incident(until = '12:00'): Desk {
+  const desk = deskWith();
+  desk.at('1:00').readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 95 });
+  desk.at('1:12').readings({ 'servers.b.cpu': 20 });
+  desk.at('2:00').silence('s-1', ['alertname="InstanceDown"'], { until: '10:00' });
+  desk.at('2:10').push({ alertname: 'InstanceDown', host: 'x' });
+  desk.at('5:00').readings({ 'servers.a.cpu': 20 });
+  return desk.at(until);
+}
+
+/** Writes the log of a desk; without what the retention cut before an entry, if that is given. */
+export async function recorded(
+  desk: Desk,
+  snapshotsAt: readonly number[] = [],
+  cutBefore: number | null = null,
+): Promise<string> {
+  const folder = path.join(await temporaryFolder(), 'data');
+  mkdirSync(path.join(folder, 'log'), { recursive: true });
+  // A real disk would be synced for each entry.
+  const logDisk = createSimulatedDisk();
+  const log = await record(folder, {
+    batches: desk.log,
+    snapshotsAt,
+    segmentBytesMax: 1_000,
+    logDisk,
+  });
+  if (cutBefore !== null) await log.prune(cutBefore);
+  // The log writes its mark without waiting for it.
+  await setImmediate();
+  for (const [name, bytes] of logDisk.files()) writeFileSync(path.join(folder, 'log', name), bytes);
+  return folder;
+}
+
+/** Runs a command that reads a recording, and returns its output, with short times and columns. */
+export async function ask(
+  commandOf: (io: CommandIo) => Command,
+  ...flags: readonly string[]
+): Promise<{
+  readonly code: number;
+  readonly lines: readonly string[];
+  readonly text: string;
+  readonly talk: string;
+}> {
+  const [stdout, stderr] = [new Captured(), new Captured()];
+  let code = -1;
+  const io = { stdout, stderr, finish: (given: number) => void (code = given) };
+  await commandOf(io).exitOverride().parseAsync(flags, { from: 'user' });
+  const lines = stdout.lines.map((line) =>
+    line.replace(/ {2,}/g, ' | ').replaceAll(/2026-01-05T00:|\.000Z/g, ''),
+  );
+  return { code, lines, text: stdout.text, talk: stderr.text };
+}

@@ -1,0 +1,357 @@
+/** Notes on past incidents, and their withdrawal: through the API and the command line, and as the history shows them. */
+
+import { createHash } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { isAuthorOf } from '../../../../src/io/service/actions/may-act.ts';
+import { alertCommand } from '../../../../src/io/cli/client/alert.ts';
+import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
+import { parseSearchTerms } from '../../../../src/io/replay/incidents/search-terms.ts';
+import { searchIncidents } from '../../../../src/io/replay/incidents/search.ts';
+import { closedCopy, decodeHead, listJournal } from '../../../../src/io/replay/journal/files.ts';
+import type { Range } from '../../../../src/io/replay/recording/point.ts';
+import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
+import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/desk.ts';
+import { ask } from '../incident.ts';
+import {
+  ALL,
+  recordingOf,
+  reportIn,
+  storiesIn,
+  timelineIn,
+  writeJournal,
+} from '../journal/journals.ts';
+import { NOON, openDesk, type Desk } from '../../daemon/http/harness.ts';
+import { logOf } from '../../daemon/http/noted-incidents.ts';
+
+const [NOTES, WITHDRAW] = ['/tocsin/v1/alerts/notes', '/tocsin/v1/alerts/notes/withdraw'];
+const DAY = 1_440 * MINUTE;
+const A = { alertname: 'A' };
+const CAUSE = { alerts: [fingerprintOf(A)], author: 'ana', text: 'the backup' };
+const iso = (at: number): string => new Date(at).toISOString();
+/** The first minutes of the first incident. */
+const EARLY: Range = {
+  from: { kind: 'time', at: NOON },
+  to: { kind: 'time', at: NOON + 2 * MINUTE },
+};
+
+function wait(desk: Desk, ms: number): void {
+  desk.clock.advance(ms);
+  desk.node.decide();
+}
+
+async function push(desk: Desk, labels: object, lastsMs = 100 * DAY): Promise<void> {
+  await desk.post('/api/v2/alerts', [{ labels, endsAt: iso(desk.clock.now() + lastsMs) }]);
+  desk.node.decide();
+}
+
+/** Lets the alerts fire for five minutes, and then waits until the state has forgotten them. */
+async function incident(
+  desk: Desk,
+  all: readonly object[] = [A],
+  meanwhile?: () => Promise<unknown>,
+): Promise<void> {
+  for (const labels of all) await push(desk, labels);
+  wait(desk, MINUTE);
+  await meanwhile?.();
+  wait(desk, 4 * MINUTE);
+  for (const labels of all) await push(desk, labels, 0);
+  for (const ms of [10 * MINUTE, 60 * MINUTE, 3 * DAY - 75 * MINUTE]) wait(desk, ms);
+}
+
+const quietDesk = (reducers = REDUCERS_MAX) =>
+  openDesk({}, { receivers: [{ name: 'team', integrations: [] }] }, reducers);
+
+async function notesIn(recording: Recording, range: Range, query = ''): Promise<readonly string[]> {
+  const terms = parseSearchTerms(new URLSearchParams(query));
+  if (!terms.ok) throw new Error(terms.message);
+  const { found } = await searchIncidents(recording, terms.value, {
+    range,
+    onProgress: () => undefined,
+  });
+  return found.incidents.map(({ notes }) => notes.map(({ text }) => text).join());
+}
+
+/** Returns the notes of each incident, newest first. The journal and the log must agree on them. */
+async function notesOf(desk: Desk, range = ALL, query = ''): Promise<readonly string[]> {
+  const notes = await notesIn(await journalOf(desk), range, query);
+  expect(await notesIn(recordingOf(logOf(desk.node)), range, query)).toEqual(notes);
+  return notes;
+}
+
+async function journalOf(desk: Desk, isLeftOpen = false): Promise<Recording> {
+  const [folder, log] = [await temporaryFolder(), logOf(desk.node)];
+  await writeJournal(folder, log, { isLeftOpen });
+  return recordingOf(log, [folder]);
+}
+
+/** Returns whether `explain` and `report` show the text. */
+async function isTold(desk: Desk, range: Range, text = CAUSE.text): Promise<readonly boolean[]> {
+  const recording = await journalOf(desk);
+  const answers = [await storiesIn(recording, range), await reportIn(recording, range)];
+  return answers.map((each) => JSON.stringify(each).includes(text));
+}
+
+it('adds a note to the newest incident once, and shows it for a range that ends before the note', async () => {
+  const desk = await quietDesk();
+  await incident(desk);
+  await incident(desk);
+  wait(desk, 20 * DAY);
+
+  const answer = await desk.post(NOTES, CAUSE);
+  await desk.post(NOTES, CAUSE);
+
+  const startedAt = NOON + 3 * DAY;
+  expect(answer.json()).toEqual({
+    noted: CAUSE.alerts,
+    incidents: [{ fingerprint: CAUSE.alerts[0], startedAt: iso(startedAt) }],
+  });
+  expect(await notesOf(desk)).toEqual(['the backup', '']);
+  const during: Range = {
+    from: { kind: 'time', at: startedAt + MINUTE },
+    to: { kind: 'time', at: startedAt + 2 * MINUTE },
+  };
+  expect(await notesOf(desk, during, 'text=backup&person=ana')).toEqual(['the backup']);
+  expect(await isTold(desk, during)).toEqual([true, true]);
+  expect(await isTold(desk, EARLY)).toEqual([false, false]);
+});
+
+it('moves a note from the firing alert to its earlier incident', async () => {
+  const desk = await quietDesk();
+  await incident(desk);
+  await push(desk, A);
+  await desk.post(NOTES, CAUSE);
+  wait(desk, MINUTE);
+
+  await desk.post(NOTES, { ...CAUSE, incident: iso(NOON + 30_000) });
+  wait(desk, MINUTE);
+  await desk.post(WITHDRAW, CAUSE);
+
+  expect(await notesOf(desk)).toEqual(['', 'the backup']);
+  expect((await desk.get('/tocsin/v1/alerts/details')).text).not.toContain(CAUSE.text);
+  await desk.post(WITHDRAW, CAUSE);
+  expect(await notesOf(desk, EARLY)).toEqual(['']);
+  expect(await isTold(desk, EARLY)).toEqual([false, false]);
+});
+
+it('leaves a withdrawn comment out of every view of its incident, and keeps the same words on another', async () => {
+  const desk = await quietDesk();
+  const acknowledge = () => desk.post('/tocsin/v1/acks', { ...CAUSE, comment: CAUSE.text });
+  await incident(desk, [A], acknowledge);
+  await incident(desk, [A], acknowledge);
+  expect(await isTold(desk, EARLY)).toEqual([true, true]);
+
+  await desk.post(WITHDRAW, { ...CAUSE, at: iso(NOON + MINUTE) });
+
+  expect(await notesOf(desk)).toEqual(['the backup', '']);
+  expect(await notesOf(desk, { ...EARLY, from: EARLY.to })).toEqual(['']);
+  expect(await isTold(desk, EARLY)).toEqual([false, false]);
+  const events = await timelineIn(await journalOf(desk));
+  expect(events.filter((event) => JSON.stringify(event).includes(CAUSE.text))).toHaveLength(1);
+});
+
+it('shows a note from just after the recovery for a range that ends before it', async () => {
+  const desk = await quietDesk();
+  await desk.post('/api/v2/alerts', [{ labels: A }]);
+  wait(desk, 3 * MINUTE);
+  await push(desk, A, 0);
+  wait(desk, MINUTE);
+  await desk.post(NOTES, CAUSE);
+
+  expect(await isTold(desk, EARLY)).toEqual([true, true]);
+  expect(await notesOf(desk, EARLY)).toEqual(['the backup']);
+});
+
+it('lets a filter select the newest incident, and the incidents at the same time', async () => {
+  const desk = await quietDesk();
+  await incident(desk, [{ ...A, host: 'old' }]);
+  await incident(desk, [
+    { ...A, host: '1' },
+    { ...A, host: '2' },
+  ]);
+
+  await desk.post(NOTES, { ...CAUSE, alerts: undefined, filter: 'alertname=A' });
+
+  expect(await notesOf(desk)).toEqual(['the backup', 'the backup', '']);
+});
+
+it('names the amended incident in the head of one file, also if the node is killed', async () => {
+  const desk = await quietDesk();
+  await incident(desk);
+  await desk.post(NOTES, CAUSE);
+
+  const { files } = await listJournal((await journalOf(desk, true)).directories);
+
+  expect(files.map(({ amendsFrom }) => amendsFrom)).toEqual([undefined, NOON]);
+  expect(decodeHead((await closedCopy(files[1]!, { detail: 'pages' })).bytes).amendsFrom).toBe(
+    NOON,
+  );
+});
+
+/** Gives the node three tokens. Returns a function that posts the note with one of them, and returns the status. */
+function withTokens(desk: Desk) {
+  const token = (name: string, scope: 'silence' | 'admin') =>
+    [createHash('sha256').update(name).digest('hex'), { name, scopes: [scope] }] as const;
+  desk.use({
+    ...OPEN,
+    tokens: new Map([token('own', 'silence'), token('other', 'silence'), token('root', 'admin')]),
+  });
+  return async (name: string, path: string, fields: object = {}): Promise<number> => {
+    wait(desk, 1_000);
+    const headers = { authorization: `Bearer ${name}` };
+    const body = JSON.stringify({ ...CAUSE, ...fields });
+    return (await desk.request(path, { method: 'POST', headers, body })).status;
+  };
+}
+
+it('lets only the author or an administrator withdraw a note', async () => {
+  const desk = await openDesk({}, onCall());
+  await push(desk, A);
+  const statusOf = withTokens(desk);
+
+  await statusOf('own', NOTES);
+  expect([
+    await statusOf('other', WITHDRAW),
+    await statusOf('own', WITHDRAW, { author: 'ben' }),
+  ]).toEqual([403, 403]);
+  expect([await statusOf('own', WITHDRAW), await statusOf('own', WITHDRAW)]).toEqual([200, 404]);
+  await statusOf('own', NOTES);
+  expect(await statusOf('root', WITHDRAW, { author: 'cem' })).toBe(200);
+});
+
+it("does not let a copy of a note under its author's name withdraw the original", async () => {
+  const desk = await openDesk({}, onCall());
+  await push(desk, A);
+  const statusOf = withTokens(desk);
+  await statusOf('own', NOTES);
+  await statusOf('other', NOTES, { text: 'something else' });
+  await statusOf('other', NOTES);
+  const at = iso(desk.clock.now());
+
+  expect([await statusOf('other', WITHDRAW), await statusOf('other', WITHDRAW, { at })]).toEqual([
+    403, 403,
+  ]);
+  expect(await notesOf(desk)).toEqual(['the backup,something else,the backup']);
+});
+
+it('counts a signed-in person as the author of a note from a link, and of a note under a former name', () => {
+  const ana = {
+    actor: { kind: 'user', name: 'ana@example.com' },
+    author: 'ana',
+    person: 'ana',
+    scopes: [],
+  } as const;
+  expect(isAuthorOf(ana, { author: 'ana', actor: { kind: 'link', name: 'ana' } })).toBe(true);
+  expect(isAuthorOf(ana, { author: 'anna', actor: ana.actor })).toBe(true);
+  expect(isAuthorOf(ana, { author: 'ben', actor: { kind: 'link', name: 'ben' } })).toBe(false);
+});
+
+it.for([
+  [NOTES, REDUCERS_MAX, { incident: iso(NOON + DAY) }, 404, 'tocsin incidents'],
+  [NOTES, REDUCERS_MAX, { incident: 'yesterday' }, 400, 'incident: write a time such as'],
+  [NOTES, 11, {}, 409, 'tocsin members finalize'],
+  [WITHDRAW, 11, {}, 409, 'tocsin members finalize'],
+] as const)('refuses %s at version %i with %j', async ([path, reducers, body, status, words]) => {
+  const desk = await quietDesk(reducers);
+  await incident(desk);
+  const answer = await desk.post(path, { ...CAUSE, ...body });
+  expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
+});
+
+it('takes the fingerprint and the start that tocsin incidents prints', async () => {
+  const desk = await quietDesk();
+  await incident(desk);
+  await incident(desk);
+  const flags = ['note', fingerprintOf(A), '--url', desk.url, '--text', CAUSE.text];
+
+  const { code, talk } = await ask(alertCommand, ...flags, '--incident', iso(NOON));
+
+  expect([code, talk]).toEqual([
+    0,
+    `added the note to 1 alert:\n  A (the incident that began at ${iso(NOON)})\n`,
+  ]);
+  expect(await notesOf(desk)).toEqual(['', 'the backup']);
+  expect((await ask(alertCommand, ...flags, '--withdraw')).code).toBe(0);
+  expect(await notesOf(desk)).toEqual(['', '']);
+});
+
+const noteOn = (desk: Desk, ...args: readonly string[]) =>
+  ask(alertCommand, 'note', '--url', desk.url, '--text', 'x', ...args);
+
+/** Two incidents that overlap: web1 begins at 12:00:10.956, and web3 at 12:00:35.956. */
+async function overlapping(): Promise<Desk> {
+  const desk = await quietDesk();
+  wait(desk, 10_956);
+  await push(desk, { ...A, host: 'web1' }, 5 * MINUTE);
+  wait(desk, 25_000);
+  await incident(desk, [{ ...A, host: 'web3' }]);
+  return desk;
+}
+
+const onFirstDay = (clock: string): string => `${iso(NOON).slice(0, 11)}${clock}Z`;
+
+it.for([
+  ['12:00:10.956', 'x', ''],
+  ['12:00:35.956', '', 'x'],
+  ['12:00:35', '', 'x'],
+  ['12:00:35.000', 'x', ''],
+  ['12:00:20', 'x', ''],
+  ['12:00:00', '', ''],
+  ['12:00', 'x', 'x'],
+  ['12:03:00', 'x', 'x'],
+] as const)('--incident %s notes "%s" on web1 and "%s" on web3', async ([clock, web1, web3]) => {
+  const desk = await overlapping();
+  await noteOn(desk, 'A', '--incident', onFirstDay(clock));
+  expect(await notesOf(desk)).toEqual([web3, web1]);
+});
+
+it('withdraws a note only from the incident with the given start, also at a second try', async () => {
+  const desk = await overlapping();
+  await noteOn(desk, 'A');
+  const withdraw = () => noteOn(desk, 'A', '--withdraw', '--incident', onFirstDay('12:00:35.956'));
+  expect([(await withdraw()).code, (await withdraw()).code]).toEqual([0, 1]);
+  expect(await notesOf(desk)).toEqual(['', 'x']);
+});
+
+it('says which alerts got the note, firing alerts first, and prints every fingerprint', async () => {
+  const desk = await openDesk({}, onCall());
+  for (let i = 0; i < 12; i++) await push(desk, { ...A, host: `storm${i}` }, MINUTE);
+  await push(desk, { ...A, host: 'web1' });
+  for (const ms of [MINUTE, 2 * MINUTE]) wait(desk, ms);
+
+  const { talk, text } = await noteOn(desk, 'A');
+
+  expect(text).toMatch(/^([0-9a-f]{16}\n){13}$/);
+  expect(talk).toMatch(/^added the note to 13 alerts:\n {2}A on web1 \(firing\)\n/);
+  expect(talk).toMatch(/\(resolved\)\n {2}and 3 more\nnote: 12 of these .* --incident now/);
+  wait(desk, 1_000);
+  const narrow = await noteOn(desk, 'A', '--text', 'y', '--incident', iso(desk.clock.now()));
+  expect(narrow.talk).toBe('added the note to 1 alert:\n  A on web1 (firing)\n');
+});
+
+it.for(['web1', '21f9ba2a'])('says how it has read %s, and how to find the alert', async (word) => {
+  const { code, talk } = await noteOn(await overlapping(), word);
+  expect(code).toBe(1);
+  expect(talk).toContain(`${word} was read as the exact name of an alert`);
+  expect(talk).toContain(`tocsin explain ${word}`);
+});
+
+it('takes a fingerprint in brackets, as tocsin explain prints it', async () => {
+  const desk = await overlapping();
+  await noteOn(desk, `[${fingerprintOf({ ...A, host: 'web1' })}]`);
+  expect(await notesOf(desk)).toEqual(['', 'x']);
+});
+
+it('gives no titles to a client without the scope read', async () => {
+  const desk = await quietDesk();
+  await incident(desk);
+  withTokens(desk);
+  const body = JSON.stringify({ ...CAUSE, withTitles: true });
+  const answer = await desk.request(NOTES, {
+    method: 'POST',
+    headers: { authorization: 'Bearer own' },
+    body,
+  });
+  expect(Object.keys(answer.json())).toEqual(['noted', 'incidents']);
+});

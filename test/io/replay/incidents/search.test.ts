@@ -1,0 +1,132 @@
+/** The search for incidents, through the route of the history thread and through `tocsin incidents`. */
+
+import { beforeAll, expect, it } from 'vitest';
+import { INCIDENTS_OPERATION } from '../../../../src/io/service/api/incidents.ts';
+import type { FoundIncidents } from '../../../../src/io/service/api/incidents.ts';
+import { incidentsCommand } from '../../../../src/io/cli/history/incidents.ts';
+import { runTool } from '../../../../src/io/cli/node-tools.ts';
+import type { Work } from '../../../../src/io/daemon/app/history/event-queries.ts';
+import { incidents } from '../../../../src/io/daemon/app/history/incidents.ts';
+import type { Range } from '../../../../src/io/replay/recording/point.ts';
+import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
+import { end, fingerprintOf, START } from '../../../projections/on-call/desk.ts';
+import type { Desk } from '../../../support/scenario.ts';
+import { ask, recorded } from '../incident.ts';
+import { ALL, recordingOf, writeJournal } from '../journal/journals.ts';
+import { acknowledge, company, down } from './company.ts';
+
+const STAGING = { ...down('h3'), env: 'staging' };
+const FULL = { alertname: 'Full', severity: 'warning' };
+let desk: Desk;
+
+/** On a Monday, h1 is down at 00:01 and at 02:00. Staging is down at 03:00, and a warning fires from 03:30 on. */
+beforeAll(() => {
+  desk = company().at('1:00').push(down('h1')).at('2:00');
+  end(acknowledge(desk, down('h1'), 'ana', '=Replaced the Cable').at('11:00'), down('h1'));
+  end(desk.at('2:00:00').push(down('h1')).at('2:20:00'), down('h1'));
+  end(desk.at('3:00:00').push(STAGING).at('3:05:00'), STAGING);
+  desk.at('3:30:00').push(FULL).wait('1m');
+});
+
+async function journal(): Promise<Recording> {
+  const folder = await temporaryFolder();
+  await writeJournal(folder, desk.log);
+  return recordingOf(desk.log, [folder]);
+}
+
+function answer(recording: Recording, query: string, range: Range = ALL): Promise<Response> {
+  const asked = { onProgress: () => undefined } as unknown as Work['asked'];
+  return incidents(recording, { asked, query: new URLSearchParams(query), range });
+}
+
+async function search(...asked: Parameters<typeof answer>): Promise<FoundIncidents> {
+  const json: unknown = await (await answer(...asked)).json();
+  return INCIDENTS_OPERATION.answer['application/json'].parse(json);
+}
+
+it('selects incidents by each term, newest first', async () => {
+  const recording = await journal();
+  const expected = {
+    '': '03:30 03:00 02:00 00:01',
+    'text=cable+DOWN': '00:01',
+    'text=cable+staging': '',
+    'text=env%3Dstaging': '03:00',
+    'filter=Down&filter=env!%3D"staging"': '02:00 00:01',
+    [`fingerprint=${fingerprintOf(down('h1'))}`]: '02:00 00:01',
+    'like={alertname="Down",host="new"}': '02:00 00:01',
+    'like={alertname="Down",env="staging"}': '03:00',
+    'person=ben': '02:00',
+    'policy=later': '03:30',
+    'urgency=high': '03:00 02:00 00:01',
+    'urgency=high&answer=unanswered': '03:00 02:00',
+    'ended=false': '03:30',
+    'hour=23-0,3': '03:00 00:01',
+    'hour=2&weekday=1&person=ben': '02:00',
+    'weekday=7&tz=America/New_York&hour=21': '02:00',
+    'weekday=2-7': '',
+  };
+
+  const actual: Record<string, string> = {};
+  for (const query of Object.keys(expected)) {
+    const found = await search(recording, query);
+    actual[query] = found.incidents.map(({ startedAt }) => startedAt.slice(11, 16)).join(' ');
+  }
+
+  expect(actual).toEqual(expected);
+});
+
+it('counts and measures all matching incidents, and lists only the newest', async () => {
+  expect(await search(await journal(), 'limit=1')).toMatchObject({
+    count: 4,
+    medianMs: 10 * 60_000,
+    incidents: [{ title: 'Full', ending: null, isUrgent: false }],
+    unknown: [],
+  });
+});
+
+it('reports a range before the history as unknown', async () => {
+  const range: Range = { from: null, to: { kind: 'time', at: START - 60_000 } };
+
+  const { count, unknown } = await search(await journal(), '', range);
+
+  expect(count).toBe(0);
+  expect(unknown).toHaveLength(1);
+});
+
+it.for(['hour=24', 'weekday=mon', 'tz=Mars', 'limit=1001', 'fingerprint=Down', 'like=a=~"b"'])(
+  'refuses %s, and says how to write it',
+  async (query) => {
+    const response = await answer(recordingOf([]), query);
+
+    expect(response.status).toBe(400);
+    expect(await response.json()).toMatch(new RegExp(`^${query}: .+ \\(hint: .+\\)$`));
+  },
+);
+
+it('CSV begins with a byte order mark only on request', async () => {
+  const recording = await journal();
+  const textOf = async (query: string): Promise<string> =>
+    Buffer.from(await (await answer(recording, query)).arrayBuffer()).toString();
+
+  const plain = await textOf('csv=true');
+
+  expect(plain).toMatch(/^started,.*,lasted_seconds,to_ack_seconds\n/);
+  expect(await textOf('csv=true&bom=true')).toBe(`\uFEFF${plain}`);
+});
+
+it('tocsin incidents prints a table and CSV, also on a running node', async () => {
+  const directory = await recorded(desk);
+  const flags = ['--alert', 'Down', '--person', 'ana', '--hour', '0'];
+
+  const { code, lines } = await ask(incidentsCommand, directory, ...flags);
+  const node = { directory, lastIndex: desk.log.length };
+  const csv = await runTool(['incidents', ...flags, '-o', 'csv'], node).text();
+
+  expect(code).toBe(0);
+  expect(lines[1]).toBe(
+    `01:00 | 10m | resolved | Down on h1 | ana | acknowledged | 1m | ana | ${fingerprintOf(down('h1'))} | =Replaced the Cable`,
+  );
+  expect(csv).toContain('last_owner,fingerprint,note,lasted_seconds,to_ack_seconds');
+  expect(csv).toContain("'=Replaced the Cable,600,60");
+});

@@ -1,0 +1,51 @@
+/** Exports a log with `--redact`, and checks all that a redacted export promises. */
+
+import { readdir, readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { expect } from 'vitest';
+import { exportCommand } from '../../../../src/io/cli/history/export.ts';
+import { record, temporaryFolder } from '../../cli/recording.ts';
+import type { Desk } from '../../../support/scenario.ts';
+import { ask } from '../incident.ts';
+import { replayOf } from './replayed.ts';
+
+/** The histories put one of these marks into each text and each number that a redacted export must hide. */
+const PRIVATE = /privat|7654321/i;
+
+interface ExportSketch {
+  /** The index of the first entry to export. */
+  readonly from: number;
+  readonly snapshotsAt?: readonly number[];
+  /** Gives `--keep alertname,severity`. The export then has private texts, so nothing is searched for. */
+  readonly keepsLabels?: boolean;
+}
+
+export async function checkExport(
+  { log }: Pick<Desk, 'log'>,
+  { from, keepsLabels = false, snapshotsAt = [] }: ExportSketch,
+): Promise<void> {
+  const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];
+  await record(node, { batches: log, snapshotsAt });
+  const keep = keepsLabels ? ['--keep', 'alertname,severity'] : [];
+  const flags = ['--from', String(from), '--redact', ...keep, '--out', out];
+  const { code, talk } = await ask(exportCommand, node, ...flags);
+  expect(code === 0 ? 'exported' : `from ${from}: ${talk}`).toBe('exported');
+
+  const [original, redacted] = [await replayOf(node, from), await replayOf(out, from)];
+  expect(original.entries).toHaveLength(log.length - from + 1);
+  for (const [i, entry] of original.entries.entries()) expect(redacted.entries[i]).toEqual(entry);
+  expect(redacted.stories).toEqual(original.stories);
+
+  if (keepsLabels) return;
+  const texts = [...redacted.texts];
+  for (const file of await readdir(out, { recursive: true, withFileTypes: true })) {
+    if (file.isFile()) texts.push(await readFile(path.join(file.parentPath, file.name), 'latin1'));
+  }
+  expect(texts.flatMap(leakIn)).toEqual([]);
+}
+
+/** Returns the first private text with its surroundings, or an empty list. */
+function leakIn(text: string): readonly string[] {
+  const at = text.search(PRIVATE);
+  return at < 0 ? [] : [text.slice(Math.max(0, at - 80), at + 40)];
+}

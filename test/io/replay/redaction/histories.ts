@@ -1,0 +1,442 @@
+/** Random histories of the company, with every kind of command. */
+
+import type { CommandKind } from '../../../../src/commands/command.ts';
+import { integrationKey } from '../../../../src/commands/config/config.ts';
+import { INTAKE_ACTIONS } from '../../../../src/commands/input/intakes.ts';
+import { labelHash } from '../../../../src/projections/alerting/notifications/label-hash.ts';
+import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
+import {
+  UNREADABLE_DETAIL,
+  UNREADABLE_STATUS,
+} from '../../../../src/commands/notifications/delivery.ts';
+import { OBSTACLES } from '../../../../src/commands/notifications/obstacles.ts';
+import {
+  ABSENCES,
+  OVERRIDE_KEEP_MS,
+  overridePeopleFields,
+} from '../../../../src/commands/on-call/overrides.ts';
+import { PAGE_ALERT_NAME } from '../../../../src/commands/on-call/pages.ts';
+import { withSender } from '../../../../src/commands/input/senders.ts';
+import { parseMatchers } from '../../../../src/io/config/matcher-text.ts';
+import { planRename, planSuccession } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
+import { configOf } from '../../../../src/projections/state/match/routing.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { hasRule } from '../../../../src/projections/state/rules.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { entries, get, type Table } from '../../../../src/projections/state/store/table.ts';
+import { storm } from '../../../projections/bundles/storm-desk.ts';
+import { evaluationOf } from '../../../support/rule-groups.ts';
+import { matchers } from '../../../support/scenario-config.ts';
+import type { Answer, Desk } from '../../../support/scenario.ts';
+import { ACTOR, Company, DEFINED_KINDS, HOSTS, TEXT } from './company.ts';
+
+type Action = (company: Company) => unknown;
+
+const MINUTE = 60_000;
+const NODE = 'privat-node';
+
+/** Returns the key of a random row. */
+function keyIn(company: Company, table: Table<unknown>): string {
+  return company.one(...Array.from(entries(table), ([key]) => key).sort()) ?? '0'.repeat(16);
+}
+
+function integration(company: Company): string {
+  const { integrations, name } = company.one(
+    ...configOf(company.desk.state).command.config.receivers,
+  );
+  return integrationKey(name, company.one(...integrations));
+}
+
+function seriesName(company: Company): string {
+  return `privat.${company.one(...HOSTS)}.${company.one('load', 'load', 'privat-disk')}`;
+}
+
+/** The fields of a command with which a person acts on some alerts. */
+function amendment(company: Company) {
+  const { alerts } = company.desk.state;
+  const labels = get(alerts, keyIn(company, alerts))?.labels ?? [];
+  const times = { incidentStartedAt: 1, incidentEndedAt: 2 ** 42 };
+  return { labels, ...times, text: TEXT, author: company.name('people'), actor: ACTOR };
+}
+
+function byPerson(company: Company) {
+  const { log, state } = company.desk;
+  const alerts = [...new Set([keyIn(company, state.alerts), keyIn(company, state.alerts)])];
+  return { alerts, before: log.length + 1, author: company.name('people'), actor: ACTOR };
+}
+
+function push(company: Company): void {
+  const alerts = HOSTS.filter(() => company.one(true, false)).map((host) => ({
+    labels: labelsFrom([
+      ['alertname', company.one('PrivatDown', 'PrivatSlow')],
+      ['host', host],
+      ['severity', company.one('critical', 'critical', 'warning')],
+      ['env', 'privat-env'],
+    ]),
+    annotations: ['summary', TEXT],
+    startsAt: company.desk.now,
+    endsAt: company.one(0, 0, company.desk.now),
+    generatorUrl: company.one('http://privat/', withSender('http://privat/', 'privat-shard')),
+  }));
+  company.append({ kind: 'alerts', source: 'privat-client', alerts });
+}
+
+function acknowledge(company: Company): void {
+  const terms = { comment: company.one('', TEXT), durationMs: company.one(null, 5 * MINUTE) };
+  company.append({ kind: 'ack', ...byPerson(company), ...terms, ...company.maybe({ take: true }) });
+}
+
+function override(company: Company): void {
+  if (company.one(true, false)) absence(company);
+  const startsAt = company.desk.now + company.one(0, 2 * MINUTE);
+  const times = { startsAt, endsAt: startsAt + company.one(4, 90) * MINUTE };
+  const people = [...new Set([company.name('people'), company.name('people')])];
+  company.append({
+    kind: 'override',
+    schedule: company.name('schedules'),
+    id: company.random.uuid(),
+    ...overridePeopleFields(people.slice(company.one(0, 1, 1, 2))),
+    ...times,
+    forgetAt: times.endsAt + OVERRIDE_KEEP_MS,
+    author: company.name('people'),
+    comment: TEXT,
+    actor: ACTOR,
+    ...company.maybe({ absence: { person: company.name('people'), ...times } }),
+  });
+}
+
+function absence(company: Company): void {
+  if (!hasRule(company.desk.state, 'storedAbsences')) return;
+  const times = { startsAt: company.desk.now, endsAt: company.desk.now + 90 * MINUTE };
+  const cover = { person: company.name('people'), ...times };
+  company.append({
+    kind: 'override',
+    schedule: ABSENCES,
+    id: company.random.uuid(),
+    ...cover,
+    forgetAt: times.endsAt + OVERRIDE_KEEP_MS,
+    author: company.name('people'),
+    comment: TEXT,
+    absence: { person: company.name('people'), ...times },
+    coveredShifts: [{ id: company.random.uuid(), schedule: company.name('schedules'), ...cover }],
+  });
+}
+
+function intakeEvent(company: Company): void {
+  const [intake, id] = [company.name('intakes'), company.one('privat-1', 'privat/2')];
+  const labels = {
+    alertname: company.one(intake, intake, 'PrivatDown'),
+    intake,
+    intake_id: id,
+    severity: company.one('warning', 'critical', 'privat-severity'),
+  };
+  const event = {
+    action: company.one('trigger', 'trigger', 'trigger', ...INTAKE_ACTIONS),
+    id,
+    labels: labelsFrom(Object.entries(labels)),
+    annotations: ['summary', company.one(TEXT, 'other privat words')],
+    url: 'http://privat/',
+    senderAt: 0,
+    user: company.one('', 'privat-sender', company.name('people')),
+    ...company.maybe({ note: TEXT }),
+  };
+  const content = company.one(
+    { events: [event] },
+    { events: [event] },
+    { events: [], refusal: TEXT },
+  );
+  company.append({ kind: 'intake', intake, format: 'opsgenie', ...content });
+}
+
+function save(company: Company): void {
+  const kind = company.one(...DEFINED_KINDS);
+  company.save(kind, company.one(company.name(kind), company.name(kind), company.newName()));
+}
+
+function remove(company: Company): void {
+  const kind = company.one(...DEFINED_KINDS);
+  company.change([{ kind, name: company.name(kind), value: null }]);
+}
+
+function rename(company: Company): void {
+  const { now, state } = company.desk;
+  const kind = company.one('people', ...DEFINED_KINDS);
+  const situation = { state, now, parseMatchers: (text: string) => parseMatchers(text, false) };
+  const plan = runToCompletion(planRename(situation, kind, company.name(kind), company.newName()));
+  if ('changes' in plan) company.change(plan.changes);
+}
+
+function leave(company: Company): void {
+  const { state } = company.desk;
+  const [leaver, successor] = [company.name('people'), company.name('people')];
+  if (leaver === successor || !hasRule(state, 'leavers')) return;
+  const plan = runToCompletion(planSuccession(state, leaver, successor));
+  if (!('declined' in plan)) company.change(plan);
+}
+
+function wait(company: Company): void {
+  company.desk.wait(company.one('1s', '15s', '15s', '40s', '2m'));
+}
+
+function fail(company: Company): void {
+  const answer = company.one<Answer>(503, 401, 'hangs', 'hangs', 'accepted', {
+    receipt: { ts: TEXT },
+  });
+  company.desk.answers(integration(company), answer, answer, answer);
+}
+
+/** Ends the attempts that hang, or that a service has accepted. The fold reads some of these details. */
+function endAttempts(company: Company): void {
+  for (const [notification, { bundle, status, tries }] of entries(
+    company.desk.state.notifications,
+  )) {
+    if ((status !== 'trying' && status !== 'accepted') || bundle !== undefined) continue;
+    const ending = company.one(
+      { result: 'rejected', status: 0, detail: 'not delivered: Twilio reports busy for privat' },
+      { result: 'rejected', status: 0, detail: 'not delivered: privat' },
+      { result: 'unknown', status: UNREADABLE_STATUS, detail: `privat ${UNREADABLE_DETAIL}` },
+      { result: 'retry', status: 0, detail: 'EPRIVAT: ECONNREFUSED privat:1' },
+    );
+    company.append({ kind: 'outcome', notification, try: tries, tookMs: 1, ...ending });
+  }
+}
+
+/** For each kind of command, what leads to it. The leader appends some kinds by itself while time passes. */
+const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
+  clock: [wait, wait, wait, wait, wait, wait, wait, wait],
+  flush: [(c) => c.desk.decidesWhile(() => c.one(push, acknowledge, rename)(c))],
+  digest: [wait],
+  attempt: [wait],
+  schedule: [wait],
+  scheduleReview: [(c) => c.desk.wait('7m')],
+  outcome: [fail, fail, fail, fail, endAttempts, endAttempts, endAttempts],
+  config: [(c) => c.reload(), (c) => c.reload()],
+  define: [save, save, save, remove, rename, rename, rename, leave],
+  alerts: [
+    push,
+    push,
+    push,
+    (c) => storm(c.desk, 0, 9, { alertname: 'PrivatStorm', host: c.one(...HOSTS) }),
+  ],
+  refresh: [
+    (c) => {
+      const fingerprints = [keyIn(c, c.desk.state.alerts)];
+      c.append({ kind: 'refresh', source: 'privat-client', fingerprints, ends: [0] });
+    },
+  ],
+  observe: [1, 2, 3].map(
+    () => (c) => c.desk.readings({ [seriesName(c)]: c.one(1, 70, 99), [seriesName(c)]: 99 }),
+  ),
+  forgetSeries: [(c) => c.desk.forgets(seriesName(c))],
+  takeOver: [
+    (c) => {
+      const name = seriesName(c);
+      const labels = { alertname: c.name('checks'), owner: 'privat-owner', series: name };
+      const alerts = [{ fingerprint: fingerprint(labelsFrom(Object.entries(labels))), value: 99 }];
+      c.append({ kind: 'takeOver', series: [{ name, alerts }] });
+    },
+  ],
+  evaluation: [
+    (c) => {
+      const result = c.one({ [c.one(...HOSTS)]: 1, [c.one(...HOSTS)]: 2 }, {}, TEXT);
+      c.append(...evaluationOf(c.desk.state, c.desk.now, result));
+    },
+  ],
+  ping: [(c) => c.desk.ping(c.name('heartbeats'), c.one('success', 'fail', 'start'), TEXT)],
+  intake: [intakeEvent, intakeEvent, intakeEvent],
+  sender: [
+    (c) => {
+      const times = { periodMs: MINUTE, refreshMs: MINUTE, settleMs: MINUTE };
+      const terms = { cluster: '0a1b2c3d', ...times, shards: ['privat-shard', 'a-privat-shard'] };
+      const signal = c.one('alive', 'alive', 'goodbye', 'forget');
+      c.append({ kind: 'sender', sender: c.one(...terms.shards), signal, terms, actor: ACTOR });
+    },
+  ],
+  silence: [
+    (c) =>
+      c.append({
+        kind: 'silence',
+        id: c.one('', keyIn(c, c.desk.state.silences)),
+        freshId: c.random.uuid(),
+        matchers: matchers(c.one('host=privat-a', 'host=~"privat-[am]"', 'host=~"privat-[mam]"')),
+        startsAt: c.desk.now,
+        endsAt: c.desk.now + 10 * MINUTE,
+        createdBy: c.name('people'),
+        comment: TEXT,
+        annotations: ['ticket', TEXT],
+        actor: ACTOR,
+      }),
+  ],
+  expireSilence: [(c) => c.desk.unsilence(keyIn(c, c.desk.state.silences))],
+  ack: [acknowledge, acknowledge, acknowledge],
+  unack: [(c) => c.append({ kind: 'unack', alerts: [keyIn(c, c.desk.state.acks)], actor: ACTOR })],
+  escalate: [(c) => c.append({ kind: 'escalate', ...byPerson(c) })],
+  note: [(c) => c.append({ kind: 'note', ...byPerson(c), text: TEXT })],
+  lateNote: [(c) => c.append({ kind: 'lateNote', ...amendment(c) })],
+  withdrawNote: [
+    (c) => {
+      const about = amendment(c);
+      const written = {
+        writtenAt: 1,
+        writtenBy: about.author,
+        writtenOn: fingerprint(about.labels),
+      };
+      c.append({ kind: 'withdrawNote', ...about, ...written });
+    },
+  ],
+  reassign: [1, 2].map(
+    () => (c) => c.append({ kind: 'reassign', ...byPerson(c), to: c.name('escalations') }),
+  ),
+  page: [
+    (c) => {
+      const to = c.name(c.one('people', 'schedules', 'escalations'));
+      const labels = ['alertname', PAGE_ALERT_NAME, 'id', c.newName(), 'to', to];
+      c.append({ kind: 'page', labels, to, summary: TEXT, author: c.name('people'), actor: ACTOR });
+    },
+  ],
+  closePage: [
+    (c) => {
+      const key = keyIn(c, c.desk.state.alerts);
+      c.append({ kind: 'closePage', fingerprint: key, closedBy: c.name('people'), actor: ACTOR });
+    },
+  ],
+  override: [override, override],
+  cancelOverride: [
+    (c) => {
+      const [schedule, row] = c.one(...entries(c.desk.state.overrides)) ?? [c.name('schedules')];
+      c.append({ kind: 'cancelOverride', schedule, id: row?.list[0]?.id ?? '0', actor: ACTOR });
+    },
+  ],
+  calendarLink: [
+    (c) =>
+      c.append({
+        kind: 'calendarLink',
+        id: c.random.uuid(),
+        schedule: c.name('schedules'),
+        person: c.one(null, c.name('people')),
+        author: c.name('people'),
+        comment: TEXT,
+        actor: ACTOR,
+      }),
+  ],
+  revokeCalendarLink: [
+    (c) => c.append({ kind: 'revokeCalendarLink', id: keyIn(c, c.desk.state.calendarLinks) }),
+  ],
+  answer: [
+    (c) => {
+      const notification = keyIn(c, c.desk.state.notifications);
+      const about = c.one(
+        { copy: { notification, receipt: { ts: TEXT } } },
+        { call: notification },
+        { refusal: { sender: 'privat', sentAt: c.desk.now, isWrongCode: true } },
+      );
+      c.append(
+        { kind: 'answer', id: c.one('a', 'b', 'c'), follows: 1, ...about },
+        { kind: 'ack', ...byPerson(c), comment: '', durationMs: null },
+      );
+    },
+  ],
+  edited: [
+    (c) => {
+      const notification = keyIn(c, c.desk.state.notifications);
+      const edits = [{ notification, copy: 0, shown: 'privat' }];
+      c.append({ kind: 'edited', edits, finished: [] });
+    },
+  ],
+  connections: [
+    (c) => {
+      const connection = { integration: integration(c), integrations: 1 };
+      const connections = [{ ...connection, problem: c.one(TEXT, null) }];
+      c.append({ kind: 'connections', connections });
+    },
+  ],
+  obstacle: [
+    (c) => {
+      const change = { obstacle: c.one(...OBSTACLES), isGone: c.one(false, false, true) };
+      c.append({ kind: 'obstacle', integration: integration(c), ...change });
+    },
+  ],
+  imported: [
+    (c) => {
+      const [, group] = c.one(...entries(c.desk.state.groups)) ?? [];
+      if (group === undefined) return;
+      const { receiver, text } = group;
+      const firing = Array.from(entries(c.desk.state.alerts), ([, row]) => labelHash(row.labels));
+      const at = c.desk.now;
+      const notified = [{ integration: `${receiver}/webhook[0]`, at, firing, resolved: [] }];
+      c.append({ kind: 'imported', group: text, receiver, expiresAt: at + 30 * MINUTE, notified });
+    },
+  ],
+  issueCode: [
+    (c) => {
+      const code = { id: 'code', user: 'privat', version: 0, type: 'sms', sealed: TEXT } as const;
+      const endsAt = c.desk.now + 10 * MINUTE;
+      c.append({ kind: 'issueCode', person: c.name('people'), ...code, to: '+497654321', endsAt });
+    },
+  ],
+  tryCode: [
+    (c) => c.append({ kind: 'tryCode', person: c.name('people'), id: 'code', attempt: 'a' }),
+  ],
+  signIn: [
+    (c) => {
+      const user = { name: c.name('people'), email: 'privat@example.com', groups: ['privat'] };
+      const session = { id: c.one('privat-1', 'privat-2'), endsAt: c.desk.now + 30 * MINUTE };
+      c.append({ kind: 'signIn', issuer: 'http://privat/', ...user, ...session });
+    },
+  ],
+  signOut: [(c) => c.append({ kind: 'signOut', id: keyIn(c, c.desk.state.sessions) })],
+  linkKey: [(c) => c.append({ kind: 'linkKey', key: 'privat-key' })],
+  lead: [(c) => c.desk.dies().wait(c.one('3s', '4m')).leads(NODE)],
+  member: [
+    (c) => {
+      const addresses = { peer: 'privat:1', http: 'http://privat/' };
+      const build = { version: '0.5.0', reducersMax: REDUCERS_MAX, configHash: '7654321' };
+      c.append({ kind: 'member', node: 'n1', name: NODE, ...addresses, ...build });
+    },
+  ],
+  forgetMember: [(c) => c.append({ kind: 'forgetMember', node: 'n1' })],
+  request: [
+    (c) => {
+      const request = { node: 'n1', incarnation: 1, sequence: c.one(1, 2, 3), settledBelow: 0 };
+      c.append({ kind: 'request', ...request }, { kind: 'escalate', ...byPerson(c) });
+    },
+  ],
+  // Some histories of the older version finalize the upgrade.
+  reducers: [
+    (c) => {
+      const { version } = c.desk.state.reducers;
+      c.append({ kind: 'reducers', version: c.one(version, version, REDUCERS_MAX) });
+    },
+  ],
+  admin: [
+    (c) => c.append({ kind: 'admin', action: 'backup', subject: TEXT, detail: TEXT, actor: ACTOR }),
+  ],
+  lost: [
+    (c) => {
+      const losses = [{ reason: 'overload', count: 1 }];
+      c.append({ kind: 'lost', node: NODE, withinMs: MINUTE, losses });
+    },
+  ],
+  // With too little room, names determine which alerts are deferred. The manual lists that limit.
+  room: [(c) => c.append({ kind: 'room', rows: 100_000 })],
+  pollers: [(c) => c.append({ kind: 'pollers', voters: [NODE], learners: [] })],
+  polls: [
+    (c) => {
+      const results = [{ monitor: c.name('monitors'), part: '', problem: c.one(TEXT, null) }];
+      c.append({ kind: 'polls', node: NODE, results });
+    },
+  ],
+};
+
+/** Plays every action once, in a random order. The same arguments give the same log. */
+export function companyHistory(seed: number, reducers: number): Desk {
+  const company = new Company(seed, reducers);
+  // Most actions need alerts that somebody has been paged for.
+  for (const action of [push, push, intakeEvent, wait]) action(company);
+  const shuffled = Object.values(ACTIONS)
+    .flat()
+    .map((action) => ({ action, position: company.random.next() }))
+    .sort((a, b) => a.position - b.position);
+  for (const { action } of shuffled) action(company);
+  return company.desk;
+}

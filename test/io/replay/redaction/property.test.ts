@@ -1,0 +1,139 @@
+/** `tocsin export --redact --from` on random histories: it succeeds, decides alike, and hides what it promises to hide. */
+
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { COMMAND_KINDS, type Command } from '../../../../src/commands/command.ts';
+import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
+import { COMMANDS, Fold } from '../../../../src/io/replay/recording/fold.ts';
+import { decodeBatch } from '../../../../src/log/codec.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { entries, get } from '../../../../src/projections/state/store/table.ts';
+import type { Transition } from '../../../../src/projections/state/transitions.ts';
+import * as definitions from '../../../projections/definitions/histories.ts';
+import * as outside from '../../../support/scenario-histories.ts';
+import { Desk } from '../../../support/scenario.ts';
+import { SEED } from '../../../support/seed.ts';
+import { thorough } from '../../../support/thorough.ts';
+import { companyHistory } from './histories.ts';
+import { checkExport } from './checked-export.ts';
+
+const VERSIONS = [10, REDUCERS_MAX];
+
+/** Exports the log from a random entry on. In half of the cases, a snapshot precedes that entry. */
+function checkRandomExport(desk: Desk, seed: number): Promise<void> {
+  const log = beforeRegrouping(desk.log);
+  const random = new SeededRandom(seed);
+  const upTo = (most: number): number => Math.ceil(random.next() * most);
+  const from = upTo(10) === 1 ? 1 : upTo(log.length);
+  const snapshotsAt = [[], [], [from - 1], [upTo(from - 1)]][upTo(4) - 1] ?? [];
+  return checkExport({ log }, { from, snapshotsAt, keepsLabels: upTo(5) === 1 });
+}
+
+/**
+ * Returns the log up to the first edit that splits or merges a group that owes a notification, or that merges tied
+ * escalations. The order of names determines which group keeps that notification, and which pause continues. The manual
+ * lists these limits.
+ */
+function beforeRegrouping(log: Desk['log']): Desk['log'] {
+  const fold = new Fold();
+  const end = log.findIndex((data, i) => {
+    const before = fold.state;
+    const { after, transitions = [] } =
+      fold.entry({ term: 1, index: i + 1, type: COMMANDS, data }) ?? {};
+    if (!before || !after || before.config === after.config) return false;
+    if (mergesTiedPauses(transitions)) return true;
+    const created = [...entries(after.groups)].filter(([key]) => !get(before.groups, key));
+    return [...entries(before.groups)].some(([key, { alerts, owed }]) => {
+      if (Object.keys(owed).length === 0 || get(after.groups, key)?.alerts.length) return false;
+      return created.some(([, group]) => {
+        const { length } = group.alerts.filter((each) => alerts.includes(each));
+        return length > 0 && length < Math.max(alerts.length, group.alerts.length);
+      });
+    });
+  });
+  return end < 0 ? log : log.slice(0, end);
+}
+
+/** Whether two escalations move into one group, are equally far along, and were paused at different times. */
+function mergesTiedPauses(transitions: readonly Transition[]): boolean {
+  const paused = transitions.flatMap((each) => {
+    if (each.kind !== 'escalationMoved') return [];
+    const { nextAt, pause, round, step } = each.escalation;
+    return pause ? [{ place: `${each.group} ${round} ${step} ${nextAt}`, since: pause.since }] : [];
+  });
+  return paused.some((a) => paused.some((b) => a.place === b.place && a.since !== b.since));
+}
+
+const SEEDS = Array.from({ length: thorough(50, 2) }, (_, i) => SEED + i);
+
+test.for(SEEDS)('the history %i of a company', (seed) =>
+  checkRandomExport(companyHistory(seed, VERSIONS[seed % 2] ?? 0), seed),
+);
+
+test('the exported histories of the company have every kind of command', () => {
+  const missing = new Set(COMMAND_KINDS);
+  for (let seed = 1; seed <= 10 && missing.size > 0; seed++) {
+    for (const entry of beforeRegrouping(companyHistory(seed, REDUCERS_MAX).log))
+      for (const { kind } of decodeBatch(entry).commands) missing.delete(kind);
+  }
+  expect([...missing]).toEqual([]);
+});
+
+/**
+ * Gives each `define` its own request id, as a node does. Also gives enough room, because otherwise names determine which
+ * alerts are deferred. The manual lists that limit.
+ */
+function adapted(command: Command, request: string): Command {
+  if (command.kind === 'define') return { ...command, request };
+  return command.kind === 'room' ? { ...command, rows: 100_000 } : command;
+}
+
+function adaptedStep(step: definitions.Step, position: number): definitions.Step {
+  if ('overtakes' in step) return { overtakes: adapted(step.overtakes, `${position}`) };
+  if (!('entry' in step)) return step;
+  return {
+    entry: step.entry.map((draw, i) => (desk) => adapted(draw(desk), `${position}-${i}`)),
+  };
+}
+
+/**
+ * Whether an edit merges several firing or pending alerts into one successor. The fold visits these alerts in the order
+ * of their hashes, and the successor takes its value and its first wait from the first alert. The manual lists that limit.
+ */
+function mergesAlerts({ log }: Desk): boolean {
+  const fold = new Fold();
+  return log.some((data, i) => {
+    const transitions =
+      fold.entry({ term: 1, index: i + 1, type: COMMANDS, data })?.transitions ?? [];
+    const replaced = transitions.flatMap((each) =>
+      each.kind === 'resolved' && each.replacedBy ? [each.replacedBy] : [],
+    );
+    const cleared = transitions.filter(({ kind }) => kind === 'alertCleared');
+    return replaced.length > 0 && replaced.length + cleared.length > new Set(replaced.flat()).size;
+  });
+}
+
+const version = fc.constantFrom(...VERSIONS);
+const runs = { numRuns: thorough(30, 1), endOnFailure: true };
+
+test('histories in which definitions change among faults', () =>
+  fc.assert(
+    fc.asyncProperty(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
+      const desk = new Desk({ config: definitions.FILE, reducers, skipsInvariants: true });
+      definitions.play(desk, steps.map(adaptedStep));
+      fc.pre(!mergesAlerts(desk));
+      return checkRandomExport(desk, seed);
+    }),
+    runs,
+  ));
+
+test('histories with crashes and races', () => {
+  const { calm, ends, people, races, rules, trouble } = outside;
+  const histories = outside.histories(calm, calm, people, ends, rules, trouble, races(calm));
+  return fc.assert(
+    fc.asyncProperty(histories, version, fc.nat(), (actions, reducers, seed) =>
+      checkRandomExport(outside.play(actions, reducers), seed),
+    ),
+    runs,
+  );
+});

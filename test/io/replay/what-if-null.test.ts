@@ -1,0 +1,58 @@
+/** A what-if without a change reproduces what happened, over logs that simulated clusters under faults leave. */
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
+import { simulate } from '../../support/simulator/simulation.ts';
+import type { LogEntry } from '../../../src/log/entry.ts';
+import { freezeStates, notificationId } from '../../../src/projections/state/transaction.ts';
+import { check, config } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
+import { CONFIG } from '../../system/sim/runs.ts';
+import { nullWhatIf } from './null-what-if.ts';
+import { longIt } from '../../support/long.ts';
+
+const SEEDS = [10, ...thorough([11, 17, 20, 30, 39, 44, 47, 60, 68], [])];
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+test.for(SEEDS)('the log of seed %i', async (seed) => {
+  const log: LogEntry[] = [];
+  const options = {
+    seed,
+    config: CONFIG,
+    members: 3,
+    faultyMs: 15_000,
+    actionsPerTenSeconds: 1 + (seed % 7),
+    clientPauseMsMax: 1_000,
+  };
+  await simulate(options, {
+    digest: nodeDigest,
+    localTimeIn,
+    onCommitted: (entry) => log.push(entry),
+  });
+
+  const { decisions, differences } = nullWhatIf(log, new Set(['webhook', 'slack']));
+
+  expect(differences).toEqual([]);
+  expect(decisions).toBeGreaterThan(10);
+});
+
+longIt('an entry that ends with an attempt, and has more deadlines than it may fold', () => {
+  const checks = [check({ series: '*', for: '40s' })];
+  const desk = new Desk({ config: config({ checks }) }).dies();
+  desk.push({ alertname: 'Down' });
+  desk.readings(Object.fromEntries(Array.from({ length: 36_000 }, (_, i) => [`s${i}`, 99])));
+  const flushes = desk.at('0:30').decisions();
+  const notification = notificationId(desk.log.length + 1, 0);
+  desk.at('0:40').commit(...flushes, { kind: 'attempt', notification, try: 1, node: 'n1' });
+  const log = desk.log.map((data, i) =>
+    toLogEntry({ index: i + 1, term: 1, type: 'command', data }),
+  );
+
+  expect(desk.state.alerts.size).toBeLessThan(36_000);
+  expect(nullWhatIf(log, new Set(['webhook'])).differences).toEqual([]);
+});

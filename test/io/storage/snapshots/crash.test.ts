@@ -1,0 +1,149 @@
+/**
+ * The process crashes while it takes a snapshot: the one before it is complete, and no partial one
+ * is visible.
+ */
+
+import { rename } from 'node:fs/promises';
+import path from 'node:path';
+import { afterEach, describe, expect, it } from 'vitest';
+import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
+import { SimulatedDatabase } from '../../../support/simulator/simulated-database.ts';
+import type { SimulatedDiskOptions } from '../../../support/simulator/simulated-disk.ts';
+import type { SnapshotStore } from '../../../../src/io/base/ports/snapshots.ts';
+import { openStoreIn, SnapshotWriteFailed } from '../../../../src/io/storage/snapshots/store.ts';
+import {
+  busyDesk,
+  crashImage,
+  metaOf,
+  keepNewest,
+  openStore,
+  removeTemporaryFolders,
+  temporaryFolder,
+} from './store.ts';
+import { pageBytes } from '../../../support/scenario-fold.ts';
+
+afterEach(removeTemporaryFolders);
+
+async function storeIn(database: SimulatedDatabase): Promise<SnapshotStore> {
+  const opened = await openStoreIn(database);
+  if (!opened.ok) throw new Error(opened.message);
+  return opened.store;
+}
+
+describe('a crash during a save', () => {
+  it('at any write leaves the snapshot before it, and the next save clears up', async () => {
+    // Given a store with one snapshot.
+    const folder = path.join(temporaryFolder(), 'snapshots');
+    const desk = busyDesk();
+    const first = await openStore(folder);
+    await first.save(desk.state, metaOf(desk));
+    await first.close();
+    const { state: old } = desk;
+
+    // When the next save, which writes chunk by chunk, is killed at each of its pauses in turn.
+    const images: string[] = [];
+    const pace = {
+      // No slice is ever over, so that a slow machine makes no more pauses.
+      monotonicMs: () => 0,
+      pause: async () => {
+        images.push(crashImage(folder));
+      },
+    };
+    desk.readings({ 'servers.c.cpu': 99, 'servers.d.cpu': 99 }).wait('5m');
+    const second = await openStore(folder, { pace, batchBytesMax: 1 });
+    await second.load();
+    await second.save(desk.state, metaOf(desk));
+    await second.close();
+    expect(images.length).toBeGreaterThan(10);
+
+    for (const image of images) {
+      // Then the old snapshot is loaded, without a complaint.
+      const store = await openStore(image);
+      const loaded = await store.load();
+      expect(loaded.problems).toEqual([]);
+      expect(pageBytes(loaded.state)).toEqual(pageBytes(old));
+      // And the save that was cut short can be made again; nothing of the crash stays behind.
+      await store.save(desk.state, metaOf(desk));
+      await keepNewest(store, 1);
+      expect(rootOf((await store.load()).state)).toBe(rootOf(desk.state));
+      await store.close();
+    }
+  });
+
+  it('of a brand-new store says that there are chunks but no snapshot', async () => {
+    const folder = path.join(temporaryFolder(), 'snapshots');
+    const images: string[] = [];
+    // No slice is ever over: the first pause comes after the first write, however slow the machine.
+    const pace = {
+      monotonicMs: () => 0,
+      pause: async () => {
+        images.push(crashImage(folder));
+      },
+    };
+    const desk = busyDesk();
+    const store = await openStore(folder, { pace, batchBytesMax: 1 });
+    await store.save(desk.state, metaOf(desk));
+    await store.close();
+
+    const again = await openStore(images[0] ?? '');
+    const { manifest, problems } = await again.load();
+    expect(manifest).toBeNull();
+    expect(problems).toEqual([expect.stringContaining('chunks but no snapshot')]);
+    await again.close();
+  });
+});
+
+describe('a power cut during a save of few changes', () => {
+  it('at any operation leaves the snapshot before it or the new one, whole', async () => {
+    // Given a database with one snapshot.
+    const desk = busyDesk();
+    const database = new SimulatedDatabase();
+    await (await storeIn(database)).save(desk.state, metaOf(desk));
+    const before = rootOf(desk.state);
+    desk.reading('servers.c.cpu', 99);
+    const after = rootOf(desk.state);
+
+    // When the power fails at each operation of the next save in turn.
+    const found: string[] = [];
+    for (let number = 1; ; number++) {
+      const fault: SimulatedDiskOptions['fault'] = (operation) =>
+        operation.number === number ? { kind: 'power-off' } : undefined;
+      const broken = database.afterKill({ fault });
+      const store = await storeIn(broken);
+      await store.load();
+      const saved = store.save(desk.state, metaOf(desk)).then(() => 'saved' as const);
+      const end = await Promise.race([saved, broken.whenOff]);
+      for (const kind of ['everything', 'nothing'] as const) {
+        const { manifest, problems } = await (await storeIn(broken.afterPowerCut({ kind }))).load();
+        expect(problems).toEqual([]);
+        if (end === 'saved') expect(manifest?.root).toBe(after);
+        else found.push(manifest?.root ?? 'none');
+      }
+      if (end === 'saved') break;
+    }
+
+    // Then there is one write with all that changed, its note and one sync of the folder.
+    expect(found).toEqual([before, before, before, after, before, after]);
+  });
+});
+
+describe('a failed write', () => {
+  it('is final: the store refuses further writes, even when the disk works again', async () => {
+    // Given a store whose folder goes away under it, as when a disk is unmounted.
+    const folder = path.join(temporaryFolder(), 'snapshots');
+    const desk = busyDesk();
+    const store = await openStore(folder);
+    await store.save(desk.state, metaOf(desk));
+    await rename(folder, `${folder}-away`);
+    desk.reading('servers.c.cpu', 99);
+    const failed = await store.save(desk.state, metaOf(desk)).catch((error: unknown) => error);
+    expect(failed).toBeInstanceOf(SnapshotWriteFailed);
+    expect(failed).toMatchObject({ code: 'snapshot-write-failed' });
+    expect(String(failed)).toContain('check the disk, then restart');
+
+    // When it comes back, nothing more is written.
+    await rename(`${folder}-away`, folder);
+    await expect(store.save(desk.state, metaOf(desk))).rejects.toBe(failed);
+    await store.close();
+  });
+});

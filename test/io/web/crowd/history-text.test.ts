@@ -1,0 +1,131 @@
+/** What the History view says about deliveries and about the ends of alerts. */
+
+import { expect, it } from 'vitest';
+import {
+  textsOfEvent,
+  type TimelineEvent,
+} from '../../../../src/io/replay/timeline/timeline-event.ts';
+import { groupRepeats } from '../../../../src/io/web/views/history/repeats.ts';
+
+const EVENT = { index: 1, at: null, subject: 'ben/ntfy[0]', text: '' };
+
+const textsOf = (fields: object) => textsOfEvent({ index: 1, at: 0, ...fields } as TimelineEvent);
+const ALERT = { fingerprint: '5b7e528e099d90c5', labels: ['alertname', 'Load'] };
+
+it.each([
+  ['recovered', 'resolved'],
+  ['pushed', 'resolved'],
+  ['expired', 'expired'],
+  ['series forgotten', 'expired'],
+  ['page expired', 'expired'],
+  ['closed', 'closed'],
+  ['check changed', 'ended'],
+  ['released', 'ended'],
+  ['replaced', 'replaced'],
+])('labels the end of an alert with the cause "%s" as %s', (cause, word) => {
+  expect(textsOf({ ...ALERT, what: 'resolved', cause }).label).toBe(word);
+});
+
+it('counts only messages with the same content as repeats', () => {
+  const delivery = { ...EVENT, what: 'outcome', result: 'delivered', group: 'g' };
+  const page = { ...delivery, firing: ['a'] };
+  const resolution = { ...delivery, resolved: ['a'] };
+  const groups = groupRepeats([{ ...resolution, unrecovered: ['a'] }, resolution, page, page]);
+  expect([...groups.values()].map(({ length }) => length)).toEqual([1, 1, 2]);
+});
+
+it('says that the service, and not the person, accepted a message', () => {
+  const event = { what: 'accepted', group: '', firing: ['a'], resolved: [] };
+  expect(textsOf(event).shortText).toBe(
+    'was sent a message about 1 firing alert; the service accepted the message, and had not yet confirmed its delivery',
+  );
+});
+
+const ID = '3f2b8c1e-7a54-4d09-9b1c-5e6f7a8b9c0d';
+const BY_ADDRESS = { author: 'ana', comment: '', actor: { kind: 'address', name: '127.0.0.1' } };
+const BY_TOKEN = { actor: { kind: 'token', name: 'ci' } };
+const GROUP = '3 {}/{team="db"}:{alertname="Load", host="a"}';
+const CHECK = { what: 'definition', kind: 'checks', name: 'Load', changes: null, ...BY_TOKEN };
+const SPAN = { startsAt: 1_000, endsAt: 2_000 };
+const [START, END] = ['1970-01-01T00:00:01.000Z', '1970-01-01T00:00:02.000Z'];
+
+it.each<[label: string, shortText: string, fields: object]>([
+  ['acknowledged', 'ana acknowledged', { what: 'ack', ...ALERT, ...BY_ADDRESS, expiresAt: 0 }],
+  [
+    'acknowledged',
+    'ana (with the token ci) acknowledged',
+    { what: 'ack', ...ALERT, ...BY_ADDRESS, ...BY_TOKEN, expiresAt: 0 },
+  ],
+  ['note', 'ana wrote: hi', { what: 'noted', ...ALERT, ...BY_ADDRESS, text: 'hi' }],
+  [
+    'note withdrawn',
+    'ana withdrew a note of ben',
+    { what: 'withdrawn', ...ALERT, ...BY_ADDRESS, writtenBy: 'ben' },
+  ],
+  [
+    'admin',
+    'ana took a backup',
+    {
+      what: 'admin',
+      action: 'backup',
+      subject: '',
+      detail: '',
+      actor: { kind: 'user', name: 'ana' },
+    },
+  ],
+  ['paged', 'ana paged ben', { what: 'page', ...ALERT, ...BY_ADDRESS, to: 'ben' }],
+  ['closed', 'by ana', { what: 'resolved', ...ALERT, cause: 'closed', closedBy: BY_ADDRESS }],
+  [
+    'override',
+    `ben from ${START} until ${END}, by ana`,
+    { what: 'override', id: ID, people: ['ben'], ...SPAN, ...BY_ADDRESS },
+  ],
+  [
+    'silenced',
+    `ana (with the token ci) silenced a="b", from ${START} until ${END}: why`,
+    {
+      what: 'silence',
+      id: ID,
+      edits: null,
+      matchers: [{ name: 'a', op: '=', value: 'b' }],
+      createdBy: 'ana',
+      comment: 'why',
+      ...SPAN,
+      ...BY_TOKEN,
+    },
+  ],
+  [
+    'silence ended',
+    'the silence of ana ran out',
+    { what: 'expired', createdBy: 'ana', cause: 'its time was over' },
+  ],
+  ['created', 'by the token ci', { ...CHECK, change: 'created' }],
+  ['renamed', 'by the token ci', { ...CHECK, change: 'created', otherName: 'Cpu' }],
+  [
+    'changed',
+    'above 1 → 2, by the token ci',
+    { ...CHECK, change: 'changed', changes: ['check Load: above 1 → 2'] },
+  ],
+  [
+    'escalation ended',
+    'ended after step 2: its alerts are muted (Load, host="a")',
+    { what: 'stopped', group: GROUP, round: 1, step: 2, cause: 'muted' },
+  ],
+  [
+    'failed',
+    'did not get a message about 1 ended alert of Load, host="a" (503)',
+    {
+      what: 'outcome',
+      result: 'retry',
+      status: 503,
+      detail: 'busy',
+      nextTryAt: 0,
+      group: GROUP,
+      firing: [],
+      resolved: ['a'],
+      unrecovered: ['a'],
+    },
+  ],
+])('has the label "%s" and the short text "%s"', (label, shortText, fields) => {
+  expect(textsOf(fields)).toMatchObject({ label, shortText });
+});

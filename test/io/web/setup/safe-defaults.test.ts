@@ -1,0 +1,128 @@
+/** The defaults that the forms and the guided setup give to new people, channels, schedules and policies. */
+
+import { expect, test } from 'vitest';
+import { reachOf } from '../../../../src/io/daemon/app/reach.ts';
+import {
+  withSafeDefaults,
+  withUpdatedDefaults,
+  type Surroundings,
+} from '../../../../src/io/web/views/definitions/forms/safe-defaults.ts';
+import {
+  newPerson,
+  ntfyServerOf,
+  withPhone,
+} from '../../../../src/io/web/views/setup/person-definition.ts';
+
+const reach = (url: string) => reachOf(url, { http: '127.0.0.1:9093', carbon: '' }, []);
+const YES = { takesAnswers: true };
+const AROUND: Surroundings = {
+  omittedKeys: [],
+  providers: { sms: YES, call: YES, pushover: null, ntfy: { url: 'https://ntfy.example/' } },
+  reach: reach('https://tocsin.example.com'),
+};
+const to = '+15005550009';
+const [SMS, CALL] = [{ to }, { to, type: 'call' }];
+
+const channelsOf = (person: object, around = AROUND): unknown =>
+  withSafeDefaults('people', { ...person }, around)['twilio_configs'];
+
+test('the setup makes a push message, an SMS and a call of a topic and a number', () => {
+  const phone = { server: 'https://ntfy.example', topic: 't' };
+  expect(newPerson({ email: 'ana@example.com', number: to, phone }, AROUND)).toEqual({
+    email: 'ana@example.com',
+    shift_notice: '12h',
+    ntfy_configs: [{ topic: 't' }],
+    twilio_configs: [
+      { to, urgency: 'high', interactive: true },
+      { to, type: 'call', after: '5m', interactive: true },
+    ],
+  });
+});
+
+test.each([
+  ['no other channel', {}, undefined],
+  ['ntfy', { ntfy_configs: [{}] }, 'high'],
+  ['ntfy with a delay', { ntfy_configs: [{ after: '5m' }] }, undefined],
+  ['ntfy for high urgency', { ntfy_configs: [{ urgency: 'high' }] }, undefined],
+])(
+  'beside %s, a call and a second SMS, an SMS has the urgency that loses no warning',
+  (_, others, urgency) => {
+    const [first, second] = channelsOf({ ...others, twilio_configs: [SMS, SMS, CALL] }) as {
+      urgency?: string;
+    }[];
+    expect([first?.urgency, second?.urgency]).toEqual([urgency, urgency]);
+  },
+);
+
+const NO = { takesAnswers: false };
+test.each([
+  ['an SMS from a name', { ...SMS, from: 'Tocsin' }, {}],
+  ['an SMS to a template', { to: '{{ .CommonLabels.phone }}' }, {}],
+  ['an SMS from only a messaging service', { ...SMS, messaging_service_sid: 'MG' }, {}],
+  ['an SMS whose provider takes no reply', SMS, { providers: { ...AROUND.providers, sms: NO } }],
+  ['a call whose provider takes no key', CALL, { providers: { ...AROUND.providers, call: NO } }],
+  ['a call with an API key', { ...CALL, api_key_sid: 'SK' }, {}],
+  ['a call with an external URL in the office', CALL, { reach: reach('http://10.0.0.7:9093') }],
+])('%s takes no answers', (_, channel, changed) => {
+  expect(channelsOf({ twilio_configs: [channel] }, { ...AROUND, ...changed })).toEqual([channel]);
+});
+
+test('an SMS takes the quiet messages again when the user removes the other channel', () => {
+  const after = { twilio_configs: [{ to, urgency: 'high', interactive: false }] };
+  const before = { ...after, ntfy_configs: [{}] };
+  expect(withUpdatedDefaults('people', { before, after, stored: null }, AROUND)).toEqual({
+    twilio_configs: [{ to, interactive: false }],
+  });
+});
+
+test('a stored person and their channels stay as they are, but a new channel gets its defaults', () => {
+  const stored = { twilio_configs: [SMS] };
+  const edit = (before: object, after: object) =>
+    withUpdatedDefaults('people', { before: { ...before }, after: { ...after }, stored }, AROUND);
+  const withPush = { ...stored, ntfy_configs: [{}] };
+  expect(edit(stored, withPush)).toEqual(withPush);
+  const renumbered = { ...withPush, twilio_configs: [{ to: '+15005550010' }] };
+  expect(edit(withPush, renumbered)).toEqual(renumbered);
+  expect(edit(withPush, { ...withPush, twilio_configs: [SMS, {}] })).toEqual({
+    ...withPush,
+    twilio_configs: [SMS, { urgency: 'high', interactive: true }],
+  });
+});
+
+test('a stored SMS takes the quiet messages when the last channel that took them is removed', () => {
+  const urgent = { to, urgency: 'high' };
+  const withoutPush = (twilio_configs: object[], others = {}) => {
+    const after = { twilio_configs, ...others };
+    const stored = { ...after, ntfy_configs: [{}] };
+    return withUpdatedDefaults('people', { before: stored, after, stored }, AROUND);
+  };
+  expect(withoutPush([urgent])).toEqual({ twilio_configs: [{ to }] });
+  expect(withoutPush([urgent], { email_configs: [{}] })).toMatchObject({
+    twilio_configs: [urgent],
+  });
+  expect(withoutPush([urgent, { to }])).toEqual({ twilio_configs: [urgent, { to }] });
+});
+
+test('only a policy of high urgency gets ack_timeout', () => {
+  const before = withSafeDefaults('escalations', {}, AROUND);
+  expect(before).toEqual({ ack_timeout: '4h' });
+  const edit = { before, after: { ...before, urgency: 'low' }, stored: null };
+  expect(withUpdatedDefaults('escalations', edit, AROUND)).toEqual({ urgency: 'low' });
+});
+
+test('a key that the cluster omits is not written', () => {
+  expect(withSafeDefaults('schedules', {}, AROUND)).toEqual({ announce: { people: true } });
+  const around = { ...AROUND, omittedKeys: ['ack_timeout', 'announce'] };
+  expect(withSafeDefaults('schedules', {}, around)).toEqual({});
+  expect(withSafeDefaults('escalations', {}, around)).toEqual({});
+});
+
+test('a token for a channel that inherits its server is sent to that server, and not to ntfy.sh', () => {
+  const person = withPhone({ ntfy_configs: [{ topic: 't' }] }, { token: 'tk' }, AROUND.providers);
+  expect(person).toEqual({
+    ntfy_configs: [{ topic: 't', api_url: 'https://ntfy.example/', token: 'tk' }],
+  });
+  expect(ntfyServerOf({ ntfy_configs: [{ token: 'tk' }] }, AROUND.providers)).toBe(
+    'https://ntfy.sh',
+  );
+});

@@ -1,0 +1,143 @@
+/**
+ * Checks the laws of time in a simulated cluster. It measures by the true simulated time, not by the clock of any host.
+ *
+ * A law is broken if an alert fires although the cluster has not listened for the whole `for` of its check, or if an
+ * entry's time is ahead of the true time. A check with steps is exempt from the first law: its `for` counts in the
+ * senders' time, and several steps can close at once.
+ */
+
+import { fingerprint, labelValue, type Labels } from '../../../src/commands/labels.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
+import { LawBroken } from './checker.ts';
+import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
+import { hasRule } from '../../../src/projections/state/rules.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { traitsOf } from '../../../src/projections/sources/steps/traits.ts';
+
+/**
+ * The time without a leader that may count towards `for`. The cluster treats a gap of up to a second as an ordinary
+ * change of leader, and a breach may include one or two such gaps.
+ */
+const UNCOUNTED_MS = 2_500;
+/**
+ * How far an entry's time may be ahead of the true time. Reports of clocks have a network delay, and stamped entries
+ * wait for the disk.
+ */
+const STAMPED_MS_MAX = 2_000;
+
+interface Pending {
+  readonly forMs: number;
+  /** The log time at which the breach began. The entry may be folded much later. */
+  readonly since: number;
+}
+
+/** A period in which a leader was listening. */
+interface Span {
+  readonly from: number;
+  until: number;
+}
+
+export class Listening {
+  readonly #pending = new Map<string, Pending>();
+  /** The periods in which a leader was listening, in true time. */
+  readonly #spans: Span[] = [];
+  #wasListening = false;
+  #version: number;
+
+  /** `version` is the reducer version at the beginning of the log. */
+  constructor(version: number) {
+    this.#version = version;
+  }
+
+  /** Called after each event of the simulation. `wallMs` is the true time. */
+  look(wallMs: number, isListening: boolean): void {
+    const last = this.#spans.at(-1);
+    if (this.#wasListening && last !== undefined) last.until = wallMs;
+    else if (isListening) this.#spans.push({ from: wallMs, until: wallMs });
+    this.#wasListening = isListening;
+  }
+
+  /** Called once for each entry, when the first node folds it. */
+  applied(
+    { batch, index, transitions }: AppliedEntry,
+    wallMs: number,
+    state: State | undefined,
+  ): void {
+    this.#stamped(index, batch.at, wallMs);
+    for (const transition of transitions) {
+      switch (transition.kind) {
+        case 'breach':
+          this.#pending.set(`${transition.check.name} ${transition.series}`, {
+            forMs: transition.firesAt - batch.at,
+            since: batch.at,
+          });
+          break;
+        case 'recovered':
+          this.#pending.delete(`${transition.check.name} ${transition.series}`);
+          break;
+        case 'alertPending':
+          if (state === undefined || hasSteps(state, transition.labels)) break;
+          this.#pending.set(fingerprint(transition.labels), {
+            forMs: (transition.firesAt ?? batch.at) - batch.at,
+            since: batch.at,
+          });
+          break;
+        case 'alertCleared':
+          this.#pending.delete(fingerprint(transition.labels));
+          break;
+        case 'firing':
+          this.#fires(transition.fingerprint);
+          this.#fires(
+            `${labelValue(transition.labels, 'alertname')} ${labelValue(transition.labels, 'series')}`,
+          );
+          break;
+        default:
+      }
+    }
+    for (const command of batch.commands) {
+      if (command.kind !== 'reducers' || command.version <= this.#version) continue;
+      // Ignore the breaches that began under an earlier version, because the log may not record the gaps of that time.
+      this.#version = command.version;
+      this.#pending.clear();
+    }
+  }
+
+  #fires(key: string): void {
+    const pending = this.#pending.get(key);
+    this.#pending.delete(key);
+    if (pending === undefined || !hasRule(this.#version, 'gaps')) return;
+    this.expectListened(key, pending.since, pending.forMs);
+  }
+
+  /** Throws unless leaders have listened for about `forMs` in total after the time `since`. */
+  expectListened(key: string, since: number, forMs: number): void {
+    let listenedMs = 0;
+    for (const { from, until } of this.#spans) {
+      listenedMs += Math.max(0, until - Math.max(from, since));
+    }
+    if (listenedMs >= forMs - UNCOUNTED_MS) return;
+    throw new LawBroken(
+      'nothing fires to which nobody listened for long enough',
+      `${key} was bad for ${listenedMs} ms of ${forMs}`,
+    );
+  }
+
+  /**
+   * Checks that an entry's time is not in the future. It may be far in the past, because an entry can be folded long
+   * after it was stamped.
+   */
+  #stamped(index: number, at: number, wallMs: number): void {
+    if (!hasRule(this.#version, 'clockOffsets') || at <= wallMs + STAMPED_MS_MAX) return;
+    throw new LawBroken(
+      'no leap of a clock is in the log',
+      `${index} is of ${at - wallMs} ms ahead`,
+    );
+  }
+}
+
+/** Whether the alert with these labels belongs to a check that is evaluated once for each step. */
+function hasSteps(state: State, labels: Labels): boolean {
+  const name = labelValue(labels, 'alertname');
+  const compiled = expressionChecksOf(state).all.find(({ check }) => check.name === name);
+  return compiled !== undefined && hasRule(state, 'steps') && traitsOf(compiled).usesSteps;
+}

@@ -1,0 +1,264 @@
+/**
+ * Simulates a cluster without a list of peers, whose machines come and go. A scenario starts and ends the machines, and
+ * says which members it expects. Meanwhile a client pushes alerts, and the safety laws are checked.
+ */
+
+import { labelsFrom } from '../../../src/commands/labels.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import type { Node } from '../../../src/io/daemon/node/node.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
+import { members } from '../../../src/raft/confchange.ts';
+import { config, route } from '../scenario-config.ts';
+import { Checker, LawBroken } from './checker.ts';
+import { SimulatedCluster } from './cluster.ts';
+import { expectNotified } from './end-state.ts';
+import type { Host } from './host.ts';
+import type { Program } from './process.ts';
+
+const PUSH_EVERY_MS = 20_000;
+const LOOK_EVERY_MS = 500;
+/** An election, a join or a removal takes less than this. */
+const SETTLE_MS = 15_000;
+
+export class Turnover {
+  readonly cluster: SimulatedCluster;
+  readonly #checker = new Checker({ digest: nodeDigest });
+  readonly #random: SeededRandom;
+  readonly #answeredAtMs = new Map<string, number>();
+  readonly #programOf: (name: string) => Program | undefined;
+  #failure: Error | null = null;
+  #pushes = 0;
+
+  /** `programOf` returns the release that the machine with a name runs, or undefined for this code. */
+  constructor(seed: number, programOf: (name: string) => Program | undefined = () => undefined) {
+    this.#random = new SeededRandom(seed ^ 0x7e5);
+    this.#programOf = programOf;
+    const guard = (check: () => void): void => {
+      try {
+        check();
+      } catch (error) {
+        this.#failure ??= error as Error;
+      }
+    };
+    const fail = (_: Host, error: Error): void => void (this.#failure ??= error);
+    this.cluster = new SimulatedCluster(
+      {
+        seed,
+        config: config({ route: route({ wait: '0s' }) }),
+        snapshotEntries: 60,
+        segmentBytesMax: 1 << 14,
+        receivers: { answer: () => ({ status: 200 }) },
+      },
+      {
+        digest: nodeDigest,
+        localTimeIn,
+        witness: {
+          started: () => undefined,
+          effect: (host, effect) => guard(() => this.#checker.effect(host, effect)),
+          applied: (host, entry) =>
+            guard(() => {
+              // A notification must be checked before its outcome is applied.
+              this.#checker.notifications(this.cluster.receivers.notifications);
+              this.#checker.applied(host, entry);
+            }),
+          transferring: () => undefined,
+          logged: () => undefined,
+          failed: fail,
+          refused: fail,
+        },
+      },
+    );
+  }
+
+  /** Creates a cluster of `size` voters, and returns their machines in a random order. */
+  async form(size: number): Promise<Host[]> {
+    const founder = this.#addHost(true);
+    await this.cluster.time.until(this.cluster.boot(founder));
+    const hosts = [founder, ...(await this.arrive(size - 1))];
+    this.#push();
+    // A silence begins with a member's last frame. Without this pause, it could begin before the last member joined.
+    await this.pass(2_000);
+    return hosts
+      .map((host) => ({ host, rank: this.#random.next() }))
+      .toSorted((a, b) => a.rank - b.rank)
+      .map(({ host }) => host);
+  }
+
+  /** Starts machines with new names, and waits until they vote and the log has their names. */
+  async arrive(count: number): Promise<Host[]> {
+    const { cluster } = this;
+    const hosts = Array.from({ length: count }, () => this.#addHost(false));
+    for (const host of hosts) {
+      for (let tries = 0; !host.isAdmitted; tries++) {
+        if (tries > 10) throw new LawBroken('a new node is admitted', host.name);
+        await this.pass(this.#random.next() * 1_000);
+        await cluster.time.until(cluster.admit(host, await this.leader()));
+      }
+      await cluster.time.until(cluster.boot(host));
+    }
+    const hasArrived = (host: Host): boolean =>
+      nodeOf(host).raftStatus().config.confState.voters.includes(host.nodeId) &&
+      get(nodeOf(host).view().state.members, host.nodeId) !== undefined;
+    await this.until('new members vote', () => hosts.every(hasArrived));
+    return hosts;
+  }
+
+  /** Ends the processes, as if their machines had died. */
+  async kill(...hosts: readonly Host[]): Promise<void> {
+    for (const host of hosts) this.cluster.kill(host);
+    // A successor must be known to have joined after this moment, and followers hear each other only now and then.
+    await this.pass(3_000);
+  }
+
+  /** Stops a process as SIGTERM does. */
+  async stop(host: Host): Promise<void> {
+    await this.cluster.time.until(nodeOf(host).stop());
+    this.cluster.kill(host);
+  }
+
+  async restart(...hosts: readonly Host[]): Promise<void> {
+    for (const host of hosts) await this.cluster.time.until(this.cluster.boot(host));
+  }
+
+  /** Cuts the network between `hosts` and all other machines, also the machines that arrive later. */
+  cutOff(...hosts: readonly Host[]): void {
+    const ids = hosts.map(({ nodeId }) => nodeId);
+    const others = Array.from({ length: 20 }, (_, i) => `n${i + 1}`);
+    this.cluster.network.partition(
+      ids,
+      others.filter((id) => !ids.includes(id)),
+    );
+  }
+
+  /** Waits for a leader that a majority follows, and returns its machine. */
+  async leader(): Promise<Host> {
+    await this.until('there is a leader', () => this.#leader() !== undefined);
+    // A leader that was cut off steps down within this time.
+    await this.pass(2_500);
+    return this.#leader() ?? this.leader();
+  }
+
+  async moveLeadershipTo(host: Host): Promise<void> {
+    while ((await this.leader()) !== host) {
+      const request = { op: 'transfer', node: host.nodeId } as const;
+      await this.cluster.time.until(nodeOf(host).changeMembership(request));
+    }
+  }
+
+  /** The names of all members in the leader's configuration; null without a leader. */
+  members(): readonly string[] | null {
+    const confState = this.#leader()?.process?.node.raftStatus().config.confState;
+    return confState === undefined ? null : members(confState);
+  }
+
+  /** Waits until `hosts` are the only members, and all of them vote. */
+  async expectVoters(hosts: readonly Host[], withinMs = SETTLE_MS): Promise<void> {
+    const wanted = idsOf(hosts);
+    const voters = () => this.#leader()?.process?.node.raftStatus().config.confState.voters;
+    const areVoters = (): boolean =>
+      this.members()?.join() === wanted && voters()?.join() === wanted;
+    await this.until(`the voters become ${wanted}`, areVoters, withinMs);
+  }
+
+  /** Lets `ms` pass, during which the number of members must stay `count`. */
+  async expectMembersFor(ms: number, count: number): Promise<void> {
+    await this.pass(ms, () => {
+      const found = this.members();
+      if (found === null || found.length === count) return false;
+      throw new LawBroken('only a replaced member is removed', `${found.join()} are not ${count}`);
+    });
+  }
+
+  /** Waits until `/-/ready` of `host` would answer 200. */
+  async expectReady(host: Host, withinMs = SETTLE_MS): Promise<void> {
+    await this.until(
+      `${host.name} gets ready`,
+      () => nodeOf(host).unreadiness() === null,
+      withinMs,
+    );
+  }
+
+  /** Waits until each of `hosts` has the trouble `kind`, or no trouble if `kind` is null. */
+  async expectTrouble(kind: string | null, hosts: readonly Host[], withinMs = SETTLE_MS) {
+    const hasIt = (host: Host): boolean => (nodeOf(host).troubles()[0]?.kind ?? null) === kind;
+    await this.until(`${idsOf(hosts)} report ${kind}`, () => hosts.every(hasIt), withinMs);
+  }
+
+  /** Lets `ms` pass, during which none of `hosts` may have a trouble. */
+  async expectCalmFor(ms: number, hosts: readonly Host[]): Promise<void> {
+    await this.pass(ms, () => {
+      const [trouble] = hosts.flatMap((host) => nodeOf(host).troubles());
+      if (trouble === undefined) return false;
+      throw new LawBroken('only a node without a way to the log says so', trouble.problem);
+    });
+  }
+
+  /** Checks that the cluster still takes an alert, and has notified every alert that it has taken. */
+  async expectEverythingNotified(): Promise<void> {
+    const before = this.#answeredAtMs.size;
+    const isTaken = (): boolean => this.#answeredAtMs.size > before;
+    await this.until('the cluster takes an alert', isTaken, 3 * PUSH_EVERY_MS);
+    const until = this.cluster.time.nowMs;
+    await this.pass(SETTLE_MS);
+    expectNotified(this.cluster, this.#answeredAtMs, { from: 0, until });
+  }
+
+  async until(law: string, isTrue: () => boolean, withinMs = SETTLE_MS): Promise<void> {
+    if (await this.pass(withinMs, isTrue)) return;
+    throw new LawBroken(
+      law,
+      `not within ${withinMs} ms; the members are ${this.members()?.join()}`,
+    );
+  }
+
+  /** Lets up to `ms` pass, and checks the laws. Returns true if `isOver` has ended the wait. */
+  async pass(ms: number, isOver = (): boolean => false): Promise<boolean> {
+    const { time } = this.cluster;
+    for (const endMs = time.nowMs + ms; ;) {
+      if (this.#failure !== null) throw this.#failure;
+      if (isOver()) return true;
+      if (time.nowMs >= endMs) return false;
+      await time.runWhile(Math.min(endMs, time.nowMs + LOOK_EVERY_MS), () => false);
+    }
+  }
+
+  #addHost(founds: boolean): Host {
+    const host = this.cluster.addHost(`n${this.cluster.hosts.size + 1}`, founds);
+    host.program = this.#programOf(host.name);
+    return host;
+  }
+
+  #leader(): Host | undefined {
+    const serving = this.cluster.living().filter((host) => nodeOf(host).isServing());
+    return serving.toSorted((a, b) => nodeOf(b).status().term - nodeOf(a).status().term)[0];
+  }
+
+  #push(): void {
+    const name = `Alert${++this.#pushes}`;
+    const labels = labelsFrom([
+      ['alertname', name],
+      ['team', 'ops'],
+    ]);
+    const alerts = [{ labels, annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' }];
+    const hosts = this.cluster.living().filter((host) => nodeOf(host).ready());
+    const node = hosts[Math.floor(this.#random.next() * hosts.length)]?.process?.node;
+    void node?.propose([{ kind: 'alerts', source: 'client', alerts }]).then(({ ok }) => {
+      if (ok) this.#answeredAtMs.set(name, this.cluster.time.nowMs);
+    });
+    this.cluster.time.after(PUSH_EVERY_MS, () => this.#push());
+  }
+}
+
+export function nodeOf({ name, process }: Host): Node {
+  if (process === null) throw new Error(`${name} does not run`);
+  return process.node;
+}
+
+function idsOf(hosts: readonly Host[]): string {
+  return hosts
+    .map(({ nodeId }) => nodeId)
+    .toSorted()
+    .join();
+}

@@ -1,0 +1,129 @@
+/** Every answer about the past, in every order and format, says which time its member does not know. */
+
+import { describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../../../../src/io/base/lib/time/durations.ts';
+import { Leaping } from '../../../support/leaping-clock.ts';
+import { hasTool } from '../../../support/tools.ts';
+import { inProcess } from '../in-process.ts';
+import {
+  configFile,
+  isReady,
+  Receiver,
+  scratch,
+  start,
+  together,
+  until,
+  type Daemon,
+} from '../program.ts';
+import { ask, onCallConfig } from './questions.ts';
+
+/**
+ * Expects that each answer about the time since `from` has an unknown part. `cause` is in the sentence about it. `exit` is
+ * the exit code of the commands, except for `review` and `config log`.
+ */
+async function expectUnknownSince(node: Daemon, from: string, cause: string, exit: number) {
+  for (const [route, expected] of [
+    ['/history/timeline?', cause],
+    ['/history/timeline?newest=true', cause],
+    ['/history/timeline?newest=true&alert=Absent', cause],
+    ['/history/timeline?newest=true&what=firing&quick=true', cause],
+    ['/history/pages?', cause],
+    ['/history/incidents?', cause],
+    ['/history/incidents?csv=true', cause],
+    ['/history/explain?alert=Down', cause],
+    ['/history/review?', '"reason":'],
+    ['/history/review?csv=summary', ',false,'],
+    ['/readings?series=web.cpu', cause],
+  ] as const) {
+    const answer = await ask(node, `${route}&from=${from}`);
+    expect.soft(answer, route).toEqual({ code: 200, text: expect.stringContaining(expected) });
+  }
+  const commands = [
+    'replay',
+    'replay -o json',
+    'explain Down',
+    'incidents -o csv',
+    'noise -o json',
+    'report -o md',
+    'report -o json',
+    'review',
+    'review -o csv',
+  ].map((command) => `${command} --from ${from}`);
+  await Promise.all(
+    [...commands, 'config log'].map(async (command) => {
+      const isReview = command.startsWith('review');
+      const text = expect.stringContaining(isReview ? 'unknown: ' : cause);
+      const code = isReview ? 3 : command === 'config log' ? 0 : exit;
+      expect.soft(await ask(node, command), command).toEqual({ code, text });
+    }),
+  );
+}
+
+async function pageAna(node: Daemon, receiver: Receiver): Promise<void> {
+  await until(() => isReady(node));
+  await node.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
+  await until(() => receiver.notifications.length > 0);
+}
+
+describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old here', () => {
+  it('the time that a restore has lost is unknown', { timeout: 180_000 }, async () => {
+    const [folder, receiver] = [await scratch(), await Receiver.listen()];
+    const config = await configFile(folder, onCallConfig(receiver.url));
+    const clock = new Leaping(folder, 'old');
+    clock.leap(-20 * 3_600);
+    const old = await start({ config, dataDir: `${folder}/old`, env: await clock.env() });
+    await pageAna(old, receiver);
+    const { now: from } = (await old.get('/tocsin/v1/on-call')) as { now: string };
+    await old.carbon('web.cpu 95\n');
+    await until(() => receiver.notifications.length > 1);
+    expect((await inProcess('backup', '--url', old.url(''), `${folder}/backup`)).code).toBe(0);
+    await old.kill('SIGKILL');
+    expect((await inProcess('restore', `${folder}/backup`, `${folder}/new`)).code).toBe(0);
+    const node = await start({ config, dataDir: `${folder}/new` });
+    await until(() => isReady(node));
+
+    await expectUnknownSince(node, from, 'restored or recovered', 3);
+
+    expect((await ask(node, `/history/shifts?from=${from}`)).text).toContain('"unknown":[{');
+    const lostAt = new Date(Date.now() - HOUR_MS).toISOString();
+    expect(await ask(node, `/on-call?at=${lostAt}`)).toEqual({
+      code: 410,
+      text: expect.stringContaining('restored or recovered'),
+    });
+    const check = { name: 'Hot', series: '*.cpu', above: 50 };
+    const preview = await node.post('/tocsin/v1/preview', { check, from });
+    expect(await preview.text()).toContain('restored or recovered');
+    const whatIf = ['--from', '-2h', '--set', 'checks.Busy.above=99'];
+    expect((await inProcess('replay', `${folder}/new`, ...whatIf)).code).toBe(3);
+  });
+});
+
+it('a member without a leader does not know the time after its last entry', async () => {
+  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const config = await configFile(folder, onCallConfig(receiver.url));
+  const n1 = await start({ config, dataDir: `${folder}/n1` });
+  const flags = ['--join', n1.addresses.peer];
+  const n2 = await start({ config, dataDir: `${folder}/n2`, name: 'n2', flags });
+  await together([n1, n2]);
+  const from = new Date().toISOString();
+  await pageAna(n2, receiver);
+  expect((await ask(n2, `incidents --from ${from}`)).code).toBe(0);
+  const knownAt = new Date().toISOString();
+  await n2.post('/api/v2/alerts', [{ labels: { alertname: 'Later' } }]);
+  await until(() => receiver.notifications.length > 1);
+
+  await n1.kill('SIGKILL');
+  await until(async () => !(await isReady(n2)));
+
+  await expectUnknownSince(n2, from, 'has no leader, or has not caught up', 0);
+  expect((await ask(n2, `/history/shifts?from=${from}`)).code).toBe(503);
+  const latest = await fetch(n2.url('/api/v2/alerts?at=now'));
+  expect([latest.status, await latest.text()]).toEqual([200, expect.stringContaining('Later')]);
+  expect(Date.parse(latest.headers.get('Tocsin-Unknown-From') ?? '')).toBeGreaterThanOrEqual(
+    Date.parse(knownAt),
+  );
+  const earlier = await fetch(n2.url(`/api/v2/alerts?at=${knownAt}`));
+  expect([earlier.status, earlier.headers.get('Tocsin-Unknown-From')]).toEqual([200, null]);
+  const known = await ask(n2, `/history/incidents?from=${from}&to=${knownAt}`);
+  expect(known.text).toContain('"unknown":[]');
+}, 180_000);

@@ -1,0 +1,187 @@
+/** What a newcomer meets first: the commands of the README beside the demo, and the sample company. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { writeSample } from '../../../../src/io/tools/sample/sample.ts';
+import { Page } from '../manual-page.ts';
+import { command, PROGRAM, scratch, until } from '../program.ts';
+
+const FREE_PORTS = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
+const README = await readFile(path.resolve(import.meta.dirname, '../../../../README.md'), 'utf8');
+
+/** Runs a line as the README or the demo's welcome shows it. */
+async function run(folder: string, line: string) {
+  const program = line.replace(/^(npx )?tocsin/, () => `'${PROGRAM.join("' '")}'`);
+  const { code, stdout, stderr } = await command('bash', '-c', `cd '${folder}' && ${program}`);
+  return { code, text: stdout + stderr };
+}
+
+async function startDemo(folder: string, flags: readonly string[], env = {}) {
+  const [node = '', main = ''] = PROGRAM;
+  const child = spawn(node, [main, 'demo', ...flags, ...FREE_PORTS], {
+    cwd: folder,
+    env: { PATH: process.env['PATH'], ...env },
+  });
+  const closed = once(child, 'close');
+  const stop = async () => (child.kill('SIGINT'), (await closed)[0]);
+  onTestFinished(stop);
+  const printed = { text: '' };
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk) => (printed.text += chunk));
+  await until(() => printed.text.includes('its log') || child.exitCode !== null);
+  const url = /look +(\S+)/.exec(printed.text)?.[1];
+  const get = async (route: string) => (await fetch(`${url}${route}`)).json();
+  return { get, printed, stop, url };
+}
+
+/** Runs the commands of the guide on the sample in `folder`, whose node listens on `port`. */
+async function followInspectTheState(folder: string, port: string): Promise<void> {
+  const page = await Page.open('guides/inspect-the-state.md', { 9093: port });
+  await symlink(path.join(folder, '.tocsin'), path.join(page.folder, '.tocsin'));
+  expect(await page.follow('Show one moment')).toMatch(/^RaidDegraded on archive-1 +\w+ .*Disk 3/m);
+  expect(await page.follow('Find the right table')).toMatch(/^breaches +The [^]*RaidDegraded/m);
+  const changes = await page.follow('See what has changed');
+  expect(changes).toContain('CheckoutDown on checkout-1: ok → firing\n');
+  expect(changes).toMatch(/^RaidDegraded on archive-1: acknowledged by \w+: "Disk 3/m);
+  expect(await page.follow('Look into a backup')).toMatch(
+    / good\n[^]*Disk 3 has[^]*^silence \w+ \(alertname="CheckoutDown"\): added by ana/m,
+  );
+}
+
+/** Like {@link followInspectTheState}, for the guide to the history. */
+async function followAfterAnIncident(folder: string, port: string): Promise<void> {
+  const page = await Page.open('guides/history.md', { 9093: port });
+  await symlink(path.join(folder, '.tocsin'), path.join(page.folder, '.tocsin'));
+  const [, started = ''] =
+    /^(\S+) +27m +resolved/m.exec(await page.follow('Find the incident')) ?? [];
+  const story = await page.follow('See who was paged, and why');
+  const [, index = '', second] = /#(\d+) +(\w+) was paged .*step 2/.exec(story) ?? [];
+  expect(await page.follow('Why somebody was not notified')).toMatch(/^why not pia: /m);
+  const copied = { 7956: index, '2026-12-31T15:30:05.314Z': started };
+  expect(await page.follow('Look at one moment', copied)).toMatch(
+    /has lost a disk[^]* firing [^]* outcome /,
+  );
+  expect(await page.follow('See what else happened', copied)).toMatch(
+    new RegExp(`^${index} .* ${second} was paged[^]*^replayed `, 'm'),
+  );
+  const [whatIf = ''] = /^tocsin what-if \.tocsin.*/m.exec(page.text) ?? [];
+  expect(await page.attempt(whatIf)).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(new RegExp(`only A +${second}/ntfy.*RaidDegraded`)),
+  });
+  expect(await page.follow('Write it down', copied)).toContain(`${second} acknowledged`);
+  expect(await readFile(path.join(page.folder, 'incident.html'), 'utf8')).toContain(
+    'Disk 2 failed',
+  );
+}
+
+/** Leaves out what differs between two runs: numbers, and the width of columns. */
+const shapeOf = (line: string) => line.replaceAll(/\d+(\.\d+)?/g, '0').replaceAll(/ +/g, ' ');
+
+it('the three commands of the README print what it shows', { timeout: 300_000 }, async () => {
+  const folder = await scratch();
+  const uses = [...README.matchAll(/^```console\n\$ (.*?)\n(.*?)\n```/gms)];
+  expect(uses.map(([, line]) => line?.split(' ')[2])).toEqual(['chaos', 'replay', 'snapshot']);
+  const demo = await startDemo(folder, []);
+  expect(demo.printed.text).toContain('tocsin demo --sample');
+
+  for (const [, line = '', shown = ''] of uses) {
+    const output = async () => {
+      const { code, text } = await run(folder, line);
+      return { code, lines: text.split('\n').map(shapeOf) };
+    };
+    const expected = { code: 0, lines: expect.arrayContaining(shown.split('\n').map(shapeOf)) };
+    if (line.includes('chaos')) expect(await output()).toEqual(expected);
+    // The README asks its reader to wait for a minute, in which the wave resolves and a snapshot is taken.
+    else await expect.poll(output, { interval: 5_000, timeout: 120_000 }).toEqual(expected);
+  }
+});
+
+it(
+  'the sample has a past, pages only its terminal, and goes on',
+  { timeout: 900_000 },
+  async () => {
+    const folder = await scratch();
+    // An emptied folder counts as no sample.
+    await mkdir(path.join(folder, '.tocsin/sample'), { recursive: true });
+    const real = { TOCSIN_DATA_DIR: 'real', TOCSIN_WEB_CONFIG: 'missing.yml' };
+    const starting = startDemo(folder, ['--sample'], real);
+    await until(() => existsSync(path.join(folder, '.tocsin/sample-unfinished/sample')));
+    expect(await run(folder, `tocsin demo --sample ${FREE_PORTS.join(' ')}`)).toEqual({
+      code: 1,
+      text: expect.stringMatching(/^error: another demo is writing .*\(hint: /m),
+    });
+    const first = await starting;
+    expect(first.printed.text).toContain('runs a sample company');
+    // Another program of this machine may have the port of the inbox.
+    await expect
+      .poll(() => first.printed.text)
+      .toMatch(/push message to pages-of-\w+ .*checkout-1|No inbox/);
+
+    const advised = new Map(
+      [...first.printed.text.matchAll(/^  (\S+(?: if)?) +(tocsin .*)/gm)].map(([, a, b]) => [a, b]),
+    );
+    const advice = (name: string) => run(folder, advised.get(name) ?? 'false');
+    expect(await advice('explain')).toEqual({ code: 0, text: expect.stringMatching(/Disk 3 has/) });
+    expect(await advice('noise')).toEqual({ code: 0, text: expect.stringMatching(/HostDown/) });
+    expect(await advice('what if')).toEqual({ code: 0, text: expect.stringMatching(/^30m /m) });
+    const { teams } = await first.get('tocsin/v1/history/review');
+    expect(teams.map(({ current }) => current.incidents > 5)).toEqual([true, true, true, true]);
+    await followAfterAnIncident(folder, new URL(first.url ?? '').port);
+    await followInspectTheState(folder, new URL(first.url ?? '').port);
+    expect(first.printed.text).not.toContain('work only on this machine');
+    expect(await first.stop()).toBe(0);
+
+    // A demo that gets the lock just after the first demo has finished keeps the finished sample.
+    expect(await writeSample(path.join(folder, '.tocsin/sample'), 1)).toBeNull();
+
+    const second = await startDemo(folder, ['--sample']);
+    expect(second.printed.text).not.toContain('Writing');
+    await expect
+      .poll(() => second.get('api/v2/alerts?filter=severity=critical'))
+      .toHaveProperty('length', 2);
+    expect(await readdir(folder)).toEqual(['.tocsin']);
+    expect(await readdir(path.join(folder, '.tocsin'))).toEqual(['sample', 'sample.log']);
+  },
+);
+
+it.runIf(process.platform === 'linux')(
+  'the sample starts no node if its terminal closes while it is written',
+  { timeout: 120_000 },
+  async () => {
+    const folder = await scratch();
+    const line = `echo "pid $$"; exec '${PROGRAM.join("' '")}' demo --sample ${FREE_PORTS.join(' ')}`;
+    // `script` runs the line in a terminal, which closes when `script` is killed.
+    const terminal = spawn('script', ['-qc', line, '/dev/null'], {
+      cwd: folder,
+      env: { PATH: process.env['PATH'] },
+    });
+    onTestFinished(() => void terminal.kill('SIGKILL'));
+    let printed = '';
+    terminal.stdout.on('data', (chunk) => (printed += chunk));
+    await until(() => printed.includes('Writing'));
+
+    terminal.kill('SIGKILL');
+
+    // A process that has ended has no command line, even while it is a zombie.
+    const file = `/proc/${/pid (\d+)/.exec(printed)?.[1]}/cmdline`;
+    await expect.poll(() => readFile(file, 'utf8').catch(() => ''), { timeout: 100_000 }).toBe('');
+    expect(await readdir(path.join(folder, '.tocsin'))).not.toContain('sample');
+  },
+);
+
+it.each(['--config=real.yml', '--data-dir real', '--join 127.0.0.1:1'])(
+  'the sample refuses %s, and writes nothing',
+  async (flag) => {
+    const folder = await scratch();
+    expect(await run(folder, `tocsin demo --sample ${flag}`)).toEqual({
+      code: 2,
+      text: expect.stringMatching(/^error: --\S+ cannot be used with --sample \(hint: .*--http/),
+    });
+    expect(await readdir(folder)).toEqual([]);
+  },
+);

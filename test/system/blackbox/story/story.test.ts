@@ -1,0 +1,109 @@
+/**
+ * The life of a cluster whose machines come and go, with real etcd and carbon-c-relay. Breaches begin all the time, and
+ * each must page once. No operator acts until the majority is destroyed.
+ *
+ * The story mostly waits for the membership rules. The short form leaves out the steps that wait longest.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { thorough } from '../../../support/thorough.ts';
+import { hasTool, NEEDS_LINUX } from '../../../support/tools.ts';
+import { Receiver } from '../program.ts';
+import { Fleet, statusOf, untilRefusesReadings } from './fleet.ts';
+import { Ledger } from './ledger.ts';
+
+const IS_FULL = thorough(true, false);
+const canRun = NEEDS_LINUX === '' && hasTool('etcd') && hasTool('carbon-c-relay');
+
+it.runIf(canRun)(
+  `machines come and go, and every breach pages once${NEEDS_LINUX}`,
+  { timeout: thorough(2_400_000, 1_200_000) },
+  async () => {
+    const receiver = await Receiver.listen();
+    const fleet = await Fleet.open(receiver);
+    const ledger = new Ledger(receiver, fleet.relayPort);
+    /** Acts amid a storm of breaches, and waits until the cluster is whole again, with this many voters. */
+    const step = async (title: string, voters: number, act: () => Promise<void>): Promise<void> => {
+      console.info(`${new Date().toISOString()} ${title}`);
+      ledger.beginStep(title);
+      await act();
+      await fleet.untilOnlyVoters();
+      await fleet.untilAllGetReadings();
+      await ledger.untilAllPaged();
+      expect(fleet.running).toHaveLength(voters);
+      expect(ledger.pagedTwice()).toEqual([]);
+    };
+
+    await fleet.provision(3);
+    await fleet.untilOnlyVoters();
+    const { clusterId } = await statusOf(fleet.running[0]!);
+
+    await step('three nodes have assembled, and grow to five', 5, () => fleet.provision(2));
+
+    await step('the leader and a follower die, and two new names arrive', 5, async () => {
+      await fleet.destroy((await fleet.leaderFirst()).slice(0, 2), 'SIGKILL');
+      await fleet.provision(2);
+    });
+
+    await step('the leader is cut off, and returns', 5, async () => {
+      const [leader] = await fleet.leaderFirst();
+      fleet.cutOff(leader);
+      await untilRefusesReadings(leader);
+      // The relay has turned away, so the series of that machine page while it is still cut off.
+      await ledger.untilAllPaged();
+      // It stays a member although it is silent for over a minute, because it has no successor.
+      if (IS_FULL) await sleep(70_000);
+      fleet.healNetwork();
+    });
+
+    await step('etcd loses its data', 5, async () => {
+      await fleet.wipeEtcd();
+      await fleet.untilEtcdKnowsCluster();
+    });
+
+    if (IS_FULL) {
+      const old = [...fleet.running];
+
+      await step('two old machines stop, and then two new machines start', 5, async () => {
+        await fleet.destroy(old.slice(0, 2), 'SIGTERM');
+        await fleet.provision(2);
+      });
+
+      await step('two new machines start, and then two old machines stop', 5, async () => {
+        await fleet.provision(2);
+        await fleet.untilOnlyVoters();
+        await fleet.destroy(old.slice(2, 4), 'SIGTERM');
+      });
+
+      await step('the last old machine is replaced', 5, async () => {
+        await fleet.destroy(old.slice(4), 'SIGTERM');
+        await fleet.provision(1);
+      });
+    }
+
+    // Nobody is notified without a majority, so the ledger is settled first.
+    ledger.close();
+    await ledger.untilAllPaged();
+    await fleet.untilCaughtUp();
+    for (const machine of fleet.running)
+      expect(await statusOf(machine)).toMatchObject({ clusterId });
+    await fleet.destroy((await fleet.leaderFirst()).slice(0, 3), 'SIGKILL');
+    await Promise.all(fleet.running.map(untilRefusesReadings));
+
+    // The runbook "The majority is lost": choose the survivor, stop the other members, and restart the survivor.
+    const applied = (await Promise.all(fleet.running.map(statusOf))).map((s) => s.appliedIndex);
+    const survivor = fleet.running[applied.indexOf(Math.max(...applied))]!;
+    const others = fleet.running.filter((machine) => machine !== survivor);
+    await fleet.destroy(others, 'SIGTERM');
+    await fleet.restart(survivor, '--standalone');
+    await fleet.untilOnlyVoters();
+
+    await step('new machines find the survivor through etcd', thorough(5, 3), async () => {
+      await ledger.untilAllPaged();
+      await fleet.provision(thorough(4, 2));
+    });
+
+    console.info(`${new Date().toISOString()} ${ledger.breachCount} breaches have paged`);
+  },
+);

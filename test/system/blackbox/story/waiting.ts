@@ -1,0 +1,19 @@
+/** Waits for the conditions of the story. If the story hangs, its failure says for what it waited. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { inspect } from 'node:util';
+import { thorough } from '../../../support/thorough.ts';
+
+/** To wait this long means that the story hangs. In the full form, one membership rule alone waits ten minutes. */
+const WAIT_MS_MAX = thorough(900_000, 600_000);
+/** The story mostly waits, so it looks rarely, and leaves the processor to the members. */
+const LOOK_MS = 250;
+
+/** Waits until `look` returns true. Any other result describes what `look` has seen instead. */
+export async function waitFor(what: string, look: () => unknown): Promise<void> {
+  const timeout = AbortSignal.timeout(WAIT_MS_MAX);
+  for (let seen = await look(); seen !== true; seen = await look()) {
+    if (timeout.aborted) throw new Error(`waited in vain until ${what}; saw ${inspect(seen)}`);
+    await sleep(LOOK_MS);
+  }
+}

@@ -1,0 +1,47 @@
+/** The oracle finds real faults, and takes nothing from the product. */
+
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, test } from 'vitest';
+import { SEED } from '../../support/seed.ts';
+import { fourEpisodes, lifeOf } from './generate.ts';
+import { Oracle, type Cause } from './oracle.ts';
+import { play } from './play.ts';
+
+/** A cluster at this reducer version pages as release 0.5.0 did. */
+const OF_RELEASE_0_5 = 11;
+
+const FAULTS: readonly Cause[] = [
+  'a hold took another problem',
+  'a team that can wake nobody kept the alert',
+  'a person who is away was paged',
+  'the answer to a bundle covered a problem that it did not name',
+];
+
+/** Not every life shows every fault, so at most this many lives are played. */
+const LIVES_MAX = 20;
+
+test('the oracle finds each of the four ways in which reducer version 11 keeps a page back', async () => {
+  const missing = new Set(FAULTS);
+  for (let played = 0; played < LIVES_MAX && missing.size > 0; played++) {
+    const life = lifeOf(SEED + played, fourEpisodes);
+
+    const ledger = await play(life, OF_RELEASE_0_5);
+
+    for (const { cause } of new Oracle(life, ledger).failures()) missing.delete(cause);
+  }
+  expect([...missing]).toEqual([]);
+});
+
+test('the oracle and the generator import nothing from the product', () => {
+  const files = ['./generate.ts', './life.ts', './oracle.ts', './reading.ts', './rota.ts'];
+
+  const imported = files.flatMap((file) => {
+    const source = readFileSync(path.join(import.meta.dirname, file), 'utf8');
+    return [...source.matchAll(/from '(.*)';/g)].map(([, name]) => name ?? '');
+  });
+
+  expect(new Set(imported.filter((name) => !files.includes(name)))).toEqual(
+    new Set(['node:crypto']),
+  );
+});

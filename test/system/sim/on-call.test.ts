@@ -1,0 +1,71 @@
+/** Acknowledgements, holds, escalations, a fallback and a digest in clusters under random faults. */
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { thorough } from '../../support/thorough.ts';
+import { hasBundles, hasHolds, hasLowUrgency, hasNotices, hasSms, runOnCall } from './on-call.ts';
+
+const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, i) => first + i);
+
+const SEEDS = thorough(
+  [
+    ...seedsFrom(1, 40),
+    ...seedsFrom(51, 3),
+    ...seedsFrom(101, 12),
+    ...seedsFrom(151, 6),
+    ...seedsFrom(201, 8),
+    ...seedsFrom(251, 4),
+    ...seedsFrom(301, 4),
+    ...seedsFrom(403, 5),
+  ],
+  [2, 151, 204, 208, 252, 301, 404],
+);
+
+/** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
+const RARE: Readonly<Record<number, readonly string[]>> = {
+  2: [
+    'answer taken',
+    'escalation moved',
+    'page opened',
+    'step requested',
+    'step requested in a dip',
+    'acknowledgement withdrawn in a dip',
+  ],
+  204: [
+    'alert escalated after its hold',
+    'alert taken over',
+    'delivered: covered by acknowledgement',
+    'delivered: taken over',
+    'held alert acknowledged by hand',
+    'held alert released: expired',
+  ],
+  208: ['held alert released: hold ended'],
+  252: [
+    'acknowledgement timed out',
+    'start of a shift told to a person',
+    'start of a shift told to a receiver',
+  ],
+  301: ['delivered: digest'],
+  404: ['bundle accepted', 'bundle delivered'],
+};
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
+  const { coverage, problem } = await runOnCall(seed);
+  const counts = new Map(coverage.entries());
+
+  expect(problem).toBeNull();
+  expect(counts.get('tick with an open alert')).toBeGreaterThan(5);
+  expect(counts.get('delivered: hand-over')).toBeGreaterThan(0);
+  expect(counts.get('step taken')).toBeGreaterThan(5);
+  expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
+  expect((RARE[seed] ?? []).filter((each) => !counts.has(each))).toEqual([]);
+  expect(counts.has('alert held')).toBe(hasHolds(seed));
+  expect(counts.has('attempt of low urgency')).toBe(hasLowUrgency(seed));
+  expect(counts.has('unconfirmed: escalation step')).toBe(hasSms(seed));
+  expect(counts.has('delivered: shift')).toBe(hasNotices(seed));
+  expect(counts.has('delivered: acknowledged')).toBe(hasNotices(seed) || hasBundles(seed));
+  expect(counts.has('bundle accepted')).toBe(hasBundles(seed));
+});

@@ -1,0 +1,46 @@
+/** A client that pushes every alert to every member, under random faults and upgrades: nothing acknowledged is lost. */
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { firstBuildWith, NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { simulate } from '../../support/simulator/simulation.ts';
+import type { LogEntry } from '../../../src/log/entry.ts';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { nullWhatIf } from '../../io/replay/null-what-if.ts';
+import { CONFIG } from './runs.ts';
+
+const SEEDS = Array.from({ length: 30 }, (_, i) => i + 1);
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
+  const log: LogEntry[] = [];
+  const founder = seed % 3 === 0 ? firstBuildWith(9) : NEWEST_BUILD;
+  const { coverage, problem } = await simulate(
+    {
+      seed,
+      config: CONFIG,
+      hasPushers: true,
+      founder,
+      members: 3,
+      faultyMs: 60_000,
+      actionsPerTenSeconds: 1 + (seed % 7),
+      clientPauseMsMax: 3_000,
+    },
+    { digest: nodeDigest, localTimeIn, onCommitted: (entry) => log.push(entry) },
+  );
+
+  expect(problem).toBeNull();
+  expect(nullWhatIf(log, new Set(['webhook', 'slack'])).differences).toEqual([]);
+  if (founder !== NEWEST_BUILD) return;
+  const counts = new Map(coverage.entries());
+  const [acknowledged = 0, full = 0, refreshed = 0] = [
+    'pushed alert acknowledged',
+    'pushed alert in the log',
+    'refresh in the log',
+  ].map((each) => counts.get(each));
+  expect(refreshed).toBeGreaterThan(0);
+  expect(full + refreshed).toBeLessThan(0.8 * acknowledged);
+});

@@ -1,0 +1,54 @@
+/** Prometheus rules in clusters under random faults: their state survives, nothing fires early, and nothing is stuck. */
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { simulate } from '../../support/simulator/simulation.ts';
+import type { LogEntry } from '../../../src/log/entry.ts';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { nullWhatIf } from '../../io/replay/null-what-if.ts';
+import { ruleMonitors } from '../../support/rule-groups.ts';
+import { thorough } from '../../support/thorough.ts';
+import { CONFIG } from './runs.ts';
+
+const monitors = ruleMonitors(
+  '1s',
+  { name: 'Quick', for: '2s', keepFiringFor: '3s' },
+  { name: 'Slow', for: '20s' },
+);
+
+const SEEDS = thorough(
+  Array.from({ length: 40 }, (_, i) => i + 1),
+  [6],
+);
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+test.for(SEEDS)(
+  'seed %i, and a what-if without a change over its log',
+  { timeout: 600_000 },
+  async (seed) => {
+    const log: LogEntry[] = [];
+    const { coverage, problem } = await simulate(
+      {
+        seed,
+        config: { ...CONFIG, monitors },
+        founder: NEWEST_BUILD,
+        members: 3,
+        faultyMs: 60_000,
+        actionsPerTenSeconds: 1 + (seed % 7),
+        clientPauseMsMax: 10_000,
+      },
+      { digest: nodeDigest, localTimeIn, onCommitted: (entry) => log.push(entry) },
+    );
+
+    expect(problem).toBeNull();
+    const counts = new Map(coverage.entries());
+    const fired =
+      (counts.get('rule fired') ?? 0) + (counts.get('rule fired under another leader') ?? 0);
+    expect(fired).toBeGreaterThanOrEqual(2);
+    expect(nullWhatIf(log, new Set(['webhook', 'slack'])).differences).toEqual([]);
+  },
+);

@@ -1,0 +1,105 @@
+/**
+ * Sets up the team as a new user would: with `tocsin init`, and with the functions by which the guided setup saves. The
+ * user types only the names, the numbers and the ntfy server, and keeps every other proposal.
+ */
+
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { PassThrough } from 'node:stream';
+import { expect } from 'vitest';
+import type { DefinitionItem } from '../../../src/io/service/api/definitions.ts';
+import type { SetupProgress } from '../../../src/io/service/api/forms.ts';
+import { initCommand } from '../../../src/io/cli/run/init.ts';
+import { reachOf } from '../../../src/io/daemon/app/reach.ts';
+import {
+  proposedQuietRoute,
+  withQuietRoute,
+} from '../../../src/io/web/views/definitions/intakes/severities.ts';
+import { CHOICES, matcherLists, saveChoice } from '../../../src/io/web/views/setup/choices.ts';
+import type { Cluster } from '../../../src/io/web/views/setup/cluster.ts';
+import { ownDefinitions } from '../../../src/io/web/views/setup/own.ts';
+import { newPerson } from '../../../src/io/web/views/setup/person-definition.ts';
+import { newTeam, saveTeam, scheduleNames } from '../../../src/io/web/views/setup/team.ts';
+import type { Desk } from '../../io/daemon/http/harness.ts';
+import { KEY } from '../../io/daemon/http/tocsin/intake-desk.ts';
+import { EXTERNAL_URL, numberOf, PEOPLE, type Setup, type Team } from './team.ts';
+
+/** The rotation begins when the rotation of the usual team begins, so that the same people are on call. */
+const FIRST_SHIFT = { start: Date.parse('2024-01-24T09:00Z'), location: 'UTC' };
+
+/** Returns the file that `tocsin init` writes. */
+export async function initialFile(): Promise<string> {
+  const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-week-'));
+  const file = path.join(folder, 'tocsin.yml');
+  const io = { stdout: new PassThrough(), stderr: new PassThrough(), finish: () => undefined };
+  try {
+    await initCommand(io).parseAsync([file], { from: 'user' });
+    return await readFile(file, 'utf8');
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+/** Goes through the steps Phone, Team and Sources. The last step also adds an intake for Zabbix. */
+export async function runGuidedSetup(desk: Desk, team: Team, setup: Setup): Promise<void> {
+  const { hasNoTwilio = false, people = PEOPLE } = setup;
+  const empty = await clusterOf(desk);
+  for (const name of people) {
+    const phone = { server: team.ntfyOrigin, topic: name };
+    const fields = { email: '', number: hasNoTwilio ? '' : numberOf(name), phone };
+    await empty.write('people', name, newPerson(fields, empty.progress), null);
+  }
+
+  const staffed = await clusterOf(desk);
+  const { turns, wait } = newTeam(staffed, desk.clock.now());
+  await saveTeam({ turns: { ...turns, ...FIRST_SHIFT }, wait }, scheduleNames(staffed), staffed);
+
+  const rotating = await clusterOf(desk);
+  await saveChoice(matcherLists(CHOICES[0]), rotating.policy as DefinitionItem, rotating);
+
+  const own = await clusterOf(desk);
+  const escalation = own.policy?.name ?? '';
+  const quiet = proposedQuietRoute(escalation, { ...own, own, isDefaultHeard: false });
+  const intake = withQuietRoute({ key: KEY, routes: [{ escalation }] }, quiet);
+  await own.write('intakes', 'zabbix', intake, null);
+}
+
+/** Reads what the setup reads in a browser. */
+async function clusterOf(desk: Desk): Promise<Cluster> {
+  const read = async <T>(route: string): Promise<T> =>
+    (await desk.get(`/tocsin/v1/${route}`)).json() as T;
+  const itemsOf = async (kind: string) =>
+    (await read<DefinitionItem[]>(`definitions/${kind}`)).toSorted((a, b) => a.version - b.version);
+  // A person whom a scenario has put into the file is not in the rotation.
+  const people = (await itemsOf('people')).filter(({ owner }) => owner === 'api');
+  const lists = {
+    policies: await itemsOf('escalations'),
+    schedules: await itemsOf('schedules'),
+    subscriptions: await itemsOf('subscriptions'),
+  };
+  const reach = reachOf(EXTERNAL_URL, { http: '127.0.0.1:9093', carbon: '' }, []);
+  const write = async (kind: string, name: string, definition: unknown): Promise<unknown> => {
+    const put = { method: 'PUT', body: JSON.stringify(definition) };
+    const answer = await desk.request(`/tocsin/v1/definitions/${kind}/${name}`, put);
+    expect([answer.status, answer.text]).toEqual([201, expect.any(String)]);
+    expect((answer.json() as DefinitionItem).warnings ?? []).toEqual([]);
+    return answer.json();
+  };
+  return {
+    ...lists,
+    ...ownDefinitions(lists),
+    target: {},
+    team: undefined,
+    teams: [],
+    isAdmin: true,
+    progress: { ...(await read<SetupProgress>('setup')), reach },
+    people,
+    me: people[0],
+    receivers: await itemsOf('receivers'),
+    intakes: [],
+    onCall: [],
+    refresh: () => undefined,
+    write: write as Cluster['write'],
+  };
+}

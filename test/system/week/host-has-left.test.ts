@@ -1,0 +1,135 @@
+/** A host that has left, in the default texts of plain receivers, which have no summary, and in the history tools. */
+
+import path from 'node:path';
+import type { Command } from 'commander';
+import { expect, onTestFinished, test } from 'vitest';
+import { explainCommand } from '../../../src/io/cli/history/explain.ts';
+import { exportCommand } from '../../../src/io/cli/history/export.ts';
+import { replayCommand } from '../../../src/io/cli/history/replay.ts';
+import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
+import { timeZones } from '../../../src/io/base/lib/time/zone.ts';
+import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
+import { notifiedAlert } from '../../../src/projections/alerting/notifications/contents.ts';
+import type { Notification } from '../../../src/projections/state/state.ts';
+import { entries } from '../../../src/projections/state/store/table.ts';
+import { Captured, record, temporaryFolder } from '../../io/cli/recording.ts';
+import { HandClock } from '../../support/hand-clock.ts';
+import {
+  check,
+  config,
+  expressionCheck,
+  type ExpressionSketch,
+} from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { onOtherChannels } from './other-channels.ts';
+
+function afterHostLeft(annotations: readonly string[] = []): Desk {
+  const model = config({ checks: [{ ...check({ above: 90 }), annotations }] });
+  const desk = new Desk({ config: model }).reading('servers.gone.cpu', 95).at('30:00');
+  return desk.reading('other', 1);
+}
+
+function forget(desk: Desk): Desk {
+  const actor = { kind: 'token', name: 'deployer' } as const;
+  const byHand = { subject: 'servers.gone.*', generation: 0, author: 'anabel', actor };
+  return desk.append({ kind: 'forgetSeries', ids: Int32Array.of(0), knownUntil: 0, byHand });
+}
+
+/** Renders a notification that is decided now about the desk's alert. */
+async function textsOf({ now, state }: Desk): Promise<readonly string[]> {
+  const notifiers = createNotifiers(
+    { version: '1' },
+    { clock: new HandClock(now), zones: timeZones },
+  );
+  onTestFinished(() => notifiers.close());
+  const [[id, first]] = [...entries(state.notifications)] as [[string, Notification]];
+  const alerts = Array.from(entries(state.alerts), ([key, row]) =>
+    notifiedAlert(key, row, row.resolved, 95),
+  );
+  const texts = await onOtherChannels(notifiers.byType, {
+    id,
+    notification: { ...first, alerts, decidedAt: now },
+    try: 1,
+    idempotencyKey: id,
+    settings: '',
+    externalUrl: 'http://127.0.0.1:1',
+    config: state.config?.command.config,
+    state: () => state,
+    confirm: () => Promise.reject(new Error('nothing is sent')),
+  });
+  return Array.from(texts, ([type, text]) => `${type}: ${text}`);
+}
+
+test.each([[[]], [['summary', 'Too hot']]])(
+  'with the annotations %j, every channel says since when there is no data, and who forgot the series',
+  async (annotations) => {
+    const desk = afterHostLeft(annotations);
+    for (const text of await textsOf(desk))
+      expect(text).toContain('No data since 00:05 UTC (25 minutes ago).');
+    for (const text of await textsOf(forget(desk)))
+      expect(text).toContain(
+        'Ended by anabel, who told Tocsin to forget its series. The problem may remain.',
+      );
+  },
+);
+
+/** Six hosts report every 10 seconds. `web0` stops after two minutes, and `stopping` more hosts stop after four. */
+function fleet(sketch: ExpressionSketch, stopping: number): Desk {
+  const series = { load: 'collectd.<dc>.web*.load' };
+  const desk = new Desk({
+    config: config({ expressionChecks: [expressionCheck({ series, ...sketch })] }),
+  });
+  for (let step = 0; step < 42; step++) {
+    const hosts = [0, 1, 2, 3, 4, 5].slice(step < 12 ? 0 : step < 24 ? 1 : 1 + stopping);
+    desk.wait('10s').points(hosts.map((i) => [`collectd.eu.web${i}.load`, 9, desk.now]));
+  }
+  return desk;
+}
+
+test.each([
+  [{ value: 'count(load)', below: 5 }, 1, 'web1, web0'],
+  [{ when: 'count(load) < 5' }, 1, 'web1, web0'],
+  [{ value: 'sum(load)', below: 40 }, 4, 'web1, web2, web3 and 2 more'],
+])('with %j, every channel names the silent hosts of a fleet', async (sketch, stopping, hosts) => {
+  for (const text of await textsOf(fleet(sketch, stopping)))
+    expect(text).toContain(`No data from ${hosts} since 00:04 UTC (3 minutes ago)`);
+});
+
+test('a total that is too high names no silent host, because silence is not its cause', async () => {
+  for (const text of await textsOf(fleet({ value: 'sum(load)', above: 20 }, 1)))
+    expect(text).not.toContain('No data');
+});
+
+async function ask(
+  command: (io: CommandIo) => Command,
+  ...args: readonly string[]
+): Promise<string> {
+  const io = { stdout: new Captured(), stderr: new Captured(), finish: () => undefined };
+  await command(io).parseAsync(args, { from: 'user' });
+  return io.stdout.text + io.stderr.text;
+}
+
+async function recorded(desk: Desk): Promise<string> {
+  const folder = await temporaryFolder();
+  await record(folder, { batches: desk.log, snapshotsAt: [desk.log.length] });
+  return folder;
+}
+
+test('explain and the timeline have the time, the author and the actor, and a redacted export has no name', async () => {
+  const desk = afterHostLeft();
+  expect(await ask(explainCommand, await recorded(desk), 'series=servers.gone.cpu')).toMatch(
+    /still fires, no data since \S+00:05/,
+  );
+  const folder = await recorded(forget(desk).at('31:00').reading('other', 1));
+  expect(await ask(explainCommand, folder, 'series=servers.gone.cpu')).toContain(
+    'ended without a recovery: anabel (with the token deployer) forgot its series',
+  );
+  expect(await ask(replayCommand, folder)).toMatch(
+    /forget +servers.gone.\* +anabel forgot 1 series, actor: token deployer\n.*resolved.*anabel .*forgot its series/,
+  );
+  const copy = path.join(await temporaryFolder(), 'copy');
+  await ask(exportCommand, folder, '--out', copy, '--redact');
+  const redacted = await ask(replayCommand, copy);
+  expect(redacted).toContain('forgot 1 series');
+  expect(redacted).not.toMatch(/anabel|deployer|gone/);
+});
