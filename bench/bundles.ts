@@ -19,11 +19,11 @@ import { nextCronTime } from '../src/io/base/lib/time/cron.ts';
 import { localTimeIn } from '../src/io/base/lib/time/zone.ts';
 import { messageOfAttempt } from '../src/projections/alerting/bundles/bundles.ts';
 import { INITIAL_STATE } from '../src/projections/state/initial.ts';
-import { nextCommandsInSteps } from '../src/projections/decisions/next-commands.ts';
+import { nextCommandsInterruptibly } from '../src/projections/decisions/next-commands.ts';
 import { AttemptQueue } from '../src/projections/alerting/notifications/attempt-queue.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/state/reducers.ts';
-import type { Steps } from '../src/projections/state/store/steps.ts';
+import type { Interruptible } from '../src/projections/state/store/interruptible.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { Cluster } from './cluster/members.ts';
 import { inScratch, percentile } from './cluster/process.ts';
@@ -79,13 +79,16 @@ function measureStorm(problems: number): { readonly ms: number; readonly pieceMs
     queue: new AttemptQueue(),
     holdUntil: 0,
   };
-  function* append(at: number, commands: readonly Command[]): Steps<void> {
+  function* append(at: number, commands: readonly Command[]): Interruptible<void> {
     for (const entry of splitIntoEntries(commands))
-      yield* projection.foldInSteps(++index, { at, commands: entry });
+      yield* projection.foldInterruptibly(++index, { at, commands: entry });
   }
-  function* lead(at: number): Steps<void> {
+  function* lead(at: number): Interruptible<void> {
     for (;;) {
-      const due = yield* nextCommandsInSteps(projection.state, at, { ...options, appliedAt: at });
+      const due = yield* nextCommandsInterruptibly(projection.state, at, {
+        ...options,
+        appliedAt: at,
+      });
       if (due.length === 0) return;
       yield* append(at, due);
       for (const attempt of due.filter((each) => each.kind === 'attempt')) {

@@ -21,7 +21,10 @@ import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/state/reducers.ts';
 import { pagesOf, storedPage } from '../src/projections/state/tables/snapshot-pages.ts';
-import { runToCompletion, type Steps } from '../src/projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../src/projections/state/store/interruptible.ts';
 import { hasDue } from '../src/projections/state/store/timers.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import {
@@ -71,11 +74,11 @@ class History {
     longestPiece(this.reload(sketch));
   }
 
-  fold(command: Command): Steps<unknown> {
-    return this.projection.foldInSteps(++this.#index, { at: this.at, commands: [command] });
+  fold(command: Command): Interruptible<unknown> {
+    return this.projection.foldInterruptibly(++this.#index, { at: this.at, commands: [command] });
   }
 
-  reload(sketch: ExpressionSketch | null): Steps<unknown> {
+  reload(sketch: ExpressionSketch | null): Interruptible<unknown> {
     const model = config(
       sketch === null ? { checks: [check()] } : { expressionChecks: [expressionCheck(sketch)] },
     );
@@ -88,7 +91,7 @@ class History {
     });
   }
 
-  *create(): Steps<void> {
+  *create(): Interruptible<void> {
     for (let first = 0; first < this.series; first += READINGS) {
       const length = Math.min(READINGS, this.series - first);
       const names = Array.from({ length }, (_, i) => `servers.web-${first + i}.cpu`);
@@ -131,7 +134,7 @@ class History {
     };
   }
 
-  *read(steps: number, base = 50): Steps<void> {
+  *read(steps: number, base = 50): Interruptible<void> {
     for (let sent = 0; sent < steps * this.series; sent += READINGS)
       yield* this.fold(this.nextPoints(base));
   }
@@ -150,12 +153,12 @@ class History {
     return (1_000 * microseconds) / (entries * READINGS);
   }
 
-  *wait(ms: number): Steps<void> {
+  *wait(ms: number): Interruptible<void> {
     this.at += ms;
     while (hasDue(this.projection.state.foldTimers, this.at)) yield* this.fold({ kind: 'clock' });
   }
 
-  *encode(): Steps<void> {
+  *encode(): Interruptible<void> {
     for (const page of pagesOf(this.projection.state)) yield void encodeCanonical(storedPage(page));
   }
 }
@@ -336,7 +339,7 @@ function measureReload(): void {
   pausesOf('reload with a window for ten times the series', history.reload(WINDOW));
 }
 
-function pausesOf(name: string, work: Steps<unknown>): void {
+function pausesOf(name: string, work: Interruptible<unknown>): void {
   const began = coreMs();
   const longestMs = longestPiece(work);
   const ms = coreMs() - began;

@@ -9,7 +9,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { OPSGENIE } from '../src/io/tools/importer/opsgenie/opsgenie.ts';
-import { fetchAnswers } from '../src/io/tools/importer/source/live.ts';
+import { fetchResponses } from '../src/io/tools/importer/source/live.ts';
 import type { MockAccount, MockSchedule } from '../test/io/tools/importer/opsgenie/description.ts';
 import * as example from '../test/io/tools/importer/opsgenie/example.ts';
 import { opsgenieMock } from '../test/io/tools/importer/opsgenie/mock.ts';
@@ -117,7 +117,7 @@ async function measureImport(size: Size, folder: string, template: string): Prom
   const account = accountOf(size);
   const server = await serveVendor(opsgenieMock(account));
   await mkdir(folder, { mode: 0o700 });
-  await fetchAnswers(virtualAccess(OPSGENIE, server.url, account.token, account.now), folder);
+  await fetchResponses(virtualAccess(OPSGENIE, server.url, account.token, account.now), folder);
   await server.close();
   progress('converting');
   return secondsOf('import', 'opsgenie', '--saved', folder, '--person-template', template);

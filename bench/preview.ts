@@ -25,7 +25,7 @@ import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { configOf } from '../src/projections/state/match/routing.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/state/reducers.ts';
-import { runToCompletion } from '../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../src/projections/state/store/interruptible.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { check, config } from '../test/support/scenario-config.ts';
 

@@ -12,15 +12,18 @@ import type { Config } from '../src/commands/config/config.ts';
 import { localTimeIn } from '../src/io/base/lib/time/zone.ts';
 import { alertList, groupList } from '../src/io/daemon/http/alertmanager/alert-rows.ts';
 import type { AlertQuery } from '../src/io/daemon/http/alertmanager/query.ts';
-import { countsInSteps } from '../src/io/daemon/metrics/state-counts.ts';
-import { templateDataInSteps } from '../src/io/connectors/notify/template-data.ts';
+import { countsInterruptibly } from '../src/io/daemon/metrics/state-counts.ts';
+import { templateDataInterruptibly } from '../src/io/connectors/notify/template-data.ts';
 import { webhookPayload } from '../src/io/connectors/notify/webhook/payload.ts';
 import { decide } from '../src/projections/decisions/decide.ts';
 import { notifiedAlert } from '../src/projections/alerting/notifications/contents.ts';
 import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import type { NotifiedAlert } from '../src/projections/state/state.ts';
-import { runToCompletion, type Steps } from '../src/projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../src/projections/state/store/interruptible.ts';
 import { entries } from '../src/projections/state/store/table.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { configCommand, pushed, silence } from '../test/io/daemon/node/world.ts';
@@ -57,22 +60,25 @@ for (let first = 0; first < ALERTS; first += ALERTS_PER_PUSH) fold(alertsFrom(fi
 for (let n = 0; n < SILENCES; n++) fold(silenceOf(n));
 
 console.log('WORK                                                      CORE      LONGEST PIECE');
-measure('reload with another group_by', foldInSteps(configCommand(configBy('service'))));
-measure('reload with the first group_by again', foldInSteps(configCommand(configBy('alertname'))));
+measure('reload with another group_by', foldInterruptibly(configCommand(configBy('service'))));
+measure(
+  'reload with the first group_by again',
+  foldInterruptibly(configCommand(configBy('alertname'))),
+);
 const moment = { state: projection.state, now: LATER, localTimeIn, externalUrl: '' };
 for (const time of ['first', 'again']) {
   measure(`decide ${GROUPS} groups, ${SILENCES} silences, ${RULES} rules, ${time}`, decideAll());
   measure(`list all alerts, ${time}`, alertList(moment, ALL));
   measure(`list all groups, ${time}`, groupList(moment, ALL));
-  measure(`count for /metrics, ${time}`, countsInSteps(moment.state, moment.now));
+  measure(`count for /metrics, ${time}`, countsInterruptibly(moment.state, moment.now));
 }
 
 oneEntry();
 oneGroup();
 
 const about = notification({ alerts: notifiedAlerts() });
-measure('describe all alerts for one notification', templateDataInSteps(about, ''));
-const data = runToCompletion(templateDataInSteps(about, ''));
+measure('describe all alerts for one notification', templateDataInterruptibly(about, ''));
+const data = runToCompletion(templateDataInterruptibly(about, ''));
 measure('write its webhook', webhookPayload(about, data, 0));
 
 /** A machine that is slow, or busy, finds thousands of alerts waiting when it makes the next entry. */
@@ -82,7 +88,7 @@ function oneEntry(): void {
   const firsts = Array.from({ length: PUSHES_AT_ONCE }, (_, i) => i * ALERTS_PER_PUSH);
   const batch = { at: START + 1, commands: firsts.map(alertsFrom) };
   const count = PUSHES_AT_ONCE * ALERTS_PER_PUSH;
-  measure(`fold one entry with ${count} new alerts`, fresh.foldInSteps(2, batch));
+  measure(`fold one entry with ${count} new alerts`, fresh.foldInterruptibly(2, batch));
 }
 
 /** All alerts in one group: its decision and the delivery, while they fire and when they have ended. */
@@ -129,12 +135,12 @@ function fold(command: Command): void {
   projection.fold(++index, { at: START + index, commands: [command] });
 }
 
-function foldAt(at: number, commands: readonly Command[]): Steps<unknown> {
-  return projection.foldInSteps(++index, { at, commands });
+function foldAt(at: number, commands: readonly Command[]): Interruptible<unknown> {
+  return projection.foldInterruptibly(++index, { at, commands });
 }
 
-function foldInSteps(command: Command): Iterator<unknown> {
-  return projection.foldInSteps(++index, { at: START + index, commands: [command] });
+function foldInterruptibly(command: Command): Iterator<unknown> {
+  return projection.foldInterruptibly(++index, { at: START + index, commands: [command] });
 }
 
 function decideAll(): Iterator<unknown> {

@@ -76,10 +76,10 @@ class History {
 
   append(command: Command): void {
     const at = STARTS_AT + 10 * this.#index;
-    const steps = this.#projection.foldInSteps(++this.#index, { at, commands: [command] });
+    const task = this.#projection.foldInterruptibly(++this.#index, { at, commands: [command] });
     for (let isDone = false; !isDone;) {
       const [processBefore, threadBefore] = [cpuMs(), coreMs()];
-      isDone = steps.next().done === true;
+      isDone = task.next().done === true;
       // Only the main thread holds the event loop. The threads of the compiler and the garbage collector do not.
       this.longestMs = Math.max(this.longestMs, coreMs() - threadBefore);
       this.spentMs += cpuMs() - processBefore;

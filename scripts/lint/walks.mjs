@@ -14,9 +14,9 @@ const MODULES = /\/(?:table|pages|timers|table-changes)\.ts$/;
 const SMALL = new Set(['members', 'requests', 'audit']);
 
 const message =
-  'A table may have millions of rows: walk it in a generator that pauses (projections/state/store/steps.ts).';
+  'A table may have millions of rows: walk it in a generator that pauses (projections/state/store/interruptible.ts).';
 
-const inSteps = {
+const interruptible = {
   create(context) {
     const walks = new Set();
     return {
@@ -40,7 +40,7 @@ const inSteps = {
 };
 
 /** oxlint loads a plugin by its default export. */
-export default { meta: { name: 'walks' }, rules: { 'in-steps': inSteps } };
+export default { meta: { name: 'walks' }, rules: { interruptible: interruptible } };
 
 function isSmall(table) {
   return [table?.property?.name, table?.value, table?.name].some((name) => SMALL.has(name));

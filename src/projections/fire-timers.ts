@@ -11,14 +11,14 @@ import { notificationDue } from './alerting/notifications/notifications.ts';
 import { ruleDue } from './sources/prometheus/evaluations.ts';
 import { ackDue } from './alerting/on-call/acks.ts';
 import { overridesDue } from './alerting/on-call/schedules/overrides.ts';
-import { hasRule } from './state/rules.ts';
+import { hasRule } from './state/fold-rules.ts';
 import { endSession } from './admin/cluster/sessions.ts';
 import { importedDue } from './alerting/notifications/imported.ts';
 import { senderDue } from './sources/senders/senders.ts';
 import { pendingDue } from './sources/series/breaches.ts';
 import { missingDue } from './sources/series/series.ts';
 import { silenceDue } from './alerting/suppressors/silences.ts';
-import { type Steps } from './state/store/steps.ts';
+import { type Interruptible } from './state/store/interruptible.ts';
 import { allDue, hasDue } from './state/store/timers.ts';
 import type { Transaction } from './state/transaction.ts';
 
@@ -32,7 +32,7 @@ const DEADLINES_PER_ENTRY = 32_768;
  * Fires the timers that are due by the time of the entry, earliest first. Timers beyond the limit stay due, so the
  * leader appends another entry at once.
  */
-export function* fireTimers(tx: Transaction): Steps<void> {
+export function* fireTimers(tx: Transaction): Interruptible<void> {
   if (!hasDue(tx.base.foldTimers, tx.at)) return;
   const enough = hasRule(tx, 'deadlineLimit') ? DEADLINES_PER_ENTRY : Infinity;
   for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at, enough)) {

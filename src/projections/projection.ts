@@ -82,7 +82,7 @@ import { fireDeferred } from './sources/series/breaches.ts';
 import { observe } from './sources/series/series.ts';
 import { expireSilence, postponeSilences, setSilence } from './alerting/suppressors/silences.ts';
 import type { State } from './state/state.ts';
-import { runToCompletion, type Steps } from './state/store/steps.ts';
+import { runToCompletion, type Interruptible } from './state/store/interruptible.ts';
 import { Transaction, type SeriesIndex } from './state/transaction.ts';
 import type { Transition } from './state/transitions.ts';
 import { fireTimers } from './fire-timers.ts';
@@ -158,7 +158,7 @@ export class Projection {
    */
   applyExpanding(index: number, batch: Batch): Applied {
     const expansions: Transaction['expansions'] = new Map();
-    const { transitions } = runToCompletion(this.foldInSteps(index, batch, expansions));
+    const { transitions } = runToCompletion(this.foldInterruptibly(index, batch, expansions));
     if (expansions.size === 0) return { batch, transitions };
     const commands = batch.commands.map((each) =>
       each.kind === 'refresh' ? (expansions.get(each) ?? each) : each,
@@ -176,18 +176,18 @@ export class Projection {
 
   /** Folds the entry at `index`. Throws `UnsupportedReducerVersion` when this build is too old for the log. */
   fold(index: number, batch: Batch): Applied {
-    return runToCompletion(this.foldInSteps(index, batch));
+    return runToCompletion(this.foldInterruptibly(index, batch));
   }
 
   /**
    * Like {@link fold}, but yields every few milliseconds, because one entry can change every row; a reload that
    * regroups all alerts does. The state changes only at the very end, so an abandoned fold has no effect.
    */
-  *foldInSteps(
+  *foldInterruptibly(
     index: number,
     batch: Batch,
     expansions: Transaction['expansions'] = null,
-  ): Steps<Applied> {
+  ): Interruptible<Applied> {
     const tx = new Transaction(this.#state, this.#series, { index, at: batch.at });
     tx.expansions = expansions;
     const [first] = batch.commands;
@@ -217,7 +217,7 @@ export class Projection {
 }
 
 /** Does the work on alerts, groups and escalations that reducers have queued for the end of the entry. */
-function* reviewGroups(tx: Transaction): Steps<void> {
+function* reviewGroups(tx: Transaction): Interruptible<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) {
     yield* moveAlerts(tx, tx.alertsToMove);
@@ -246,7 +246,7 @@ function* reduceFrom(
   tx: Transaction,
   commands: readonly Command[],
   build: Build,
-): Steps<readonly Command[]> {
+): Interruptible<readonly Command[]> {
   let isRepetition = false;
   /** The number of commands that remain of an answer which was taken before. */
   let replayed = 0;
@@ -270,7 +270,7 @@ function* reduceFrom(
  * Shifts the stored times after log time has jumped forward by `jumpMs`, so that the jump neither makes anything due
  * earlier nor shortens it.
  */
-function* postpone(tx: Transaction, jumpMs: number): Steps<void> {
+function* postpone(tx: Transaction, jumpMs: number): Interruptible<void> {
   if (jumpMs <= 0) return;
   yield* postponeAlerts(tx, jumpMs);
   yield* postponeSilences(tx, jumpMs);
@@ -284,7 +284,7 @@ function* reduce(
   tx: Transaction,
   command: Exclude<Command, BeginRequest | TakeAnswer>,
   build: Build,
-): Steps<void> {
+): Interruptible<void> {
   switch (command.kind) {
     case 'observe':
       yield* observe(tx, command);

@@ -7,7 +7,7 @@ import { get } from '../../src/projections/state/store/table.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { check, config, matchers, route } from '../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../support/scenario-fold.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -16,8 +16,8 @@ const MODEL = config({
   checks: [check({ above: 90, for: '5m' })],
 });
 
-function desk(reducers = REDUCERS_MAX): Desk {
-  return new Desk({ config: MODEL, reducers });
+function scenario(reducers = REDUCERS_MAX): Scenario {
+  return new Scenario({ config: MODEL, reducers });
 }
 
 /** A push with this duration, by a clock that is ahead of log time. */
@@ -48,7 +48,7 @@ describe.each([0, 300, 10 * MINUTE_MS, -HOUR_MS])(
   'a clock that is %i ms ahead of log time',
   (ms) => {
     it('pushes an alert for four minutes, which is notified at once and lasts four minutes', () => {
-      const story = desk();
+      const story = scenario();
       story.append(pushed(story.now, 'Down', 4 * MINUTE_MS, ms)).at('10:00');
       expect(story.timeline('firing', 'resolved')).toEqual([
         '0:00 firing Down',
@@ -58,7 +58,7 @@ describe.each([0, 300, 10 * MINUTE_MS, -HOUR_MS])(
     });
 
     it('and the alert is stored as it was sent, with the offset', () => {
-      const story = desk();
+      const story = scenario();
       const sentAt = story.now + ms;
       story.append(pushed(story.now, 'Down', 4 * MINUTE_MS, ms));
       const [view] = story.firing();
@@ -71,7 +71,7 @@ describe.each([0, 300, 10 * MINUTE_MS, -HOUR_MS])(
     });
 
     it('renews it, ends it, and without an end gives it `resolve_timeout`', () => {
-      const story = desk();
+      const story = scenario();
       story.append(pushed(story.now, 'Down', 4 * MINUTE_MS, ms)).at('2:00');
       story.append(pushed(story.now, 'Down', 4 * MINUTE_MS, ms)).at('5:00');
       expect(story.timeline('resolved')).toEqual([]);
@@ -80,7 +80,7 @@ describe.each([0, 300, 10 * MINUTE_MS, -HOUR_MS])(
     });
 
     it('makes a silence that mutes at once, can be edited in place, and ends in time', () => {
-      const story = desk();
+      const story = scenario();
       const begin = story.now;
       story.append(silenced(begin, 's1', 10 * MINUTE_MS, ms)).at('1:00');
       story.append(silenced(begin, 's2', 3 * MINUTE_MS, ms, 's1'));
@@ -93,7 +93,7 @@ describe.each([0, 300, 10 * MINUTE_MS, -HOUR_MS])(
     });
 
     it('expires a silence, whose end is given in the clock of its creator', () => {
-      const story = desk();
+      const story = scenario();
       story
         .append(silenced(story.now, 's1', HOUR_MS, ms))
         .at('1:00')
@@ -104,15 +104,15 @@ describe.each([0, 300, 10 * MINUTE_MS, -HOUR_MS])(
 );
 
 describe('log time that is set forward by an hour', () => {
-  const step = (story: Desk): Desk => {
+  const step = (story: Scenario): Scenario => {
     const previousAt = story.now;
     return story.at('1:01:00').append({ kind: 'lead', node: 'n1', previousAt, stepMs: HOUR_MS });
   };
-  /** Nothing may be due while time is set, because the desk would let the time pass first. */
-  const stopped = (story: Desk): Desk => story.at('1:00').dies();
+  /** Nothing may be due while time is set, because the scenario would let the time pass first. */
+  const stopped = (story: Scenario): Scenario => story.at('1:00').dies();
 
   it('changes nothing of when a check fires', () => {
-    const story = desk();
+    const story = scenario();
     step(stopped(story.reading('servers.a.cpu', 95)))
       .leads('n1')
       .at('1:04:59');
@@ -122,7 +122,7 @@ describe('log time that is set forward by an hour', () => {
   });
 
   it('nor of how long alerts and silences last', () => {
-    const story = desk();
+    const story = scenario();
     story.append(silenced(story.now, 's1', 3 * MINUTE_MS, 0));
     story.append(pushed(story.now, 'Down', 4 * MINUTE_MS, 0));
     step(stopped(story)).leads('n1').at('1:10:00');
@@ -131,7 +131,7 @@ describe('log time that is set forward by an hour', () => {
   });
 
   it('nor of when a group is notified again', () => {
-    const story = desk();
+    const story = scenario();
     story.append(pushed(story.now, 'Down', 24 * HOUR_MS, 0));
     step(stopped(story)).leads('n1').at('1:59:00');
     expect(story.notified()).toHaveLength(1);
@@ -140,7 +140,7 @@ describe('log time that is set forward by an hour', () => {
   });
 
   it('with reducer version 1 is an hour in which no node listened', () => {
-    const story = desk(1);
+    const story = scenario(1);
     step(stopped(story.reading('servers.a.cpu', 95)))
       .leads('n1')
       .at('1:02:00');

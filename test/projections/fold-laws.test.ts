@@ -9,10 +9,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { rowsOf } from '../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../src/projections/state/store/paged-table.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { hasRule } from '../../src/projections/state/rules.ts';
+import { hasRule } from '../../src/projections/state/fold-rules.ts';
 import { sizesOf, stateFrom } from '../../src/projections/state/tables/snapshot-pages.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { check, config } from '../support/scenario-config.ts';
@@ -26,7 +26,7 @@ import {
   rules,
   trouble,
 } from '../support/scenario-histories.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 
 const anyHistory = histories(calm, people, rules, trouble);
@@ -42,8 +42,8 @@ describe.each(LAW_VERSIONS)(
     it('page for page, however often it is folded', () => {
       fc.assert(
         fc.property(anyHistory, (actions) => {
-          const desk = play(actions, reducers);
-          expect(pageBytes(fold(desk.log).state)).toEqual(pageBytes(desk.state));
+          const scenario = play(actions, reducers);
+          expect(pageBytes(fold(scenario.log).state)).toEqual(pageBytes(scenario.state));
         }),
         runsAt(reducers, 40),
       );
@@ -69,7 +69,7 @@ describe.each(LAW_VERSIONS)(
 
     it('when two histories continue from one state: neither affects the other', () => {
       const watching = config({ checks: [check({ series: 'servers.*.cpu' })] });
-      const base = new Desk({ config: watching, reducers }).state;
+      const base = new Scenario({ config: watching, reducers }).state;
       const readings = (name: string): Uint8Array =>
         encodeBatch({
           at: 1_900_000_000_000,
@@ -152,9 +152,9 @@ describe.each(LAW_VERSIONS)('by reducer version %i, readings', (reducers) => {
             check({ name: 'Silent', missing: '10m' }),
           ],
         });
-        const joined = new Desk({ config: model, reducers });
+        const joined = new Scenario({ config: model, reducers });
         joined.commit(observation(joined, readings));
-        const split = new Desk({ config: model, reducers });
+        const split = new Scenario({ config: model, reducers });
         let rest = readings;
         for (const size of [...sizes, readings.length]) {
           split.commit(observation(split, rest.slice(0, size)));
@@ -167,52 +167,58 @@ describe.each(LAW_VERSIONS)('by reducer version %i, readings', (reducers) => {
   });
 
   it('that change nothing return the same object', () => {
-    const desk = new Desk({
+    const scenario = new Scenario({
       reducers,
       config: config({
         checks: [check({ above: 90, recover: 80 }), check({ name: 'N', missing: '10m' })],
       }),
     });
-    desk.readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 50, other: 1 }).at('0:40');
-    const before = desk.state;
+    scenario.readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 50, other: 1 }).at('0:40');
+    const before = scenario.state;
     // The state of today keeps the newest reading of a series in breach.
     const breach = hasRule(reducers, 'newestValues') ? 95 : 85;
-    desk.readings({ 'servers.a.cpu': breach, 'servers.b.cpu': 89, other: 1e9 });
-    expect(desk.state).toBe(before);
+    scenario.readings({ 'servers.a.cpu': breach, 'servers.b.cpu': 89, other: 1e9 });
+    expect(scenario.state).toBe(before);
   });
 
   it('of an id that was never assigned change nothing', () => {
-    const desk = new Desk({ config: config({ checks: [check({ series: '*' })] }), reducers });
-    const before = desk.state;
-    desk.append({
+    const scenario = new Scenario({
+      config: config({ checks: [check({ series: '*' })] }),
+      reducers,
+    });
+    const before = scenario.state;
+    scenario.append({
       kind: 'observe',
       source: 'carbon',
       names: [],
       ids: Int32Array.of(0, 7, 2_147_483_647),
       values: Float64Array.of(99, 99, 99),
     });
-    expect(desk.state).toBe(before);
+    expect(scenario.state).toBe(before);
   });
 
   it('write one page, whatever the number of series', () => {
-    const desk = new Desk({
+    const scenario = new Scenario({
       reducers,
       config: config({ checks: [check({ series: 's.*', above: 90, for: '1h' })] }),
     });
     const many = Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`s.${i}`, 95]));
-    desk.readings(many);
-    const before = desk.state;
-    desk.reading('s.3000', 50);
-    const changed = Object.entries(desk.state.breaches[0] ?? {}).filter(
+    scenario.readings(many);
+    const before = scenario.state;
+    scenario.reading('s.3000', 50);
+    const changed = Object.entries(scenario.state.breaches[0] ?? {}).filter(
       ([page, rows]) => rows !== before.breaches[0]?.[Number(page)],
     );
     expect(changed.map(([page]) => page)).toEqual(['2']);
-    expect(desk.state.series).toBe(before.series);
+    expect(scenario.state.series).toBe(before.series);
   });
 });
 
-function observation(desk: Desk, readings: readonly (readonly [string, number])[]): Command {
-  const known = new Map(Array.from(rowsOf(desk.state.series), ([id, name]) => [name, id]));
+function observation(
+  scenario: Scenario,
+  readings: readonly (readonly [string, number])[],
+): Command {
+  const known = new Map(Array.from(rowsOf(scenario.state.series), ([id, name]) => [name, id]));
   const names = [...new Set(readings.map(([name]) => name))].filter((name) => !known.has(name));
   return {
     kind: 'observe',

@@ -7,12 +7,12 @@ import { describe, expect, test } from 'vitest';
 import { checkState } from '../support/invariants/state.ts';
 import type { Group, Notification, State } from '../../src/projections/state/state.ts';
 import { changedTable, entries, type Table } from '../../src/projections/state/store/table.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 import { check, config, route } from '../support/scenario-config.ts';
 
 /** An alert of a check, delivered; one that was pushed, and its receiver is down; a breach that waits. */
 function incident(): State {
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({
       checks: [
         check({ series: 'a.cpu' }),
@@ -22,9 +22,9 @@ function incident(): State {
       route: route({ wait: '10s' }),
     }),
   });
-  desk.reading('a.cpu', 99).reading('b.cpu', 99).reading('c.cpu', 1).at('0:30');
-  desk.answers('team', 503, 503, 503, 503, 503, 503).push({ alertname: 'Pushed' }).at('0:41');
-  return desk.state;
+  scenario.reading('a.cpu', 99).reading('b.cpu', 99).reading('c.cpu', 1).at('0:30');
+  scenario.answers('team', 503, 503, 503, 503, 503, 503).push({ alertname: 'Pushed' }).at('0:41');
+  return scenario.state;
 }
 
 const STATE = incident();

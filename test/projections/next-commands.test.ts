@@ -9,7 +9,7 @@ import {
 import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { critical, FILE, Site } from './reload/site.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 
 function optionsAt(now: number) {
   return {
@@ -23,38 +23,40 @@ function optionsAt(now: number) {
   };
 }
 
-/** A desk without a leader, whose group is due 30 s after the push. */
-function waitingDesk(): Desk {
-  const desk = new Desk();
-  desk.push({ alertname: 'A' }).dies();
-  return desk;
+/** A scenario without a leader, whose group is due 30 s after the push. */
+function waitingScenario(): Scenario {
+  const scenario = new Scenario();
+  scenario.push({ alertname: 'A' }).dies();
+  return scenario;
 }
 
 test('a group is decided when its tick has come, not before, and not while flushes are held', () => {
-  const desk = waitingDesk();
-  const options = optionsAt(desk.now);
-  expect(nextCommands(desk.state, desk.now, options)).toEqual([]);
-  const wakeAt = nextWakeAt(desk.state, desk.now, options);
-  expect(wakeAt).toBeGreaterThan(desk.now);
-  expect(nextCommands(desk.state, wakeAt - 1, options)).toEqual([]);
-  expect(nextCommands(desk.state, wakeAt, options)).toMatchObject([{ kind: 'flush' }]);
+  const scenario = waitingScenario();
+  const options = optionsAt(scenario.now);
+  expect(nextCommands(scenario.state, scenario.now, options)).toEqual([]);
+  const wakeAt = nextWakeAt(scenario.state, scenario.now, options);
+  expect(wakeAt).toBeGreaterThan(scenario.now);
+  expect(nextCommands(scenario.state, wakeAt - 1, options)).toEqual([]);
+  expect(nextCommands(scenario.state, wakeAt, options)).toMatchObject([{ kind: 'flush' }]);
 
   const held = { ...options, holdUntil: wakeAt + 5_000 };
-  expect(nextCommands(desk.state, wakeAt, held)).toEqual([]);
-  expect(nextWakeAt(desk.state, wakeAt, held)).toBe(wakeAt + 5_000);
+  expect(nextCommands(scenario.state, wakeAt, held)).toEqual([]);
+  expect(nextWakeAt(scenario.state, wakeAt, held)).toBe(wakeAt + 5_000);
 });
 
 test('an owed notification is attempted by the leader, unless its integration is busy', () => {
-  const desk = waitingDesk();
-  const options = optionsAt(desk.now);
-  const wakeAt = nextWakeAt(desk.state, desk.now, options);
-  desk.until(wakeAt).commit(...nextCommands(desk.state, wakeAt, options));
-  const [attempt] = nextCommands(desk.state, wakeAt, options);
+  const scenario = waitingScenario();
+  const options = optionsAt(scenario.now);
+  const wakeAt = nextWakeAt(scenario.state, scenario.now, options);
+  scenario.until(wakeAt).commit(...nextCommands(scenario.state, wakeAt, options));
+  const [attempt] = nextCommands(scenario.state, wakeAt, options);
   expect(attempt).toMatchObject({ kind: 'attempt', try: 1, node: 'node-2' });
 
   const busy = Array.from({ length: SENDS_PER_INTEGRATION }, () => 'team/webhook[0]');
-  expect(nextCommands(desk.state, wakeAt, { ...options, underWay: busy })).toEqual([]);
-  expect(nextCommands(desk.state, wakeAt, { ...options, underWay: busy.slice(1) })).toHaveLength(1);
+  expect(nextCommands(scenario.state, wakeAt, { ...options, underWay: busy })).toEqual([]);
+  expect(
+    nextCommands(scenario.state, wakeAt, { ...options, underWay: busy.slice(1) }),
+  ).toHaveLength(1);
 });
 
 test.each([

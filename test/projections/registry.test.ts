@@ -6,14 +6,14 @@ import { RULES_UP_TO_8 } from '../../src/projections/state/released-rules/up-to-
 import { RULES_OF_10 } from '../../src/projections/state/released-rules/version-10.ts';
 import { RULES_OF_11 } from '../../src/projections/state/released-rules/version-11.ts';
 import { RULES_OF_9 } from '../../src/projections/state/released-rules/version-9.ts';
-import { RULES } from '../../src/projections/state/rules.ts';
+import { FOLD_RULES } from '../../src/projections/state/fold-rules.ts';
 import { IdSet } from '../../src/projections/state/store/id-set.ts';
 import { NameIndex } from '../../src/projections/state/store/name-index.ts';
 import { rowsOfPage } from '../../src/projections/state/store/page-rows.ts';
-import { changedPages } from '../../src/projections/state/store/pages.ts';
+import { changedPages } from '../../src/projections/state/store/paged-table.ts';
 import { pagesOf } from '../../src/projections/state/tables/snapshot-pages.ts';
 import { changedTable, emptyTable } from '../../src/projections/state/store/table.ts';
-import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import { TABLES, type State, type TableName } from '../../src/projections/state/tables.ts';
 import { changedTimers } from '../../src/projections/state/store/timers.ts';
 import { Transaction } from '../../src/projections/state/transaction.ts';
@@ -23,7 +23,7 @@ test('no fold rule takes the name of a released rule', () => {
   const released = [RULES_UP_TO_8, RULES_OF_9, RULES_OF_10, RULES_OF_11].flatMap((each) =>
     Object.entries(each),
   );
-  expect(released.filter(([name, rule]) => RULES[name] !== rule)).toEqual([]);
+  expect(released.filter(([name, rule]) => FOLD_RULES[name] !== rule)).toEqual([]);
 });
 
 const ROW = { text: 'a', number: 1, list: [null, true], alerts: ['f1', 'f2'] };

@@ -10,14 +10,14 @@ import { IndexPart, MatcherIndex } from '../../src/projections/state/match/match
 import { matchesAll } from '../../src/projections/state/match/matching.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { routesOf, routingOf } from '../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import {
   activeTargetsOf,
   inhibitionRulesOf,
 } from '../../src/projections/decisions/suppressors/inhibition-rules.ts';
 import { sourcesOf } from '../../src/projections/decisions/suppressors/inhibition-sources.ts';
 import { check, config, inhibit, matchers, route } from '../support/scenario-config.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 import { NEW_CLUSTER } from '../support/scenario-fold.ts';
 
 const LABELS = labelsFrom([
@@ -103,20 +103,20 @@ it('an inhibition rule is tested only while it has a source', () => {
   const inhibitRules = Array.from({ length: 200 }, (_, i) =>
     inhibit(`alertname=A${i}`, `job!=${i}`),
   );
-  const desk = new Desk({ config: config({ inhibitRules }) });
+  const scenario = new Scenario({ config: config({ inhibitRules }) });
   const rules = runToCompletion(
-    inhibitionRulesOf(config({ inhibitRules }), desk.state.reducers.version),
+    inhibitionRulesOf(config({ inhibitRules }), scenario.state.reducers.version),
   );
   const targeting = (): readonly number[] => {
-    const { counts } = runToCompletion(sourcesOf(desk.state.alerts, rules));
+    const { counts } = runToCompletion(sourcesOf(scenario.state.alerts, rules));
     return runToCompletion(activeTargetsOf(rules, counts))
       .matching(LABELS)
       .map(({ position }) => position);
   };
-  desk.push({ alertname: 'A150' });
+  scenario.push({ alertname: 'A150' });
   expect(targeting()).toEqual([150]);
-  desk.wait('20m');
-  desk.push({ alertname: 'A7' });
+  scenario.wait('20m');
+  scenario.push({ alertname: 'A7' });
   expect(targeting()).toEqual([7]);
 });
 
@@ -171,7 +171,7 @@ describe('many routes', () => {
     projection.apply(1, { at: 1, commands: [{ kind: 'config', ...file, config: many }] });
     let most = 0;
     uses = 0;
-    for (const _ of projection.foldInSteps(2, { at: 2, commands: [command] })) {
+    for (const _ of projection.foldInterruptibly(2, { at: 2, commands: [command] })) {
       [most, uses] = [Math.max(most, uses), 0];
     }
     expect(projection.state.alerts.size).toBe(64);

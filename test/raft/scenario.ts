@@ -11,7 +11,7 @@ import { Cluster } from './cluster.ts';
 
 const DASHES = '----';
 
-export interface Scenario {
+export interface RaftScenario {
   readonly title: string;
   readonly header: string;
   readonly blocks: readonly Block[];
@@ -22,7 +22,7 @@ interface Block {
   readonly expected: string;
 }
 
-export function parseScenario(text: string): Scenario {
+export function parseScenario(text: string): RaftScenario {
   const parts = text.split(/\n\n+/).filter((part) => part.trim() !== '');
   const [header = '', ...rest] = parts;
   const title = header.split('\n')[0]?.replace(/^#\s*/, '') ?? '';
@@ -33,7 +33,7 @@ export function parseScenario(text: string): Scenario {
 }
 
 /** Plays all commands on one fresh cluster; gives the file as it would read if it were recorded. */
-export function playScenario(scenario: Scenario): string {
+export function playScenario(scenario: RaftScenario): string {
   const player = new Player();
   const played = scenario.blocks.map(({ commands }) => {
     const output = commands.flatMap((command) => {

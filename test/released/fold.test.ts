@@ -12,7 +12,7 @@ import { decodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { hasRule } from '../../src/projections/state/rules.ts';
+import { hasRule } from '../../src/projections/state/fold-rules.ts';
 import type { State } from '../../src/projections/state/state.ts';
 import {
   pagesOf,
@@ -34,7 +34,7 @@ import {
   rules,
   trouble,
 } from '../support/scenario-histories.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 import { releasedBuild, RELEASES, type Release } from './builds.ts';
 import { importFromBuild } from './modules.ts';
@@ -96,7 +96,7 @@ function pageReader(build: Pages): (state: State) => string {
   return (state) => Array.from(build.pagesOf(state), lineOf).toSorted().join('\n');
 }
 
-function entriesOf({ log }: Desk): readonly Entry[] {
+function entriesOf({ log }: Scenario): readonly Entry[] {
   return log.map((data, i) => ({ index: i + 1, data }));
 }
 
@@ -172,8 +172,8 @@ it.for(RECENT)(
     const { reducers } = RELEASES[release];
     fc.assert(
       fc.property(edits.histories, (steps) => {
-        const desk = edits.play(new Desk({ config: edits.FILE, reducers }), steps);
-        expectSameFold(old, entriesOf(desk));
+        const scenario = edits.play(new Scenario({ config: edits.FILE, reducers }), steps);
+        expectSameFold(old, entriesOf(scenario));
       }),
       { numRuns: thorough(100, 10) },
     );

@@ -3,11 +3,11 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
-import { RULES, type Rule } from '../../src/projections/state/rules.ts';
+import { FOLD_RULES, type FoldRule } from '../../src/projections/state/fold-rules.ts';
 import { FOLD_MODULES, loadFold, type Fold } from './pinned-logs.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const RULES_MODULE = 'projections/state/rules';
+const RULES_MODULE = 'projections/state/fold-rules';
 
 /** This text is appended to the copy of `rules.js`. */
 const PROBE = `
@@ -16,7 +16,7 @@ hasRule.at = (place) => (at, rule) => hasRule(at, rule) || probe.overrides(rule,
 `;
 
 export interface Guard {
-  readonly rule: Rule;
+  readonly rule: FoldRule;
   /** The function that has the call. A number follows the name if the function asks for the same rule again. */
   readonly place: string;
 }
@@ -26,7 +26,7 @@ export interface GuardedFold {
   /** The guards that name their rule in the call. A guard that gets its rule from a variable shows only in `overrides`. */
   readonly guards: readonly Guard[];
   /** The copy calls `overrides` whenever a guard is about to answer false. If it returns true, so does the guard. */
-  readonly probe: { overrides: (rule: Rule, place: string) => boolean };
+  readonly probe: { overrides: (rule: FoldRule, place: string) => boolean };
 }
 
 /** Copies the built modules of the fold and all that they import into the empty `folder`, and loads the copy. */
@@ -57,11 +57,11 @@ function withPlaces(text: string, guards: Guard[]): string {
   const counts = new Map<string, number>();
   let [result, copiedTo] = ['', 0];
   for (const { node, name } of callsIn(source, 'the top level')) {
-    const rules = Object.keys(RULES).filter((rule) => node.getText().includes(`"${rule}"`));
+    const rules = Object.keys(FOLD_RULES).filter((rule) => node.getText().includes(`"${rule}"`));
     const count = (counts.get(`${name} ${rules.join()}`) ?? 0) + 1;
     counts.set(`${name} ${rules.join()}`, count);
     const place = count === 1 ? name : `${name} (${count})`;
-    guards.push(...rules.map((rule) => ({ rule: rule as Rule, place })));
+    guards.push(...rules.map((rule) => ({ rule: rule as FoldRule, place })));
     result += `${text.slice(copiedTo, node.expression.end)}.at(${JSON.stringify(place)})`;
     copiedTo = node.expression.end;
   }

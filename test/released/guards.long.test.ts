@@ -8,7 +8,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
-import { RULES, type Rule } from '../../src/projections/state/rules.ts';
+import { FOLD_RULES, type FoldRule } from '../../src/projections/state/fold-rules.ts';
 import { scratch } from '../system/blackbox/program.ts';
 import { guardedFold, type GuardedFold } from './guarded-fold.ts';
 import {
@@ -57,7 +57,7 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
 /** A guard of that list is tried in only so many logs, because hashing all logs for each would take minutes. */
 const LOGS_OF_UNNOTICEABLE_MAX = 50;
 
-const nameOf = (rule: Rule, place: string): string => `${rule} in ${place}`;
+const nameOf = (rule: FoldRule, place: string): string => `${rule} in ${place}`;
 
 /** Returns all pinned logs. The logs that were recorded for a guard come first, and then the others, the shortest first. */
 function logsToTry(): readonly PinnedLog[] {
@@ -72,9 +72,9 @@ function logsToTry(): readonly PinnedLog[] {
 /** Returns the logs in which each guard answers false at least once. No other log can notice the loss of that guard. */
 function logsByGuard({ fold, guards, probe }: GuardedFold): ReadonlyMap<string, Set<PinnedLog>> {
   const found = new Map<string, Set<PinnedLog>>();
-  const logsOf = (rule: Rule, place: string): Set<PinnedLog> => {
+  const logsOf = (rule: FoldRule, place: string): Set<PinnedLog> => {
     const logs = found.get(nameOf(rule, place)) ?? new Set();
-    if (RULES[rule].since >= FIRST_VERSION) found.set(nameOf(rule, place), logs);
+    if (FOLD_RULES[rule].since >= FIRST_VERSION) found.set(nameOf(rule, place), logs);
     return logs;
   };
   for (const { rule, place } of guards) logsOf(rule, place);

@@ -10,8 +10,8 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { COMMAND_KINDS } from '../../src/commands/command.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import type { RuleDefinition } from '../../src/projections/state/rule-definition.ts';
-import { RULES } from '../../src/projections/state/rules.ts';
+import type { FoldRuleDefinition } from '../../src/projections/state/fold-rule-definition.ts';
+import { FOLD_RULES } from '../../src/projections/state/fold-rules.ts';
 import { entries as rowsOf } from '../../src/projections/state/store/table.ts';
 import { RELEASES } from './from-git.ts';
 import { LOGS, pinnedFiles, readLogs, rootsOf, statesOf } from './pinned-logs.ts';
@@ -42,7 +42,7 @@ describe.each(PINNED)('the logs of %s', (release) => {
 it('every kind of command that a release has is in a log', () => {
   const newest = Math.max(...Object.values(RELEASES).map(({ reducers }) => reducers));
   const missing = new Set(COMMAND_KINDS);
-  for (const { kind, since } of Object.values<RuleDefinition>(RULES)) {
+  for (const { kind, since } of Object.values<FoldRuleDefinition>(FOLD_RULES)) {
     if (kind !== undefined && since > newest) missing.delete(kind);
   }
   for (const { entries } of pinnedFiles().flatMap((file) => readLogs(path.join(LOGS, file)))) {

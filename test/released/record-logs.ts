@@ -1,5 +1,5 @@
 /**
- * Records the logs that tests write on a `Desk`, on an `InstantNode` or in the simulator. Vitest loads this file before
+ * Records the logs that tests write on a `Scenario`, on an `InstantNode` or in the simulator. Vitest loads this file before
  * each test file if `TOCSIN_RECORD_LOGS` is set:
  *
  *     TOCSIN_RECORD_LOGS=COMMIT npx vitest run FILE…              writes logs/COMMIT/…, a file for each test file
@@ -22,7 +22,7 @@ import { readableCommands } from '../../src/projections/decisions/readable-comma
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { Checker } from '../support/simulator/checker.ts';
 import { InstantNode } from '../support/instant-node.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 import { buildFromGit, type Release } from './from-git.ts';
 import { loadFold, LOGS, rootsOf, statesOf, writeLogs, type PinnedLog } from './pinned-logs.ts';
 
@@ -63,13 +63,13 @@ function logOf(writer: object): Uint8Array[] {
 }
 
 /* oxlint-disable typescript/unbound-method -- Each spy calls the method with its own `this`. */
-const { commit } = Desk.prototype;
+const { commit } = Scenario.prototype;
 const { fold } = InstantNode.prototype;
 const { effect } = Checker.prototype;
 /* oxlint-enable typescript/unbound-method */
 
 const spies = [
-  vi.spyOn(Desk.prototype, 'commit').mockImplementation(function (this: Desk, ...commands) {
+  vi.spyOn(Scenario.prototype, 'commit').mockImplementation(function (this: Scenario, ...commands) {
     written.set(this, this.log);
     // Like a node, leave out the commands and fields that the release cannot decode.
     commit.apply(this, [...readableCommands({ reducers: { version: REDUCERS_MAX } }, commands)]);

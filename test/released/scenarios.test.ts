@@ -5,7 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { RULES, type Rule } from '../../src/projections/state/rules.ts';
+import { FOLD_RULES, type FoldRule } from '../../src/projections/state/fold-rules.ts';
 import { entries } from '../../src/projections/state/store/table.ts';
 import { CALL, critical, edited, FILE, hook, PUSH, Site } from '../projections/reload/site.ts';
 import { Watch } from '../projections/steps/watch.ts';
@@ -17,8 +17,8 @@ const HOUR_MS = 3_600_000;
 const USER = { issuer: 'https://login.example.com', groups: [], endsAt: 0 };
 
 /** Declares a test in which `isSeen` is true at the reducer version of a fold rule, and false at the version before. */
-function onlyWith(rule: Rule, title: string, isSeen: (reducers: number) => boolean): void {
-  const { since } = RULES[rule];
+function onlyWith(rule: FoldRule, title: string, isSeen: (reducers: number) => boolean): void {
+  const { since } = FOLD_RULES[rule];
   it(`only with ${rule}, ${title}`, () => {
     expect([isSeen(since - 1), isSeen(since)]).toEqual([false, true]);
   });
@@ -50,10 +50,15 @@ describe('a command that is newer than the reducer version', () => {
   });
 
   onlyWith('forgettingByHand', 'a person can forget a series', (reducers) => {
-    const { desk } = new Watch(['series: a, above: 1'], reducers).live(1, 10, () => ({ a: 2 }));
+    const { scenario } = new Watch(['series: a, above: 1'], reducers).live(1, 10, () => ({ a: 2 }));
     const byHand = { subject: 'a', generation: 0, author: 'ana', actor: null };
-    desk.append({ kind: 'forgetSeries', ids: Int32Array.of(0), knownUntil: desk.now, byHand });
-    return desk.firing().length === 0;
+    scenario.append({
+      kind: 'forgetSeries',
+      ids: Int32Array.of(0),
+      knownUntil: scenario.now,
+      byHand,
+    });
+    return scenario.firing().length === 0;
   });
 
   onlyWith('absences', 'an override stores its absence', (reducers) => {
@@ -116,16 +121,16 @@ describe('a command that every version has', () => {
 describe('a switch of the reducer version', () => {
   it('to 9 leaves the windows as they are', () => {
     const watch = new Watch(['series: a, value: "avg(series, 5m)", above: 1'], 8);
-    const { desk } = watch.live(3, 10, () => ({ a: 2 }));
-    const before = desk.state.tracks;
-    expect(desk.append({ kind: 'reducers', version: 9 }).state.tracks).toEqual(before);
+    const { scenario } = watch.live(3, 10, () => ({ a: 2 }));
+    const before = scenario.state.tracks;
+    expect(scenario.append({ kind: 'reducers', version: 9 }).state.tracks).toEqual(before);
   });
 
   it('to 10 converts the windows', () => {
     const watch = new Watch(['series: a, value: "avg(series, 5m)", above: 1'], 9);
-    const { desk } = watch.live(3, 10, () => ({ a: 2 }));
-    const before = desk.state.tracks;
-    expect(desk.append({ kind: 'reducers', version: 10 }).state.tracks).not.toEqual(before);
+    const { scenario } = watch.live(3, 10, () => ({ a: 2 }));
+    const before = scenario.state.tracks;
+    expect(scenario.append({ kind: 'reducers', version: 10 }).state.tracks).not.toEqual(before);
   });
 });
 

@@ -11,7 +11,7 @@ import { command, configFile, scratch, start, together } from '../system/blackbo
 import { backupAt, CLUSTER, rangesIn } from '../io/replay/journal/copies/days.ts';
 import { configOf, FILE } from '../io/replay/incident.ts';
 import { writeJournal } from '../io/replay/journal/journals.ts';
-import { Desk } from '../support/scenario.ts';
+import { Scenario } from '../support/scenario.ts';
 import { releasedBuild } from './builds.ts';
 import { RELEASES } from './from-git.ts';
 
@@ -21,26 +21,28 @@ import { RELEASES } from './from-git.ts';
  */
 async function thinnedDirectory(folder: string): Promise<string> {
   const startsAt = new Date(Date.now() - 3 * DAY_MS).toISOString().slice(0, 10);
-  const desk = new Desk({ config: null, startsAt, skipsInvariants: true });
+  const scenario = new Scenario({ config: null, startsAt, skipsInvariants: true });
   const file = { origin: 'tocsin.yml', source: FILE, externalUrl: null, config: configOf(FILE) };
-  desk.append({ kind: 'config', ...file });
+  scenario.append({ kind: 'config', ...file });
   for (const day of [0, 1, 2]) {
     for (const value of [95, 20])
-      desk.points(Array.from({ length: 200 }, (_, i) => [`servers.s${i}.cpu`, value])).wait('2s');
-    desk
+      scenario
+        .points(Array.from({ length: 200 }, (_, i) => [`servers.s${i}.cpu`, value]))
+        .wait('2s');
+    scenario
       .reading(`servers.day${day}.cpu`, 97)
       .wait('4m')
       .reading(`servers.day${day}.cpu`, 20)
       .wait('1d');
   }
   const source = await scratch();
-  await writeJournal(source, desk.log, { dayBytesMax: 240_000, clusterId: CLUSTER });
+  await writeJournal(source, scenario.log, { dayBytesMax: 240_000, clusterId: CLUSTER });
   await rewrite((await listJournal([source])).files[0]!, 'brief');
   const { files } = await listJournal([source]);
   await applyRetention(files, { expiredAt: 0, bytesMax: bytesOf(files) - 1 });
   await writeFile(
     `${folder}/backup`,
-    await backupAt(source, desk.log.length, RELEASES['044f716f'].reducers),
+    await backupAt(source, scenario.log.length, RELEASES['044f716f'].reducers),
   );
   expect((await inProcess('restore', `${folder}/backup`, `${folder}/n1`)).code).toBe(0);
   return `${folder}/n1`;

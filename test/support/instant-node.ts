@@ -22,10 +22,10 @@ import type { FitnessReport, NodeStatus } from '../../src/io/base/ports/status.t
 import type { Trouble } from '../../src/io/base/ports/troubles.ts';
 import type { Clock } from '../../src/io/base/ports/system.ts';
 import { decide } from '../../src/projections/decisions/decide.ts';
-import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
-import { hasRule } from '../../src/projections/state/rules.ts';
+import { hasRule } from '../../src/projections/state/fold-rules.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { Transition } from '../../src/projections/state/transitions.ts';
 import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../src/projections/views/prometheus/changes.ts';
 import { indexRules } from '../../src/projections/sources/prometheus/definitions.ts';
 import type { State } from '../../src/projections/state/state.ts';
-import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import { span } from './scenario-config.ts';
 
 export interface RuleSketch {

@@ -1,4 +1,4 @@
-/** Folding a desk's log again, and comparing states by the bytes that a snapshot would store. */
+/** Folding a scenario's log again, and comparing states by the bytes that a snapshot would store. */
 
 import { decodeBatch, decodeCanonical, encodeCanonical } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';

@@ -1,5 +1,5 @@
 /**
- * Random histories of a desk: a few series, alerts, silences and configurations, many orders of
+ * Random histories of a scenario: a few series, alerts, silences and configurations, many orders of
  * events. The pools are small on purpose, so that the same series, alerts and silences meet often:
  * that is where faults are.
  */
@@ -9,7 +9,7 @@ import type { Config } from '../../src/commands/config/config.ts';
 import { openAttempts } from '../../src/projections/views/views.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { check, config, inhibit, receiver, route } from './scenario-config.ts';
-import { Desk, type Answer } from './scenario.ts';
+import { Scenario, type Answer } from './scenario.ts';
 import { thorough } from './thorough.ts';
 
 type Alert = Readonly<Record<string, string>>;
@@ -68,7 +68,7 @@ const alert: fc.Arbitrary<Alert> = fc.record({
 const silenceId = fc.constantFrom('s1', 's2', 's3');
 const wait = fc.constantFrom(1, 700, 20_000, 61_000, 301_000, 700_000, 3_700_000);
 
-/** What happens outside; every history starts from a desk with the first model. */
+/** What happens outside; every history starts from a scenario with the first model. */
 export const calm: readonly fc.Arbitrary<Action>[] = [
   wait.map((ms) => ({ do: 'wait', ms })),
   fc.dictionary(series, fc.constantFrom(10, 50, 85, 95), { minKeys: 1 }).map((values) => ({
@@ -137,66 +137,66 @@ export function histories(
 }
 
 /**
- * Plays a history. A desk whose leader crashed continues without one until a node becomes leader.
+ * Plays a history. A scenario whose leader crashed continues without one until a node becomes leader.
  */
-export function play(actions: readonly Action[], reducers = REDUCERS_MAX): Desk {
-  const desk = new Desk({ config: MODELS[0] ?? null, reducers });
+export function play(actions: readonly Action[], reducers = REDUCERS_MAX): Scenario {
+  const scenario = new Scenario({ config: MODELS[0] ?? null, reducers });
   let silences = 0;
   const act = (action: Action, step: number): void => {
     // No two events have the same millisecond, so that each firing of an alert has its own start.
-    desk.until(desk.now + 1);
+    scenario.until(scenario.now + 1);
     switch (action.do) {
       case 'wait':
-        desk.until(desk.now + action.ms);
+        scenario.until(scenario.now + action.ms);
         break;
       case 'room':
-        desk.append({ kind: 'room', rows: action.rows });
+        scenario.append({ kind: 'room', rows: action.rows });
         break;
       case 'read':
-        desk.readings(action.values);
+        scenario.readings(action.values);
         break;
       case 'push':
-        desk.push(action.alert, { until: desk.clock(desk.now + 99 * 3_600_000) });
+        scenario.push(action.alert, { until: scenario.clock(scenario.now + 99 * 3_600_000) });
         break;
       case 'resolve':
-        desk.push(action.alert, { until: desk.clock() });
+        scenario.push(action.alert, { until: scenario.clock() });
         break;
       case 'silence':
-        desk.silence(`s${++silences}`, [`host=${action.host}`], {
+        scenario.silence(`s${++silences}`, [`host=${action.host}`], {
           edits: action.edits,
-          until: desk.clock(desk.now + 600_000),
+          until: scenario.clock(scenario.now + 600_000),
         });
         break;
       case 'unsilence':
-        desk.unsilence(action.id);
+        scenario.unsilence(action.id);
         break;
       case 'config': {
         const model = MODELS[action.model];
-        if (model !== undefined) desk.config(model);
+        if (model !== undefined) scenario.config(model);
         break;
       }
       case 'answer':
-        desk.answers(action.integration, action.answer);
+        scenario.answers(action.integration, action.answer);
         break;
       case 'answer now':
-        for (const { notification } of openAttempts(desk.state).slice(0, 1)) {
-          desk.answersNow(notification.integration, action.answer);
+        for (const { notification } of openAttempts(scenario.state).slice(0, 1)) {
+          scenario.answersNow(notification.integration, action.answer);
         }
         break;
       case 'race':
-        desk.decidesWhile(() => action.meanwhile.forEach((each) => act(each, step)));
+        scenario.decidesWhile(() => action.meanwhile.forEach((each) => act(each, step)));
         break;
       case 'forget':
-        desk.forgets(action.series);
+        scenario.forgets(action.series);
         break;
       case 'fail over':
-        desk
+        scenario
           .dies()
-          .until(desk.now + 3_000)
+          .until(scenario.now + 3_000)
           .leads(`node-${step}`);
         break;
     }
   };
   actions.forEach(act);
-  return desk;
+  return scenario;
 }

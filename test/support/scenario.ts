@@ -1,10 +1,10 @@
 /**
- * A desk in virtual time: one log, the fold over it, and a leader that does what a node does.
- * A scenario states what happens at which time; the desk returns the notifications that receivers
+ * A scenario in virtual time: one log, the fold over it, and a leader that does what a node does.
+ * A scenario states what happens at which time; the scenario returns the notifications that receivers
  * got, as lines.
  *
  * Promise: every entry goes through the codec, and after every entry the invariants of the state
- * are checked (scenario-invariants.ts). The desk uses no real time and no network: a receiver
+ * are checked (scenario-invariants.ts). The scenario uses no real time and no network: a receiver
  * answers what the scenario states.
  */
 
@@ -21,14 +21,14 @@ import type { Ping } from '../../src/commands/input/heartbeats.ts';
 import { nextCommands, nextWakeAt } from '../../src/projections/decisions/next-commands.ts';
 import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { checkSources } from './invariants/state.ts';
-import { hasRule } from '../../src/projections/state/rules.ts';
+import { hasRule } from '../../src/projections/state/fold-rules.ts';
 import { messageOfAttempt } from '../../src/projections/alerting/bundles/bundles.ts';
 import { receiptFor } from '../../src/projections/alerting/notifications/notifications.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state/state-limits.ts';
 import type { NotifiedAlert, State } from '../../src/projections/state/state.ts';
-import { runToCompletion } from '../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import { Suppressions } from '../../src/projections/decisions/suppressors/suppressions.ts';
 import { entries } from '../../src/projections/state/store/table.ts';
 import { nextTimer } from '../../src/projections/state/store/timers.ts';
@@ -85,7 +85,7 @@ export interface ReceivedNotification {
 type PointTime = string | number;
 export type Point = readonly [series: string, value: number, time?: PointTime | undefined];
 
-interface DeskOptions {
+interface ScenarioOptions {
   readonly config?: Config | null;
   /** When `0:00` is: a UTC date that `Date.parse` reads. */
   readonly startsAt?: string;
@@ -115,7 +115,7 @@ interface SilenceSketch {
 /** The leader has at most this many turns at one instant; more means that it loops. */
 const TURNS_MAX = 1_000;
 
-export class Desk {
+export class Scenario {
   readonly notifications: ReceivedNotification[] = [];
   /** The log: every entry's bytes, the first one at index 1. */
   readonly log: Uint8Array[] = [];
@@ -140,7 +140,7 @@ export class Desk {
     integrationTypes = ['webhook'],
     reducers = REDUCERS_MAX,
     skipsInvariants = false,
-  }: DeskOptions = {}) {
+  }: ScenarioOptions = {}) {
     this.#skipsInvariants = skipsInvariants;
     this.#start = Date.parse(startsAt ?? '2026-01-05T00:00:00Z');
     this.#now = this.#start;

@@ -6,7 +6,7 @@
  */
 
 import { readConfig } from '../../src/io/config/read.ts';
-import { Desk } from './scenario.ts';
+import { Scenario } from './scenario.ts';
 
 const CONFIG = `# The alerts of the shop.
 checks:
@@ -54,45 +54,46 @@ receivers:
 /** Two typing errors: alerts of the databases go to the chat from here on. */
 const BROKEN = CONFIG.replace('team="db"', 'team="database"').replace('for: 1m', 'for: 4m');
 
-export function stagedIncident(): Desk {
-  const desk = new Desk({ config: null, startsAt: '2026-01-05T03:00:00Z' });
-  apply(desk, CONFIG);
-  desk
+export function stagedIncident(): Scenario {
+  const scenario = new Scenario({ config: null, startsAt: '2026-01-05T03:00:00Z' });
+  apply(scenario, CONFIG);
+  scenario
     .leads('n1')
     .readings(all('cpu', 12, 30))
     .readings(all('disk', 62, 35));
-  for (let i = 1; i <= 5; i++) desk.reading(`api.shop-${i}.latency`, 120);
-  at(desk, '4:10').reading(host('web-07', 'cpu'), 95.1);
-  at(desk, '8:00').answers('web-pager', ...Array.from({ length: 500 }, () => 503 as const));
-  at(desk, '11:00').readings(
+  for (let i = 1; i <= 5; i++) scenario.reading(`api.shop-${i}.latency`, 120);
+  at(scenario, '4:10').reading(host('web-07', 'cpu'), 95.1);
+  at(scenario, '8:00').answers('web-pager', ...Array.from({ length: 500 }, () => 503 as const));
+  at(scenario, '11:00').readings(
     Object.fromEntries(WEB.slice(9, 19).map((each) => [host(each, 'cpu'), 97])),
   );
-  at(desk, '14:30').answers('web-pager');
-  silence(desk, '2a6e1f00-7b1c-4c55-9d0e-5a3c1f8e2b10', 'Known: rack 12 has no power');
-  flaps(desk, 15, 31);
-  at(desk, '31:20').reading(host('db-02', 'disk'), 7.5).at('31:48').dies();
-  desk.at('32:03').leads('n2').answers('web-pager', 'ok');
-  apply(at(desk, '36:00'), BROKEN);
-  at(desk, '38:10').reading(host('db-04', 'disk'), 4.2);
-  apply(at(desk, '43:30'), CONFIG);
-  at(desk, '49:00')
+  at(scenario, '14:30').answers('web-pager');
+  silence(scenario, '2a6e1f00-7b1c-4c55-9d0e-5a3c1f8e2b10', 'Known: rack 12 has no power');
+  flaps(scenario, 15, 31);
+  at(scenario, '31:20').reading(host('db-02', 'disk'), 7.5).at('31:48').dies();
+  scenario.at('32:03').leads('n2').answers('web-pager', 'ok');
+  apply(at(scenario, '36:00'), BROKEN);
+  at(scenario, '38:10').reading(host('db-04', 'disk'), 4.2);
+  apply(at(scenario, '43:30'), CONFIG);
+  at(scenario, '49:00')
     .readings(all('cpu', 20, 30))
     .readings(all('disk', 60, 35));
-  return at(desk, '58:00').reading(host('web-07', 'cpu'), 14);
+  return at(scenario, '58:00').reading(host('web-07', 'cpu'), 14);
 }
 
 /** Lets time pass to a clock time. Prometheus pushes what fires once a minute meanwhile. */
-function at(desk: Desk, clock: string): Desk {
+function at(scenario: Scenario, clock: string): Scenario {
   const [minutes = 0, seconds = 0] = clock.split(':').map(Number);
   const until = START + (minutes * 60 + seconds) * 1_000;
-  for (let next = nextMinute(desk.now); next <= until; next = nextMinute(next)) {
-    desk.until(next);
+  for (let next = nextMinute(scenario.now); next <= until; next = nextMinute(next)) {
+    scenario.until(next);
     const minute = (next - START) / 60_000;
     if (minute >= 9 && minute < 46)
-      desk.push({ alertname: 'DatacenterDown', dc: 'fra', severity: 'critical' });
-    if (minute >= 8 && minute < 44) for (let i = 1; i <= 12; i++) desk.push(down(`rack12-${i}`));
+      scenario.push({ alertname: 'DatacenterDown', dc: 'fra', severity: 'critical' });
+    if (minute >= 8 && minute < 44)
+      for (let i = 1; i <= 12; i++) scenario.push(down(`rack12-${i}`));
   }
-  return desk.until(until);
+  return scenario.until(until);
 }
 
 const START = Date.parse('2026-01-05T03:00:00Z');
@@ -101,11 +102,11 @@ function nextMinute(epochMs: number): number {
   return (Math.floor(epochMs / 60_000) + 1) * 60_000;
 }
 
-function silence(desk: Desk, freshId: string, comment: string): void {
+function silence(scenario: Scenario, freshId: string, comment: string): void {
   const matchers = [{ name: 'alertname', op: '=', value: 'InstanceDown' }] as const;
-  const times = { startsAt: desk.now, endsAt: desk.now + 40 * 60_000 };
+  const times = { startsAt: scenario.now, endsAt: scenario.now + 40 * 60_000 };
   const said = { createdBy: 'ben', comment, annotations: [] };
-  desk.append({ kind: 'silence', id: '', freshId, matchers, ...times, ...said });
+  scenario.append({ kind: 'silence', id: '', freshId, matchers, ...times, ...said });
 }
 
 const WEB = Array.from({ length: 30 }, (_, i) => `web-${String(i + 1).padStart(2, '0')}`);
@@ -127,16 +128,16 @@ function down(name: string): Readonly<Record<string, string>> {
 }
 
 /** Five services whose latency crosses its threshold again and again. */
-function flaps(desk: Desk, fromMinute: number, toMinute: number): void {
+function flaps(scenario: Scenario, fromMinute: number, toMinute: number): void {
   for (let minute = fromMinute; minute < toMinute; minute++) {
     const name = `api.shop-${(minute % 5) + 1}.latency`;
-    at(desk, `${minute}:05`).reading(name, 730).at(`${minute}:40`).reading(name, 90);
+    at(scenario, `${minute}:05`).reading(name, 730).at(`${minute}:40`).reading(name, 90);
   }
 }
 
-function apply(desk: Desk, source: string): void {
+function apply(scenario: Scenario, source: string): void {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   const actor = { kind: 'user', name: 'ann' } as const;
-  desk.append({ kind: 'config', ...read.command, actor });
+  scenario.append({ kind: 'config', ...read.command, actor });
 }

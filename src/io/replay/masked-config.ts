@@ -1,6 +1,6 @@
 /** Knows which fields of a parsed configuration can hold secrets. The journal and the snapshot tools mask these fields. */
 
-import type { Steps } from '../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../projections/state/store/interruptible.ts';
 import type { Defined, MergedConfig } from '../../projections/state/tables/config.ts';
 
 export interface ConfigMasks {
@@ -16,7 +16,7 @@ export function* maskedConfig(
   config: MergedConfig,
   { secret, settings, url }: ConfigMasks,
   cache = new WeakMap<object, object>(),
-): Steps<MergedConfig> {
+): Interruptible<MergedConfig> {
   const { defined, heartbeats, hostedGraphite, intakes, monitors, receivers } = config;
   const { graphiteUrl, prefix } = hostedGraphite ?? {};
   const withoutKey = ({ keyHash }: { keyHash: string }) => ({
@@ -66,7 +66,7 @@ export function* maskedList<Item extends object>(
   items: readonly Item[],
   cache: WeakMap<object, object>,
   maskedFields: (item: NoInfer<Item>) => Partial<NoInfer<Item>>,
-): Steps<readonly Item[]> {
+): Interruptible<readonly Item[]> {
   const known = cache.get(items);
   if (known !== undefined) return known as readonly Item[];
   for (const item of items)

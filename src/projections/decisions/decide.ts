@@ -39,9 +39,9 @@ import { groupOfTimer, offTickAt } from '../state/off-ticks.ts';
 import { OnCallNow } from '../alerting/on-call/schedules/on-call-now.ts';
 import { CatchAlls } from '../alerting/on-call/work/catch-alls.ts';
 import { isAlertStale } from './stale-rule-alerts.ts';
-import { hasRule } from '../state/rules.ts';
+import { hasRule } from '../state/fold-rules.ts';
 import type { UncertainDelivery, Group, State, LastNotified } from '../state/state.ts';
-import type { Steps } from '../state/store/steps.ts';
+import type { Interruptible } from '../state/store/interruptible.ts';
 import { Suppressions } from './suppressors/suppressions.ts';
 import { get } from '../state/store/table.ts';
 import { hasDue, oldestDue, someDue } from '../state/store/timers.ts';
@@ -77,7 +77,7 @@ export function* decide(
   state: State,
   now: number,
   options: DecideOptions,
-): Steps<readonly Flush[]> {
+): Interruptible<readonly Flush[]> {
   const dueBy = options.dueBy ?? now;
   // With escalations, always take the oldest timers first: a step must be on time, and cannot wait until a backlog is
   // cleared.
@@ -104,7 +104,7 @@ export function* decideGroups(
   now: number,
   keys: readonly string[],
   options: Omit<DecideOptions, 'groupsMax' | 'dueBy'>,
-): Steps<readonly Flush[]> {
+): Interruptible<readonly Flush[]> {
   if (keys.length === 0) return [];
   const suppressions = yield* Suppressions.at({ state, now, localTimeIn: options.localTimeIn });
   const isEnough = options.startBudget?.();
@@ -145,7 +145,7 @@ function* flushOf(
   stored: Group,
   { catchAlls, digests, onCall, suppressions }: SharedContext,
   { onOmitted, integrationTypes }: Pick<DecideOptions, 'onOmitted' | 'integrationTypes'>,
-): Steps<Flush> {
+): Interruptible<Flush> {
   const { config } = configOf(state).command;
   const key = groupOfTimer(timer);
   const isTick = key === timer;

@@ -18,7 +18,7 @@ import { onlyForwards } from '../alerting/notifications/forwards.ts';
 import type { CurrentAlerts } from '../alerting/on-call/announced.ts';
 import type { Alert, Group, State } from '../state/state.ts';
 import { compareStrings } from '../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../state/store/interruptible.ts';
 import { get } from '../state/store/table.ts';
 import { higherLevels } from './suppressors/levels.ts';
 import type { Suppressions } from './suppressors/suppressions.ts';
@@ -45,7 +45,7 @@ export function* alertsNow(
   state: State,
   group: Group,
   suppressions: Suppressions,
-): Steps<GroupAlerts> {
+): Interruptible<GroupAlerts> {
   const muted: Muted[] = [];
   const mutedResolved: Muted[] = [];
   const mutedFiring: Muted[] = [];
@@ -110,7 +110,7 @@ export function* alertsNow(
 function* accompanyingAlerts(
   continued: ReadonlyMap<string, readonly string[]>,
   triggering: readonly string[],
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const listed = new Set(continued.size === 0 ? [] : triggering);
   const accompanying: string[] = [];
   let count = 0;
@@ -142,7 +142,10 @@ function hasSuccessorIn(state: State, group: Group, alert: Alert): boolean {
 
 type AlertEntry = readonly [fingerprint: string, alert: Alert];
 
-function* rowsOf(state: State, fingerprints: readonly string[]): Steps<readonly AlertEntry[]> {
+function* rowsOf(
+  state: State,
+  fingerprints: readonly string[],
+): Interruptible<readonly AlertEntry[]> {
   const alerts: AlertEntry[] = [];
   let count = 0;
   for (const fingerprint of fingerprints) {
@@ -150,7 +153,7 @@ function* rowsOf(state: State, fingerprints: readonly string[]): Steps<readonly 
     if (alert !== undefined) alerts.push([fingerprint, alert]);
     if (++count % (8 * ALERTS_PER_YIELD) === 0) yield;
   }
-  return yield* sortInSteps(
+  return yield* sortInterruptibly(
     alerts,
     ([a, left], [b, right]) => left.startsAt - right.startsAt || compareStrings(a, b),
   );

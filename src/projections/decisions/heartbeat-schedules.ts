@@ -5,7 +5,7 @@
 
 import type { Cron, Schedule } from '../../commands/input/heartbeats.ts';
 import type { State } from '../state/state.ts';
-import type { Steps } from '../state/store/steps.ts';
+import type { Interruptible } from '../state/store/interruptible.ts';
 import { existing } from '../state/store/table.ts';
 import { someDue } from '../state/store/timers.ts';
 import { heartbeatsOf } from '../sources/heartbeats/definitions.ts';
@@ -23,7 +23,7 @@ export function* dueSchedules(
   state: State,
   now: number,
   nextCronTime: NextCronTime,
-): Steps<readonly Schedule[]> {
+): Interruptible<readonly Schedule[]> {
   const schedules: Schedule[] = [];
   for (const { key: heartbeat } of someDue(state.scheduleTimers, now, SCHEDULES_MAX)) {
     const cron = heartbeatsOf(state).get(heartbeat)?.cron ?? null;

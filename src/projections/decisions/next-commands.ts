@@ -24,11 +24,11 @@ import { dueReviews } from './on-call/schedule-reviews.ts';
 import { hasPending } from '../state/time/gaps.ts';
 import type { LocalTimeIn } from '../alerting/suppressors/muting.ts';
 import type { State } from '../state/state.ts';
-import { runToCompletion, type Steps } from '../state/store/steps.ts';
+import { runToCompletion, type Interruptible } from '../state/store/interruptible.ts';
 import { existing, get } from '../state/store/table.ts';
 import { nextTimer } from '../state/store/timers.ts';
 import { notificationId } from '../state/transaction.ts';
-import { hasRule } from '../state/rules.ts';
+import { hasRule } from '../state/fold-rules.ts';
 
 /**
  * The most due groups to fetch in one call. If the groups have many alerts, the node's budget of work ends the call
@@ -87,11 +87,11 @@ export interface NextOptions extends Pick<DecideOptions, 'onOmitted' | 'startBud
  * to its tick. Work that was already due at the last entry does not wait for later timers. Otherwise it could starve:
  * while many alerts expire, another timer falls due during every commit.
  */
-export function* nextCommandsInSteps(
+export function* nextCommandsInterruptibly(
   state: State,
   now: number,
   options: NextOptions,
-): Steps<readonly Command[]> {
+): Interruptible<readonly Command[]> {
   const { appliedAt, holdUntil } = options;
   const deadline = nextTimer(state.foldTimers);
   const needsClock = deadline <= now || owesSignOfLife(state, now, appliedAt);
@@ -117,7 +117,7 @@ function* dueDecisions(
   state: State,
   now: number,
   options: DecideOptions,
-): Steps<readonly Command[]> {
+): Interruptible<readonly Command[]> {
   const digests = yield* decideDigests(state, now, options);
   return digests.length > 0 ? digests : yield* decide(state, now, options);
 }
@@ -126,8 +126,8 @@ function* dueAttempts(
   state: State,
   now: number,
   { node, underWay, queue = new AttemptQueue(), limits = sendLimits() }: NextOptions,
-): Steps<readonly Attempt[]> {
-  yield* queue.updateInSteps(state);
+): Interruptible<readonly Attempt[]> {
+  yield* queue.updateInterruptibly(state);
   return queue.due(state, now, { node, underWay, limits });
 }
 
@@ -161,9 +161,9 @@ function oneForEachBundle(state: State, attempts: readonly Attempt[]): readonly 
   });
 }
 
-/** Like {@link nextCommandsInSteps}, but runs to completion without yielding. Used by test scenarios and tools. */
+/** Like {@link nextCommandsInterruptibly}, but runs to completion without yielding. Used by test scenarios and tools. */
 export function nextCommands(state: State, now: number, options: NextOptions): readonly Command[] {
-  return runToCompletion(nextCommandsInSteps(state, now, options));
+  return runToCompletion(nextCommandsInterruptibly(state, now, options));
 }
 
 /**
@@ -174,7 +174,7 @@ export type FirstAttempts = (index: number) => readonly Attempt[];
 /**
  * Prepares attempts to append to the same entry as the decisions in `commands`, which saves the notifications one
  * commit (docs/internals/adr/0036). Returns null if the attempts need a later entry. `commands` must be the result of
- * {@link nextCommandsInSteps} for `state` and `queue`.
+ * {@link nextCommandsInterruptibly} for `state` and `queue`.
  *
  * Either all notifications of the entry get an attempt or none does. The fold numbers the notifications and skips
  * outdated decisions, so an attempt may end up starting a different notification of the entry than was planned.

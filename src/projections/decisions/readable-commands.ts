@@ -5,8 +5,8 @@
 
 import type { Command, CommandKind } from '../../commands/command.ts';
 import type { Observe } from '../../commands/input/observe.ts';
-import type { RuleDefinition } from '../state/rule-definition.ts';
-import { hasRule, RULES, type Rule } from '../state/rules.ts';
+import type { FoldRuleDefinition } from '../state/fold-rule-definition.ts';
+import { hasRule, FOLD_RULES, type FoldRule } from '../state/fold-rules.ts';
 import type { State } from '../state/state.ts';
 
 /** The kinds of command that every build can read. Never add a kind here: a new kind needs a fold rule. */
@@ -26,7 +26,7 @@ type KindOfVersion1 =
   | 'request'
   | 'reducers';
 
-type KindWithRule = Extract<(typeof RULES)[Rule], { readonly kind: string }>['kind'];
+type KindWithRule = Extract<(typeof FOLD_RULES)[FoldRule], { readonly kind: string }>['kind'];
 
 /**
  * Fails the build if a newer kind of command has no fold rule, and names that kind in the error. Without the rule, a
@@ -34,10 +34,12 @@ type KindWithRule = Extract<(typeof RULES)[Rule], { readonly kind: string }>['ki
  */
 type RuleForEveryKind = Record<
   `a rule with kind '${Exclude<CommandKind, KindOfVersion1 | KindWithRule>}'`,
-  RuleDefinition
+  FoldRuleDefinition
 >;
 
-const DEFINITIONS: readonly RuleDefinition[] = Object.values(RULES satisfies RuleForEveryKind);
+const DEFINITIONS: readonly FoldRuleDefinition[] = Object.values(
+  FOLD_RULES satisfies RuleForEveryKind,
+);
 
 /** Returns the commands without the kinds and fields that need a newer reducer version than the cluster has. */
 export function readableCommands(
@@ -57,13 +59,13 @@ export function readableCommands(
 
 /** Returns the readings without their timestamps if the cluster's reducer version does not support timestamps yet. */
 export function readableReadings(state: Pick<State, 'reducers'>, readings: Observe): Observe {
-  return hasRule(state, 'pointTimes') ? readings : withoutRule(readings, RULES.pointTimes);
+  return hasRule(state, 'pointTimes') ? readings : withoutRule(readings, FOLD_RULES.pointTimes);
 }
 
 /** Returns the command without the fields that a fold rule introduced, or the same object if it has none of them. */
 export function withoutRule<T extends Command>(
   command: T,
-  { fields = [], strip }: RuleDefinition,
+  { fields = [], strip }: FoldRuleDefinition,
 ): T {
   const stripped = (strip?.(command) ?? command) as T;
   return fields.some((field) => field in stripped) ? without(stripped, fields) : stripped;

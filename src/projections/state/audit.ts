@@ -9,8 +9,8 @@
 import { actorOf, type Actor } from '../../commands/actor.ts';
 import { auditText, type Admin } from '../../commands/cluster/admin.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { rowAt } from './store/pages.ts';
-import { hasRule } from './rules.ts';
+import { rowAt } from './store/paged-table.ts';
+import { hasRule } from './fold-rules.ts';
 import type { AuditEvent, Facts, State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 

@@ -12,12 +12,12 @@ import { offTickAt, offTickTimer } from './off-ticks.ts';
 import type { IdSet } from './store/id-set.ts';
 import { LargeMap } from './store/large-map.ts';
 import type { NameIndex } from './store/name-index.ts';
-import { changedPagesInSteps, rowAt, rowsOf, type Pages } from './store/pages.ts';
+import { changedPagesInterruptibly, rowAt, rowsOf, type PagedTable } from './store/paged-table.ts';
 import type { AppliedConfig, Facts } from './state.ts';
-import type { Steps } from './store/steps.ts';
-import { changedTableInSteps, entries, get, pagesOf, type Table } from './store/table.ts';
+import type { Interruptible } from './store/interruptible.ts';
+import { changedTableInterruptibly, entries, get, pagesOf, type Table } from './store/table.ts';
 import { namesOf, type NameOf, type State } from './tables.ts';
-import { changedTimersInSteps, type TimerChange, type Timers } from './store/timers.ts';
+import { changedTimersInterruptibly, type TimerChange, type Timers } from './store/timers.ts';
 import type { HandBack } from './tables/alerts.ts';
 import type { Transition } from './transitions.ts';
 import { visitRow } from './store/visited.ts';
@@ -30,7 +30,8 @@ export type TimersName = NameOf<'timers'>;
 type Writable = { -readonly [Name in keyof State]: State[Name] };
 
 type KeyedRow<Name extends KeyedName> = State[Name] extends Table<infer Row> ? Row : never;
-type NumberedRow<Name extends NumberedName> = State[Name] extends Pages<infer Row> ? Row : never;
+type NumberedRow<Name extends NumberedName> =
+  State[Name] extends PagedTable<infer Row> ? Row : never;
 
 const KEYED = namesOf('keyed');
 const NUMBERED = namesOf('numbered');
@@ -256,7 +257,7 @@ export class Transaction {
   walk<Name extends KeyedName>(
     table: Name,
   ): Generator<readonly [key: string, row: KeyedRow<Name>] | undefined> {
-    // oxlint-disable-next-line walks/in-steps -- who walks pauses
+    // oxlint-disable-next-line walks/interruptible -- who walks pauses
     return this.#writtenTo(table).over(entries(this.base[table] as Table<KeyedRow<Name>>));
   }
 
@@ -267,7 +268,7 @@ export class Transaction {
   *selected<Name extends KeyedName>(
     table: Name,
     selects: (row: KeyedRow<Name>) => boolean,
-  ): Steps<ReadonlyMap<string, KeyedRow<Name>>> {
+  ): Interruptible<ReadonlyMap<string, KeyedRow<Name>>> {
     const found = new Map<string, KeyedRow<Name>>();
     for (const { keys, rows } of pagesOf(this.base[table] as Table<KeyedRow<Name>>)) {
       yield rows.forEach((row, i) => selects(row) && found.set(keys[i] as string, row));
@@ -286,7 +287,7 @@ export class Transaction {
       const written = changed.get(id);
       if (written !== undefined) return written ?? undefined;
     }
-    return rowAt(this.base[pages] as Pages<NumberedRow<Name>>, id);
+    return rowAt(this.base[pages] as PagedTable<NumberedRow<Name>>, id);
   }
 
   /**
@@ -323,8 +324,8 @@ export class Transaction {
   rows<Name extends NumberedName>(
     pages: Name,
   ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
-    // oxlint-disable-next-line walks/in-steps -- who walks pauses
-    return this.#writtenIn(pages).over(rowsOf(this.base[pages] as Pages<NumberedRow<Name>>));
+    // oxlint-disable-next-line walks/interruptible -- who walks pauses
+    return this.#writtenIn(pages).over(rowsOf(this.base[pages] as PagedTable<NumberedRow<Name>>));
   }
 
   /** Like {@link rows}, but only for the given ids. If `ids` is null, yields all rows. */
@@ -355,7 +356,7 @@ export class Transaction {
   }
 
   /** Clears every timer whose key starts with `prefix`, including timers that this entry has set. */
-  *clearTimersOf(timers: TimersName, prefix: string): Steps<void> {
+  *clearTimersOf(timers: TimersName, prefix: string): Interruptible<void> {
     const all = yield* this.#makeChanges(timers);
     for (const directories of Object.values(all)) {
       for (const [key, at] of entries({ size: 0, directories })) {
@@ -369,7 +370,7 @@ export class Transaction {
    * Yields to the event loop in a scan that changes a timer for each row. If many timer changes are buffered, it
    * applies them first, because millions of buffered changes would take more memory than the timers themselves.
    */
-  *yieldWithTimers(timers: TimersName): Steps<void> {
+  *yieldWithTimers(timers: TimersName): Interruptible<void> {
     if ((this.#timers[timers]?.length ?? 0) >= TIMER_CHANGES_MAX) yield* this.#makeChanges(timers);
     yield;
   }
@@ -396,7 +397,7 @@ export class Transaction {
   }
 
   /** Applies all writes and returns the new state. Returns the previous state object if nothing was written. */
-  *finish(): Steps<State> {
+  *finish(): Interruptible<State> {
     if (!this.#isDirty()) return this.base;
     // Build the new tables outside of Immer, which would otherwise traverse every row.
     const tables: Partial<Writable> = {};
@@ -448,7 +449,7 @@ export class Transaction {
    * Moves the tick timer and the off-tick timer of each group that the entry has written or removed. Both times follow
    * from the group's row, so reducers only write the row.
    */
-  *#moveTimersOfGroups(): Steps<void> {
+  *#moveTimersOfGroups(): Interruptible<void> {
     let count = 0;
     for (const [key, after] of this.#writtenTo('groups')) {
       if (++count % GROUPS_PER_YIELD === 0) yield* this.yieldWithTimers('flushTimers');
@@ -466,25 +467,31 @@ export class Transaction {
   }
 
   /** Applies the buffered changes to a timer table, and returns the updated table. */
-  *#makeChanges(timers: TimersName): Steps<Timers> {
+  *#makeChanges(timers: TimersName): Interruptible<Timers> {
     const before = this.#changedTimers[timers] ?? this.base[timers];
-    const after = yield* changedTimersInSteps(before, this.#changesOf(timers).splice(0));
+    const after = yield* changedTimersInterruptibly(before, this.#changesOf(timers).splice(0));
     this.#changedTimers[timers] = after;
     return after;
   }
 
-  *#finishKeyed<Name extends KeyedName>(tables: Partial<Writable>, name: Name): Steps<void> {
+  *#finishKeyed<Name extends KeyedName>(
+    tables: Partial<Writable>,
+    name: Name,
+  ): Interruptible<void> {
     const written = this.#keyed[name];
     if (written === undefined || written.size === 0) return;
     const before = this.base[name] as Table<KeyedRow<Name>>;
-    const after: Table<KeyedRow<Name>> = yield* changedTableInSteps(before, written);
+    const after: Table<KeyedRow<Name>> = yield* changedTableInterruptibly(before, written);
     (tables as Record<KeyedName, unknown>)[name] = after;
   }
 
-  *#finishNumbered<Name extends NumberedName>(tables: Partial<Writable>, name: Name): Steps<void> {
+  *#finishNumbered<Name extends NumberedName>(
+    tables: Partial<Writable>,
+    name: Name,
+  ): Interruptible<void> {
     const written = this.#writtenIn(name);
-    (tables as Record<NumberedName, unknown>)[name] = yield* changedPagesInSteps(
-      this.base[name] as Pages<NumberedRow<Name>>,
+    (tables as Record<NumberedName, unknown>)[name] = yield* changedPagesInterruptibly(
+      this.base[name] as PagedTable<NumberedRow<Name>>,
       written,
     );
   }

@@ -15,7 +15,7 @@ import { instanceKey } from '../sources/conditions/instance-rows.ts';
 import { owns, shardOf } from '../state/match/ownership.ts';
 import type { Alert, State } from '../state/state.ts';
 import { groupBy } from '../state/store/collections.ts';
-import { rowAt } from '../state/store/pages.ts';
+import { rowAt } from '../state/store/paged-table.ts';
 import { get } from '../state/store/table.ts';
 import { integrationOfSeries } from '../state/tables/failures.ts';
 

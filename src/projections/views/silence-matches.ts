@@ -4,7 +4,7 @@
  */
 
 import type { Silence, State } from '../state/state.ts';
-import type { Steps } from '../state/store/steps.ts';
+import type { Interruptible } from '../state/store/interruptible.ts';
 import { matchingSilences } from '../decisions/suppressors/silence.ts';
 import { entries, type Table } from '../state/store/table.ts';
 import { isFiring } from './views.ts';
@@ -25,7 +25,10 @@ const COUNTS_KEPT_MS = 5_000;
 const counted = new WeakMap<State['alerts'], Counted>();
 
 /** Returns the number of firing alerts that each silence matches, by the id of the silence. */
-export function* matchesOfSilences({ alerts, silences }: State, now: number): Steps<Counts> {
+export function* matchesOfSilences(
+  { alerts, silences }: State,
+  now: number,
+): Interruptible<Counts> {
   const known = counted.get(alerts);
   if (known?.silences === silences && Math.abs(now - known.at) < COUNTS_KEPT_MS) {
     return known.counts;

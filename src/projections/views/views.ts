@@ -11,10 +11,10 @@ import type { Cause } from '../../commands/notifications/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import { logTimeOf } from '../state/time/client-time.ts';
 import { limitReached } from '../alerting/alerts/deferrals.ts';
-import { waitingAlertsInSteps } from './sources/registry.ts';
+import { waitingAlertsInterruptibly } from './sources/registry.ts';
 import type { WaitingAlert } from './sources/source.ts';
 import type { Alert, AlertingState, Notification, State } from '../state/state.ts';
-import { runToCompletion, type Steps } from '../state/store/steps.ts';
+import { runToCompletion, type Interruptible } from '../state/store/interruptible.ts';
 import type { Suppressions } from '../decisions/suppressors/suppressions.ts';
 import { entries, existing } from '../state/store/table.ts';
 import type { Origin } from '../state/tables/alerts.ts';
@@ -115,7 +115,7 @@ export interface PendingView {
  */
 export function* pendingAlerts(state: State): Generator<PendingView | undefined> {
   const limit = limitReached(state);
-  for (const alert of waitingAlertsInSteps(state)) yield alert && pendingView(alert, limit);
+  for (const alert of waitingAlertsInterruptibly(state)) yield alert && pendingView(alert, limit);
 }
 
 function pendingView(alert: WaitingAlert, limit: AlertLimit | null): PendingView {
@@ -140,7 +140,7 @@ export interface OpenAttempt {
 }
 
 /** Returns the attempts that have started and have no outcome yet. A bundle stands for the notifications that it carries. */
-export function* openAttemptsInSteps(state: State): Steps<readonly OpenAttempt[]> {
+export function* openAttemptsInterruptibly(state: State): Interruptible<readonly OpenAttempt[]> {
   const open: OpenAttempt[] = [];
   for (const [id, notification] of entries(state.notifications)) {
     if (notification.status === 'trying' && notification.bundle === undefined)
@@ -150,9 +150,9 @@ export function* openAttemptsInSteps(state: State): Steps<readonly OpenAttempt[]
   return open;
 }
 
-/** Like {@link openAttemptsInSteps}, but runs to completion without yielding. Used by tools and tests. */
+/** Like {@link openAttemptsInterruptibly}, but runs to completion without yielding. Used by tools and tests. */
 export function openAttempts(state: State): readonly OpenAttempt[] {
-  return runToCompletion(openAttemptsInSteps(state));
+  return runToCompletion(openAttemptsInterruptibly(state));
 }
 
 /** Converts labels to an object. It has no prototype, so that a label can have any name, even `__proto__`. */

@@ -3,17 +3,17 @@
 import { describe, expect, test } from 'vitest';
 import { commandList } from '../../../src/io/cli/command-list.ts';
 import { freePort } from '../../support/ports.ts';
-import { deskWith, recorded } from '../replay/incident.ts';
+import { scenarioWith, recorded } from '../replay/incident.ts';
 import { Captured } from './recording.ts';
 
 function site(): Promise<string> {
-  const desk = deskWith();
-  desk.readings({ 'servers.web1.cpu': 95, 'servers.web10.cpu': 95 });
-  desk.push(
+  const scenario = scenarioWith();
+  scenario.readings({ 'servers.web1.cpu': 95, 'servers.web10.cpu': 95 });
+  scenario.push(
     { alertname: 'DiskFull', instance: 'db-1:9100' },
     { annotations: { summary: 'The disk is full' } },
   );
-  return recorded(desk.at('2:00'), [2]);
+  return recorded(scenario.at('2:00'), [2]);
 }
 
 async function tocsin(name: string, ...args: readonly string[]) {

@@ -10,7 +10,7 @@ import {
   changesBetween,
   type Applied,
 } from '../../../src/io/replay/timeline/configuration-changes.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
@@ -32,9 +32,9 @@ function applied(model: Config): Applied {
 
 /** At 1:00 a typing error moves the alerts of the database from db to ops; at 2:00 it is rolled back. */
 async function incident(): Promise<string> {
-  const desk = new Desk({ config: null });
-  const apply = (model: Config, name: string): Desk =>
-    desk.append({
+  const scenario = new Scenario({ config: null });
+  const apply = (model: Config, name: string): Scenario =>
+    scenario.append({
       kind: 'config',
       origin: 'tocsin.yml',
       source: `# ${name}\nroute: {receiver: ops}\nglobal: {slack_api_url: https://slack.example/token}\n`,
@@ -42,11 +42,11 @@ async function incident(): Promise<string> {
       config: model,
     });
   apply(OLD, 'first');
-  desk.push({ alertname: 'DiskLow', team: 'db' }, { until: '1:00:00' }).at('1:00');
+  scenario.push({ alertname: 'DiskLow', team: 'db' }, { until: '1:00:00' }).at('1:00');
   apply(NEW, 'second').at('2:00');
   apply(OLD, 'first').at('3:00');
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log });
+  await record(folder, { batches: scenario.log });
   return folder;
 }
 
@@ -124,11 +124,11 @@ describe('tocsin config', () => {
   });
 
   it('diff follows an alert whose check gives it another label', async () => {
-    const desk = new Desk({ config: OLD });
-    desk.reading('servers.a.cpu', 99).at('1:00');
+    const scenario = new Scenario({ config: OLD });
+    scenario.reading('servers.a.cpu', 99).at('1:00');
     const checks = [check({ for: '10s', labels: { team: 'db' } })];
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.config({ ...OLD, checks }).at('2:00').log });
+    await record(folder, { batches: scenario.config({ ...OLD, checks }).at('2:00').log });
     const { stderr, stdout } = await run('diff', folder, 'config:1', 'config:2');
     expect(stdout).toContain('# check HighCpu: label team none → db\n');
     expect(stdout).toContain('# db/webhook[0] now gets 1 of the alerts that fired then\n');

@@ -11,7 +11,7 @@ import { Output } from '../../../src/io/cli/shared/render-output.ts';
 import { FORMATS, listLines } from '../../../src/io/cli/shared/render-table.ts';
 import { intake, trigger } from '../../support/intake-commands.ts';
 import { config, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 const TEXT = 'a\u009b2J\u202e\u001b[2J\r\u007f\u2066\u200f';
@@ -43,13 +43,13 @@ test('data keeps its bytes, except on a terminal', async () => {
 });
 
 test('the history tools escape the id and the summary of an alert', async () => {
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({ route: route({ by: 'all' }), intakes: [intake('nms')] }),
   });
   const forged = `${TEXT}\nforged`;
-  desk.append(trigger('nms', forged, forged)).at('5:00');
+  scenario.append(trigger('nms', forged, forged)).at('5:00');
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log });
+  await record(folder, { batches: scenario.log });
   for (const [command, ...args] of [
     [replayCommand, folder],
     [replayCommand, folder, '-o', 'json'],

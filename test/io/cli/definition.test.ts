@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { definitionCommand } from '../../../src/io/cli/client/definition.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { OPEN } from '../../../src/io/daemon/http/auth/web-settings.ts';
-import { openDesk, type Desk } from '../daemon/http/harness.ts';
+import { openHarness, type ApiHarness } from '../daemon/http/harness.ts';
 import { Captured } from './recording.ts';
 
 const BASE = 'route: {receiver: team}\nreceivers:\n  - name: team\n';
@@ -19,17 +19,17 @@ function commandOf(source: string) {
   return read.command;
 }
 
-async function open(): Promise<Desk> {
-  const desk = await openDesk();
-  desk.node.fold([{ kind: 'config', ...commandOf(BASE) }]);
-  return desk;
+async function open(): Promise<ApiHarness> {
+  const harness = await openHarness();
+  harness.node.fold([{ kind: 'config', ...commandOf(BASE) }]);
+  return harness;
 }
 
-async function run(desk: Desk, ...args: readonly string[]) {
+async function run(harness: ApiHarness, ...args: readonly string[]) {
   let code = -1;
   const [stdout, stderr] = [new Captured(), new Captured()];
   const command = definitionCommand({ stdout, stderr, finish: (exit) => void (code = exit) });
-  await command.parseAsync([...args, '--url', desk.url, '--timeout', '1m'], { from: 'user' });
+  await command.parseAsync([...args, '--url', harness.url, '--timeout', '1m'], { from: 'user' });
   return { code, out: stdout.lines, err: stderr.lines };
 }
 
@@ -40,9 +40,9 @@ async function saved(text: string): Promise<string> {
   return path.join(folder, 'f.yml');
 }
 
-async function apply(desk: Desk, source: string, ...flags: readonly string[]) {
+async function apply(harness: ApiHarness, source: string, ...flags: readonly string[]) {
   const file = await saved(source);
-  const { err, ...rest } = await run(desk, 'apply', file, ...flags);
+  const { err, ...rest } = await run(harness, 'apply', file, ...flags);
   return { ...rest, err: err.map((line) => line.replace(file, 'f.yml')) };
 }
 
@@ -72,13 +72,13 @@ const KEYS =
 
 describe('apply', () => {
   it('gives each value the meaning that it has in the configuration file', async () => {
-    const desk = await open();
-    const applied = await apply(desk, `receivers:\n${SECTIONS}`);
+    const harness = await open();
+    const applied = await apply(harness, `receivers:\n${SECTIONS}`);
     expect(applied).toEqual({ code: 0, out: KEYS.map((key) => `${key} created`), err: [] });
     const { receivers, checks, expressionChecks, heartbeats, timeIntervals } = commandOf(
       BASE + SECTIONS,
     ).config;
-    expect(desk.node.view().state.config?.command.config).toMatchObject({
+    expect(harness.node.view().state.config?.command.config).toMatchObject({
       receivers: [receivers[0], receivers[2], receivers[1]],
       checks,
       expressionChecks,
@@ -88,22 +88,22 @@ describe('apply', () => {
   });
 
   it('appends nothing for the same file or its export, and one entry for one change', async () => {
-    const desk = await open();
+    const harness = await open();
     const file = `receivers:\n${SECTIONS}`;
-    await apply(desk, file);
-    const { index } = desk.node.view();
-    const exported = (await run(desk, 'export')).out.join('\n');
+    await apply(harness, file);
+    const { index } = harness.node.view();
+    const exported = (await run(harness, 'export')).out.join('\n');
     expect(exported).toContain('<secret>');
     for (const same of [file, exported]) {
-      expect((await apply(desk, same)).out).toEqual(KEYS.map((key) => `${key} unchanged`));
+      expect((await apply(harness, same)).out).toEqual(KEYS.map((key) => `${key} unchanged`));
     }
-    expect(desk.node.view().index).toBe(index);
-    expect((await apply(desk, exported.replace('10m', '5m'))).out).toContain(
+    expect(harness.node.view().index).toBe(index);
+    expect((await apply(harness, exported.replace('10m', '5m'))).out).toContain(
       'heartbeats/sync changed',
     );
-    expect(desk.node.view().index).toBe(index + 1);
+    expect(harness.node.view().index).toBe(index + 1);
     const otherKey = file.replace('10m', '5m').replace('key: 0', 'key: 9');
-    expect((await apply(desk, otherKey)).out).toContain('heartbeats/sync changed');
+    expect((await apply(harness, otherKey)).out).toContain('heartbeats/sync changed');
   });
 
   it('points at the key of each refusal, and says what is left', async () => {
@@ -150,20 +150,20 @@ describe('apply', () => {
     ['checks: [*lost]', /^f\.yml:2:10: \*lost refers/],
     ['receivers: [{name: team}]', /^f\.yml:2:14: name: .* is owned by the configuration file/],
   ])('sends nothing of a file with %s', async (line, problem) => {
-    const desk = await open();
+    const harness = await open();
     const refused = await apply(
-      desk,
+      harness,
       `heartbeats: [{name: sync, interval: 1m, grace: 1m}]\n${line}\n`,
     );
     const err = [expect.stringMatching(problem), 'error: nothing was applied'];
     expect(refused).toEqual({ code: 1, out: [], err });
-    expect(desk.node.view().state.definitions.size).toBe(0);
+    expect(harness.node.view().state.definitions.size).toBe(0);
   });
 
   it('stops when the node is unavailable', async () => {
-    const desk = await open();
-    desk.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
-    const { code, err } = await apply(desk, 'receivers: [{name: a}, {name: b}]');
+    const harness = await open();
+    harness.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
+    const { code, err } = await apply(harness, 'receivers: [{name: a}, {name: b}]');
     expect([code, ...err.slice(-2)]).toEqual([
       4,
       '  receivers/a not confirmed',
@@ -172,52 +172,52 @@ describe('apply', () => {
   });
 
   it('needs only the scope define for a check, and more for a receiver', async () => {
-    const [desk, token] = [await open(), 'token-of-the-pipeline'];
+    const [harness, token] = [await open(), 'token-of-the-pipeline'];
     const hash = createHash('sha256').update(token).digest('hex');
-    desk.use({ ...OPEN, tokens: new Map([[hash, { name: 'ci', scopes: ['define'] }]]) });
+    harness.use({ ...OPEN, tokens: new Map([[hash, { name: 'ci', scopes: ['define'] }]]) });
     const source = 'receivers: [{name: web}]\nchecks: [{name: A, series: a, above: 1}]';
     const flags = ['--web-client-config', await saved(`bearer_token: ${token}`)];
-    const { code, err, out } = await apply(desk, source, ...flags);
+    const { code, err, out } = await apply(harness, source, ...flags);
     expect([code, out]).toEqual([1, ['checks/A created']]);
     expect(err[0]).toMatch(/^f\.yml:1:13: .*admin/);
   });
 
   it('takes the export of a cluster without definitions', async () => {
-    const desk = await open();
-    const exported = (await run(desk, 'export')).out.join('\n');
-    expect(await apply(desk, exported)).toMatchObject({ code: 0, out: [] });
+    const harness = await open();
+    const exported = (await run(harness, 'export')).out.join('\n');
+    expect(await apply(harness, exported)).toMatchObject({ code: 0, out: [] });
   });
 });
 
 it('a name stays text in the URL and on the terminal', async () => {
-  const desk = await open();
+  const harness = await open();
   const name = '../a b?c#d%2F\u001b[2J';
   const file = JSON.stringify({ checks: [{ name, series: 'a', above: 1 }] });
   const outputs = [
-    await apply(desk, file),
-    await run(desk, 'ls', 'checks'),
-    await run(desk, 'export'),
+    await apply(harness, file),
+    await run(harness, 'ls', 'checks'),
+    await run(harness, 'export'),
   ];
   expect(outputs[1]?.out[1]).toMatch(/^checks +\.\.\/a b\?c#d%2F\\u001b\[2J +api +3 /);
-  outputs.push(await run(desk, 'rm', 'checks', name), await run(desk, 'rm', 'checks', name));
+  outputs.push(await run(harness, 'rm', 'checks', name), await run(harness, 'rm', 'checks', name));
   expect(outputs.map(({ code }) => code)).toEqual([0, 0, 0, 0, 1]);
   expect(outputs.flatMap(({ err, out }) => [...out, ...err]).join()).not.toContain('\u001b');
 });
 
 it('rm refuses what is in use or in the file, and the gauge follows', async () => {
-  const desk = await open();
-  await apply(desk, `receivers:\n${SECTIONS}`);
-  expect(await run(desk, 'rm', 'receivers', 'spare')).toMatchObject({
+  const harness = await open();
+  await apply(harness, `receivers:\n${SECTIONS}`);
+  expect(await run(harness, 'rm', 'receivers', 'spare')).toMatchObject({
     code: 1,
     err: [expect.stringContaining('"web"')],
   });
-  expect(await run(desk, 'rm', 'receivers', 'team')).toMatchObject({ code: 1 });
-  expect(await run(desk, 'rm', 'receivers', 'web')).toEqual({
+  expect(await run(harness, 'rm', 'receivers', 'team')).toMatchObject({ code: 1 });
+  expect(await run(harness, 'rm', 'receivers', 'web')).toEqual({
     code: 0,
     out: ['receivers/web deleted'],
     err: [],
   });
-  expect((await desk.get('/metrics')).text.match(/(?<=^tocsin_definitions).*/gm)).toEqual([
+  expect((await harness.get('/metrics')).text.match(/(?<=^tocsin_definitions).*/gm)).toEqual([
     '{kind="checks"} 2',
     '{kind="heartbeats"} 1',
     '{kind="monitors"} 0',
@@ -233,9 +233,9 @@ it('rm refuses what is in use or in the file, and the gauge follows', async () =
 });
 
 it('applies a check, a policy, a schedule and a person in the order of their references', async () => {
-  const desk = await open();
+  const harness = await open();
   const { code, out } = await apply(
-    desk,
+    harness,
     `checks: [{name: Load, series: load, above: 1, routes: [{escalation: ops}]}]
 escalations: [{name: ops, steps: [{notify: [primary]}]}]
 schedules: [{name: primary, rotations: [{people: [ana], start: 2020-01-06T09:00, shift: 1w}]}]
@@ -244,20 +244,20 @@ people: [{name: ana, telegram_id: 12, webhook_configs: [{url: 'http://127.0.0.1:
   );
   const keys = ['people/ana', 'schedules/primary', 'escalations/ops', 'checks/Load'];
   expect({ code, out }).toEqual({ code: 0, out: keys.map((key) => `${key} created`) });
-  const exported = (await run(desk, 'export')).out.join('\n');
-  expect((await apply(desk, exported)).out).toEqual(keys.map((key) => `${key} unchanged`));
-  expect((await run(desk, 'ls', 'people')).out[1]).toMatch(/^people +ana +api/);
-  expect(await run(desk, 'rm', 'people', 'ana')).toMatchObject({ code: 1 });
-  expect(await run(desk, 'rename', 'people', 'ana', 'ana.k')).toMatchObject({
+  const exported = (await run(harness, 'export')).out.join('\n');
+  expect((await apply(harness, exported)).out).toEqual(keys.map((key) => `${key} unchanged`));
+  expect((await run(harness, 'ls', 'people')).out[1]).toMatch(/^people +ana +api/);
+  expect(await run(harness, 'rm', 'people', 'ana')).toMatchObject({ code: 1 });
+  expect(await run(harness, 'rename', 'people', 'ana', 'ana.k')).toMatchObject({
     code: 0,
     out: ['people/ana renamed to ana.k'],
   });
 });
 
 it('prints the warnings of a rename', async () => {
-  const desk = await open();
-  await apply(desk, 'heartbeats: [{name: job, interval: 1h, grace: 1m}]');
-  expect(await run(desk, 'rename', 'heartbeats', 'job', 'export')).toEqual({
+  const harness = await open();
+  await apply(harness, 'heartbeats: [{name: job, interval: 1h, grace: 1m}]');
+  expect(await run(harness, 'rename', 'heartbeats', 'job', 'export')).toEqual({
     code: 0,
     out: ['heartbeats/job renamed to export'],
     err: [

@@ -13,12 +13,12 @@ import { ROW_KINDS } from '../../../src/io/replay/entries/entry-rows.ts';
 import { Fold } from '../../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { rowAt } from '../../../src/projections/state/store/pages.ts';
+import { rowAt } from '../../../src/projections/state/store/paged-table.ts';
 import { EMPTY_CONFIG, encodeConfState } from '../../../src/raft/confchange.ts';
 import { commandsOf, KINDS } from '../../commands/arbitraries.ts';
 import { LOGS, readLogs, statesOf } from '../../released/pinned-logs.ts';
-import { ask, deskWith, incident, recorded } from '../replay/incident.ts';
-import type { Desk } from '../../support/scenario.ts';
+import { ask, scenarioWith, incident, recorded } from '../replay/incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
 
 const log = (...args: readonly string[]) => ask(logCommand, ...args);
@@ -42,17 +42,17 @@ async function written(batches: readonly Uint8Array[], snapshotsAt: readonly num
 }
 
 /** Two series that report each minute for twenty minutes. The value of `a.cpu` is the minute. */
-function steady(): Desk {
-  const desk = deskWith();
-  for (let i = 1; i <= 20; i++) desk.at(`${i}:00`).readings({ 'a.cpu': i, 'b.cpu': -i });
-  return desk;
+function steady(): Scenario {
+  const scenario = scenarioWith();
+  for (let i = 1; i <= 20; i++) scenario.at(`${i}:00`).readings({ 'a.cpu': i, 'b.cpu': -i });
+  return scenario;
 }
 
 describe('the commands', () => {
   test('are all printed, in the order of the log', async () => {
-    const desk = incident();
-    const found = await commands(await recorded(desk));
-    const expected = desk.log.flatMap((bytes, i) =>
+    const scenario = incident();
+    const found = await commands(await recorded(scenario));
+    const expected = scenario.log.flatMap((bytes, i) =>
       decodeBatch(bytes).commands.map(({ kind }) => `${i + 1} ${kind}`),
     );
     expect(found.commands.map(({ index, kind }) => `${index} ${kind}`)).toEqual(expected);
@@ -74,7 +74,7 @@ describe('the commands', () => {
   });
 
   test("include Raft's own entries, and name an entry that cannot be read", async () => {
-    const { folder, log: store } = await written(deskWith().log);
+    const { folder, log: store } = await written(scenarioWith().log);
     const voters = encodeConfState({ ...EMPTY_CONFIG, voters: ['n1', 'n2'] });
     const first = store.lastIndex + 1;
     const entries = [2, 3, 9].map((type, i) => ({ term: 2, index: first + i, type, data: voters }));
@@ -142,8 +142,8 @@ describe('the commands', () => {
 
 describe('the readings of a series', () => {
   test('have their name, their value and their own time', async () => {
-    const desk = steady().at('21:00').reading('a.cpu', 0.5, '20:30');
-    const folder = await recorded(desk);
+    const scenario = steady().at('21:00').reading('a.cpu', 0.5, '20:30');
+    const folder = await recorded(scenario);
     const { lines } = await log(folder, '--series', 'a.*', '--from', time('20:00'));
     expect(lines).toMatchInlineSnapshot(`
       [
@@ -156,11 +156,13 @@ describe('the readings of a series', () => {
   });
 
   test('take one line each on a terminal, under their date', async () => {
-    const desk = deskWith().at('21:00').reading('servers.web1.cpu', 0.5, '20:30');
-    desk.wait('24h').reading('servers.web1.cpu', 97, '20:40');
+    const scenario = scenarioWith().at('21:00').reading('servers.web1.cpu', 0.5, '20:30');
+    scenario.wait('24h').reading('servers.web1.cpu', 97, '20:40');
     const stdout = Object.assign(new Captured({ isTTY: true }), { columns: 80 });
     const io = { stdout, stderr: new Captured(), finish: () => undefined };
-    await logCommand(io).parseAsync([await recorded(desk), '--series', '*.*.*'], { from: 'user' });
+    await logCommand(io).parseAsync([await recorded(scenario), '--series', '*.*.*'], {
+      from: 'user',
+    });
     expect(
       stdout.lines.map((line) => line.replace(/^\d+ +(?=00:)/, '').replace(/ +/g, ' ')),
     ).toEqual([
@@ -173,19 +175,19 @@ describe('the readings of a series', () => {
   });
 
   test.for(['web1', '*WEB1*', 'web1.cpu'])('are suggested for %s', async (word) => {
-    const desk = deskWith().readings({ 'servers.web1.cpu': 1, 'servers.web2.cpu': 2 });
-    const { talk } = await readings(await recorded(desk), word);
+    const scenario = scenarioWith().readings({ 'servers.web1.cpu': 1, 'servers.web2.cpu': 2 });
+    const { talk } = await readings(await recorded(scenario), word);
     expect(talk).toContain('try --series servers.web1.cpu)');
   });
 
   test('stay numbers in CSV', async () => {
-    const folder = await recorded(deskWith().reading('a', -1.5e-7));
+    const folder = await recorded(scenarioWith().reading('a', -1.5e-7));
     expect((await log(folder, '--series', 'a', '-o', 'csv')).text).toContain(',a,-0.00000015,');
   });
 
   test('are named by snapshots, without a fold, also before the first snapshot', async () => {
-    const desk = steady();
-    const folder = await recorded(desk, [desk.log.length - 3], desk.log.length - 4);
+    const scenario = steady();
+    const folder = await recorded(scenario, [scenario.log.length - 3], scenario.log.length - 4);
     const folds = vi.spyOn(Fold.prototype, 'entry');
     const all = await readings(folder, 'a.cpu');
     expect(all.values.length).toBeGreaterThan(4);
@@ -199,18 +201,18 @@ describe('the readings of a series', () => {
   });
 
   test('keep their own series when ids are reused, wherever the snapshots are', async () => {
-    const desk = deskWith();
+    const scenario = scenarioWith();
     const sent: string[] = [];
     for (const [i, name] of ['a', 'b', 'c', 'a'].entries()) {
       for (const value of [10 * i, 10 * i + 1]) {
-        desk.wait('1m').readings({ [`${name}.load`]: value, 'all.load': value });
+        scenario.wait('1m').readings({ [`${name}.load`]: value, 'all.load': value });
         sent.push(`${name}.load ${value}`, `all.load ${value}`);
       }
-      desk.wait('1m').forgets(`${name}.load`);
+      scenario.wait('1m').forgets(`${name}.load`);
     }
-    const last = desk.log.length;
+    const last = scenario.log.length;
     for (const snapshotsAt of [[], [last], [last - 10, last - 1], [last - 7, last - 6]]) {
-      const found = await readings(await recorded(desk, snapshotsAt), '*.load');
+      const found = await readings(await recorded(scenario, snapshotsAt), '*.load');
       expect(found).toMatchObject({ code: 0, values: sent });
     }
   });
@@ -244,9 +246,9 @@ describe('the readings of a series', () => {
   });
 
   test('are counted as unknown if neither a snapshot nor the log names their series', async () => {
-    const desk = steady();
+    const scenario = steady();
     const found = await readings(
-      await recorded(desk, [], desk.log.length - 4),
+      await recorded(scenario, [], scenario.log.length - 4),
       'a.cpu',
       '--from',
       time('20:00'),
@@ -256,10 +258,10 @@ describe('the readings of a series', () => {
   });
 
   test('are the same in an export, and in directories that complete each other', async () => {
-    const desk = steady();
+    const scenario = steady();
     const [whole, cut] = [
-      await recorded(desk, [8]),
-      await recorded(desk, [8], desk.log.length - 4),
+      await recorded(scenario, [8]),
+      await recorded(scenario, [8], scenario.log.length - 4),
     ];
     const [out, from] = [path.join(await temporaryFolder(), 'export'), ['--from', time('10:00')]];
     await ask(exportCommand, whole, '--out', out, ...from);
@@ -272,8 +274,11 @@ describe('the readings of a series', () => {
 
 describe('what the log lacks', () => {
   test('is unknown before and after the log, but only if the range reaches there', async () => {
-    const desk = steady();
-    const [whole, cut] = [await recorded(desk), await recorded(desk, [], desk.log.length - 4)];
+    const scenario = steady();
+    const [whole, cut] = [
+      await recorded(scenario),
+      await recorded(scenario, [], scenario.log.length - 4),
+    ];
     for (const [folder, range, code, talk] of [
       [cut, [], 3, /^unknown: entries 1 to \d+ are not in this log; the gap ends at 2026/],
       [cut, ['--to', '2'], 3, /^unknown: entries 1 to \d+ are not/],
@@ -290,15 +295,15 @@ describe('what the log lacks', () => {
   test.for(['damaged', 'deleted'])(
     'is named if a segment is %s, and later entries follow',
     async (how) => {
-      const desk = incident();
-      const folder = await recorded(desk);
+      const scenario = incident();
+      const folder = await recorded(scenario);
       const segments = path.join(folder, 'log');
       const names = (await readdir(segments)).filter((name) => name.endsWith('.log')).sort();
       await (how === 'damaged' ? flipByte(segments, 2) : rm(path.join(segments, names[2] ?? '')));
       const found = await commands(folder);
       expect(found.code).toBe(5);
       expect(found.talk).toMatch(/^(damaged: .*\n)+unknown: entr.* not in this log/);
-      expect(found.commands.at(-1)?.index).toBe(desk.log.length);
+      expect(found.commands.at(-1)?.index).toBe(scenario.log.length);
     },
   );
 });

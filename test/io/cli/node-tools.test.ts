@@ -6,7 +6,7 @@ import { toolLineSchema } from '../../../src/io/service/api/history.ts';
 import { askTool } from '../../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
 import { OPEN } from '../../../src/io/daemon/http/auth/web-settings.ts';
-import { openDesk } from '../daemon/http/harness.ts';
+import { openHarness } from '../daemon/http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured, temporaryFolder } from './recording.ts';
 
@@ -22,10 +22,10 @@ test('a client with the scope read gets no log, and no row of a table whose rout
   const node = { directory: await recorded(recording), lastIndex: recording.log.length };
   const token = (name: 'admin' | 'read') =>
     [createHash('sha256').update(name).digest('hex'), { name, scopes: [name] }] as const;
-  const desk = await openDesk({
+  const harness = await openHarness({
     web: { ...OPEN, tokens: new Map([token('admin'), token('read')]) },
   });
-  desk.askHistory = ({ isAdmin, url }) => {
+  harness.askHistory = ({ isAdmin, url }) => {
     const query = new URL(url, 'http://past').searchParams;
     const closedTables = query.get('closed')?.split(',').filter(Boolean);
     const { body, status } = runTool(query.getAll('arg'), { ...node, closedTables, isAdmin });
@@ -34,7 +34,7 @@ test('a client with the scope read gets no log, and no row of a table whose rout
   const ask = (scope: string, line: string) => {
     const args = `snapshot ${line}`.split(' ').map((arg) => `arg=${arg}`);
     const headers = { authorization: `Bearer ${scope}` };
-    return desk.request(`/tocsin/v1/history/output?closed=&${args.join('&')}`, { headers });
+    return harness.request(`/tocsin/v1/history/output?closed=&${args.join('&')}`, { headers });
   };
   const last = node.lastIndex;
 
@@ -53,7 +53,7 @@ test('a client with the scope read gets no log, and no row of a table whose rout
     expect(text).not.toContain('endSessions');
   }
   const askLog = (scope: string) =>
-    desk.request('/tocsin/v1/history/output?arg=log&isAdmin=true', {
+    harness.request('/tocsin/v1/history/output?arg=log&isAdmin=true', {
       headers: { authorization: `Bearer ${scope}` },
     });
   expect((await askLog('admin')).text).toContain('endSessions');
@@ -64,9 +64,9 @@ test('a client with the scope read gets no log, and no row of a table whose rout
 });
 
 test('entries that the node has not applied are not shown: they may never be committed', async () => {
-  const desk = incident();
-  const directory = await recorded(desk);
-  const lastIndex = desk.log.length - 5;
+  const scenario = incident();
+  const directory = await recorded(scenario);
+  const lastIndex = scenario.log.length - 5;
   const asked = async (...args: readonly string[]) => {
     const answer = await runTool(args, { directory, lastIndex }).text();
     const lines = answer
@@ -93,14 +93,14 @@ test('entries that the node has not applied are not shown: they may never be com
 test.for([['replay'], ['log'], ['explain', 'HighCpu'], ['noise'], ['review'], ['config', 'log']])(
   '%s stops at the checkpoint at which its query is cancelled',
   async (args) => {
-    const desk = incident();
+    const scenario = incident();
     let calls = 0;
     const checkpoint = (): undefined => {
       if (++calls >= 3) throw new Error('query cancelled');
     };
     const node = {
-      directory: await recorded(desk),
-      lastIndex: desk.log.length,
+      directory: await recorded(scenario),
+      lastIndex: scenario.log.length,
       checkpoint,
       isAdmin: true,
     };
@@ -139,8 +139,8 @@ test.for([
 
 /** Returns what a tool prints about the recorded incident, for a client whose terminal has 80 columns. */
 async function printedOn80Columns(line: string) {
-  const desk = incident();
-  const node = { directory: await recorded(desk), lastIndex: desk.log.length, columns: 80 };
+  const scenario = incident();
+  const node = { directory: await recorded(scenario), lastIndex: scenario.log.length, columns: 80 };
   const lines = (await runTool(line.split(' '), node).text()).trim().split('\n');
   const joined = (key: string) => lines.map((each) => JSON.parse(each)[key] ?? '').join('');
   return { out: joined('out'), err: joined('err') };

@@ -12,7 +12,7 @@ import { tableLines, terminalLines } from '../../../src/io/cli/shared/render-tab
 import { EVENT_KINDS } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { openAttempts } from '../../../src/projections/views/views.ts';
 import { evaluationOf, ruleMonitors } from '../../support/rule-groups.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import {
   check,
   config,
@@ -28,7 +28,7 @@ import { Captured, record, temporaryFolder } from './recording.ts';
 
 /** One receiver is down, another one is notified, and a silence mutes a third alert for an hour. */
 async function incident(): Promise<string> {
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({
       route: route({
         to: 'chat',
@@ -38,12 +38,14 @@ async function incident(): Promise<string> {
       receivers: [receiver('chat'), receiver('web')],
     }),
   });
-  desk.answers('web', ...Array.from({ length: 9 }, () => 503), 'hangs');
-  desk.silence('5e1f', ['alertname=Muted'], { until: '2:00:00' });
-  desk.push({ alertname: 'Muted' }, { until: '59:00' }).push({ alertname: 'Disk', host: 'db-7' });
-  desk.push({ alertname: 'Cpu', team: 'web' }).at('4:00');
+  scenario.answers('web', ...Array.from({ length: 9 }, () => 503), 'hangs');
+  scenario.silence('5e1f', ['alertname=Muted'], { until: '2:00:00' });
+  scenario
+    .push({ alertname: 'Muted' }, { until: '59:00' })
+    .push({ alertname: 'Disk', host: 'db-7' });
+  scenario.push({ alertname: 'Cpu', team: 'web' }).at('4:00');
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.at('40:00').log });
+  await record(folder, { batches: scenario.at('40:00').log });
   return folder;
 }
 
@@ -93,10 +95,10 @@ describe('a time line', () => {
   });
 
   test('has the tries of a notification before its delivery', async () => {
-    const desk = new Desk({ config: config({ receivers: [receiver('team')] }) });
-    desk.answers('team', 503, 503, 503, 'ok').push({ alertname: 'Disk' }).at('10:00');
+    const scenario = new Scenario({ config: config({ receivers: [receiver('team')] }) });
+    scenario.answers('team', 503, 503, 503, 'ok').push({ alertname: 'Disk' }).at('10:00');
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log });
+    await record(folder, { batches: scenario.log });
     const lines = await replayed(folder, '--what', 'attempt,outcome');
     const indexes = lines.map((line) => Number.parseInt(line, 10));
     expect(lines.join('\n')).toMatch(/503 \(×3, [^]*team was notified/);
@@ -133,39 +135,61 @@ test('every kind of event has its schema', async () => {
   const quick = route({ wait: '1s', interval: '10s' });
   const timeIntervals = [interval('early', { times: [[1, 2]] })];
   const model = config({ checks: [check({ for: '20s' })], route: quick, timeIntervals });
-  const desk = new Desk({ config: model });
-  desk.answers('team', 503, 503, 'hangs').reading('servers.a.cpu', 99).reading('servers.b.cpu', 99);
-  desk.at('0:10').reading('servers.b.cpu', 1).at('0:40').silence('s1', ['a=b'], { until: '9:00' });
-  desk.unsilence('s1').unsilence('s2').reading('servers.a.cpu', 1).dies().at('2:00').leads('n2');
-  desk.append({ kind: 'admin', action: 'backup', subject: '', detail: '' });
-  desk.append({ kind: 'lost', node: 'n2', withinMs: 9, losses: [{ reason: 'late', count: 1 }] });
+  const scenario = new Scenario({ config: model });
+  scenario
+    .answers('team', 503, 503, 'hangs')
+    .reading('servers.a.cpu', 99)
+    .reading('servers.b.cpu', 99);
+  scenario
+    .at('0:10')
+    .reading('servers.b.cpu', 1)
+    .at('0:40')
+    .silence('s1', ['a=b'], { until: '9:00' });
+  scenario
+    .unsilence('s1')
+    .unsilence('s2')
+    .reading('servers.a.cpu', 1)
+    .dies()
+    .at('2:00')
+    .leads('n2');
+  scenario.append({ kind: 'admin', action: 'backup', subject: '', detail: '' });
+  scenario.append({
+    kind: 'lost',
+    node: 'n2',
+    withinMs: 9,
+    losses: [{ reason: 'late', count: 1 }],
+  });
   const folder = await temporaryFolder();
-  desk.config({ ...model, route: route({ interval: '12h' }) });
-  desk
+  scenario.config({ ...model, route: route({ interval: '12h' }) });
+  scenario
     .push({ alertname: 'Refused' })
     .at('3:00')
     .answers('team', ...Array<number>(9).fill(404));
-  desk.wait('2d').answers('team').config(model).push({ alertname: 'Disk' });
-  desk.append({ kind: 'room', rows: 0 }).reading('servers.c.cpu', 99);
+  scenario.wait('2d').answers('team').config(model).push({ alertname: 'Disk' });
+  scenario.append({ kind: 'room', rows: 0 }).reading('servers.c.cpu', 99);
   const db = { name: 'db', type: 'tcp', intervalMs: 9, timeoutMs: 9, settings: '{}' } as const;
-  desk.config({ ...model, monitors: [db] });
-  desk.append({ kind: 'pollers', voters: ['n2'], learners: [] });
-  desk.append({ kind: 'polls', node: 'n2', results: [{ monitor: 'db', part: '', problem: 'no' }] });
-  desk.config({ ...model, monitors: ruleMonitors('1m', {}) });
-  desk.append(...evaluationOf(desk.state, desk.now, 'no answer'));
+  scenario.config({ ...model, monitors: [db] });
+  scenario.append({ kind: 'pollers', voters: ['n2'], learners: [] });
+  scenario.append({
+    kind: 'polls',
+    node: 'n2',
+    results: [{ monitor: 'db', part: '', problem: 'no' }],
+  });
+  scenario.config({ ...model, monitors: ruleMonitors('1m', {}) });
+  scenario.append(...evaluationOf(scenario.state, scenario.now, 'no answer'));
   const escalations = [{ name: 'ops', steps: [{ notify: ['team'], waitMs: null }] }];
-  desk.config({ ...model, route: { ...quick, escalation: 'ops' }, escalations });
-  desk.push({ alertname: 'Paged' }).wait('2s');
+  scenario.config({ ...model, route: { ...quick, escalation: 'ops' }, escalations });
+  scenario.push({ alertname: 'Paged' }).wait('2s');
   const regrouped = route({ by: ['alertname', 'team'], wait: '1s', interval: '10s' });
   const paging = { ...regrouped, escalation: 'ops' };
-  desk.config({ ...model, route: { ...paging, routes: [paging] }, escalations });
-  desk.push({ alertname: 'Paged' }, { until: desk.clock() });
-  const alerts = desk
+  scenario.config({ ...model, route: { ...paging, routes: [paging] }, escalations });
+  scenario.push({ alertname: 'Paged' }, { until: scenario.clock() });
+  const alerts = scenario
     .push({ alertname: 'Paged' })
     .wait('2s')
     .firing()
     .map((each) => each.fingerprint);
-  desk.append({
+  scenario.append({
     kind: 'ack',
     alerts,
     author: 'ana',
@@ -173,11 +197,14 @@ test('every kind of event has its schema', async () => {
     durationMs: 1_000,
     before: 2 ** 40,
   });
-  desk.append({ kind: 'escalate', alerts, author: 'ana', before: 2 ** 40 });
+  scenario.append({ kind: 'escalate', alerts, author: 'ana', before: 2 ** 40 });
   const about = { alerts, author: 'ana', before: 2 ** 40 };
-  const before = desk.state.config.command.config;
-  desk.config({ ...before, escalations: [...escalations, { ...escalations[0], name: 'other' }] });
-  desk.append(
+  const before = scenario.state.config.command.config;
+  scenario.config({
+    ...before,
+    escalations: [...escalations, { ...escalations[0], name: 'other' }],
+  });
+  scenario.append(
     { kind: 'note', ...about, text: 'yours' },
     {
       kind: 'lateNote',
@@ -200,17 +227,17 @@ test('every kind of event has its schema', async () => {
     },
     { kind: 'reassign', ...about, to: 'other' },
   );
-  desk.config(before);
+  scenario.config(before);
   const page = ['alertname', 'TocsinPage'];
-  desk.append({ kind: 'page', labels: page, to: 'ana', summary: 'help', author: 'ben' });
-  desk.append({ kind: 'closePage', fingerprint: fingerprint(page) });
+  scenario.append({ kind: 'page', labels: page, to: 'ana', summary: 'help', author: 'ben' });
+  scenario.append({ kind: 'closePage', fingerprint: fingerprint(page) });
   const byHand = { subject: 'gone', generation: 0, author: 'ana', actor: null };
-  const { seriesCount } = desk.state.facts;
-  desk.reading('gone', 1);
-  desk.append({ kind: 'forgetSeries', ids: Int32Array.of(seriesCount), knownUntil: 0, byHand });
-  const times = { startsAt: desk.now, endsAt: desk.now + 9, forgetAt: desk.now + 99 };
+  const { seriesCount } = scenario.state.facts;
+  scenario.reading('gone', 1);
+  scenario.append({ kind: 'forgetSeries', ids: Int32Array.of(seriesCount), knownUntil: 0, byHand });
+  const times = { startsAt: scenario.now, endsAt: scenario.now + 9, forgetAt: scenario.now + 99 };
   const override = { schedule: 'primary', id: 'o1' };
-  desk.append({
+  scenario.append({
     kind: 'override',
     ...override,
     ...times,
@@ -218,10 +245,10 @@ test('every kind of event has its schema', async () => {
     author: 'ana',
     comment: '',
   });
-  desk.append({ kind: 'cancelOverride', ...override });
-  desk.append(...triedCode('ana'));
-  desk.append(calendarLink('l1'), { kind: 'revokeCalendarLink', id: 'l1' });
-  desk.append(
+  scenario.append({ kind: 'cancelOverride', ...override });
+  scenario.append(...triedCode('ana'));
+  scenario.append(calendarLink('l1'), { kind: 'revokeCalendarLink', id: 'l1' });
+  scenario.append(
     { kind: 'answer', id: 'a1', follows: 0 },
     { kind: 'edited', edits: [], finished: [] },
     { kind: 'obstacle', integration: 'team/webhook[0]', obstacle: 'forbidden', isGone: false },
@@ -231,11 +258,11 @@ test('every kind of event has its schema', async () => {
     },
   );
   const user = { issuer: 'https://login.example.com', name: 'ana', email: null, groups: [] };
-  desk.append({ kind: 'signIn', id: 's1', ...user, endsAt: 0 }, { kind: 'signOut', id: 's1' });
-  desk.answers('team', 'hangs').push({ alertname: 'Texted' }).wait('2s');
+  scenario.append({ kind: 'signIn', id: 's1', ...user, endsAt: 0 }, { kind: 'signOut', id: 's1' });
+  scenario.answers('team', 'hangs').push({ alertname: 'Texted' }).wait('2s');
   const accepted = { try: 1, result: 'accepted', status: 201, detail: '', tookMs: 0 } as const;
-  for (const { id } of openAttempts(desk.state))
-    desk.append({ kind: 'outcome', notification: id, ...accepted });
+  for (const { id } of openAttempts(scenario.state))
+    scenario.append({ kind: 'outcome', notification: id, ...accepted });
   const terms = {
     cluster: 'c1',
     periodMs: 1_000,
@@ -244,7 +271,7 @@ test('every kind of event has its schema', async () => {
     shards: ['a', 'b'],
   };
   const forwarded = { labels: ['alertname', 'Far'], annotations: [], startsAt: 0, endsAt: 0 };
-  desk.append(
+  scenario.append(
     { kind: 'sender', sender: 'a', signal: 'alive', terms },
     {
       kind: 'alerts',
@@ -252,16 +279,23 @@ test('every kind of event has its schema', async () => {
       alerts: [{ ...forwarded, generatorUrl: '#tocsin-sender=a' }],
     },
   );
-  desk.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
-  desk.append(define(put(receiver('pager'))));
-  desk.config({
+  scenario.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
+  scenario.append(define(put(receiver('pager'))));
+  scenario.config({
     ...model,
     heartbeats: [heartbeat({ interval: '1m' })],
     intakes: [intake('zabbix')],
   });
-  desk.append(trigger('zabbix', 'disk'), { ...trigger('zabbix', 'disk'), refusal: 'no summary' });
-  const { length } = desk.wait('7m').log;
-  await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });
+  scenario.append(trigger('zabbix', 'disk'), {
+    ...trigger('zabbix', 'disk'),
+    refusal: 'no summary',
+  });
+  const { length } = scenario.wait('7m').log;
+  await record(folder, {
+    batches: scenario.log,
+    segmentBytesMax: 1_500,
+    snapshotsAt: [length - 1],
+  });
   const seen = new Set<string>();
   const read = async (): Promise<void> => {
     const stdout = new Captured();

@@ -9,7 +9,7 @@ import { withAges } from '../../../src/io/cli/shared/ages.ts';
 import { assumptionOf, parsePoint, type Clock } from '../../../src/io/replay/recording/point.ts';
 import { timeTextIn } from '../../../src/io/base/lib/time/time-text.ts';
 import { zoneNamed } from '../../../src/io/base/lib/time/zone.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
@@ -102,12 +102,12 @@ describe('a point of the log', () => {
 
 describe('a range that needs the log', () => {
   async function incident(): Promise<string> {
-    const desk = new Desk();
-    desk.at('2:00').silence('2a6e-1', ['team=web'], { until: '20:00' });
-    desk.at('3:00').silence('2a6f-1', ['team=db'], { until: '20:00' });
-    desk.at('9:00').config(config());
+    const scenario = new Scenario();
+    scenario.at('2:00').silence('2a6e-1', ['team=web'], { until: '20:00' });
+    scenario.at('3:00').silence('2a6f-1', ['team=db'], { until: '20:00' });
+    scenario.at('9:00').config(config());
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log });
+    await record(folder, { batches: scenario.log });
     return folder;
   }
 

@@ -4,17 +4,17 @@ import { describe, expect, test } from 'vitest';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { replayAgainst, type AgainstArgs } from '../../../src/io/cli/history/replay-against.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 const USUAL = config({ route: route({ wait: '10s', interval: '1m' }) });
 
-/** Records the log of a desk, and returns the directory. */
-async function recorded(desk: Desk, snapshotsAt: readonly number[] = []): Promise<string> {
+/** Records the log of a scenario, and returns the directory. */
+async function recorded(scenario: Scenario, snapshotsAt: readonly number[] = []): Promise<string> {
   const folder = path.join(await temporaryFolder(), 'data');
   await mkdir(folder);
-  await record(folder, { batches: desk.log, snapshotsAt });
+  await record(folder, { batches: scenario.log, snapshotsAt });
   return folder;
 }
 
@@ -41,12 +41,12 @@ function at(clock: string): number {
 }
 
 /** Two alerts, one after the other, and the first one's end. */
-function evening(model: Config = USUAL, startsAt = '2026-01-05T00:00:00Z'): Desk {
-  const desk = new Desk({ config: model, startsAt });
-  desk.at('1:00').push({ alertname: 'Disk', host: 'a' });
-  desk.at('5:00').push({ alertname: 'Load', host: 'a' });
-  desk.push({ alertname: 'Load', host: 'b' }).at('6:30');
-  return desk.push({ alertname: 'Disk', host: 'a' }, { until: '6:30' }).at('10:00');
+function evening(model: Config = USUAL, startsAt = '2026-01-05T00:00:00Z'): Scenario {
+  const scenario = new Scenario({ config: model, startsAt });
+  scenario.at('1:00').push({ alertname: 'Disk', host: 'a' });
+  scenario.at('5:00').push({ alertname: 'Load', host: 'a' });
+  scenario.push({ alertname: 'Load', host: 'b' }).at('6:30');
+  return scenario.push({ alertname: 'Disk', host: 'a' }, { until: '6:30' }).at('10:00');
 }
 
 describe('the same decisions', () => {
@@ -64,7 +64,7 @@ describe('the same decisions', () => {
 
   test('a few seconds are not a difference, and neither is the outcome of an attempt', async () => {
     const slow = evening(USUAL, '2026-01-05T00:00:07Z');
-    const failing = new Desk({ config: USUAL });
+    const failing = new Scenario({ config: USUAL });
     failing.answers('team', 503, 503, 'ok');
     failing.at('1:00').push({ alertname: 'Disk', host: 'a' });
     failing.at('5:00').push({ alertname: 'Load', host: 'a' });
@@ -78,9 +78,9 @@ describe('the same decisions', () => {
   });
 
   test('decisions of one log from before the other began are not compared', async () => {
-    const old = new Desk({ config: USUAL });
+    const old = new Scenario({ config: USUAL });
     old.push({ alertname: 'Ancient' }).at('3:00').push({ alertname: 'Load' }).at('5:00');
-    const young = new Desk({ config: USUAL, startsAt: '2026-01-05T00:02:00Z' });
+    const young = new Scenario({ config: USUAL, startsAt: '2026-01-05T00:02:00Z' });
     young.at('1:00').push({ alertname: 'Load' }).at('3:00');
 
     const { code, talk, verdict } = await compared(await recorded(old), await recorded(young));
@@ -106,10 +106,10 @@ describe('the same decisions', () => {
 
 describe('other decisions', () => {
   test('a silence on one side: the notification is missing there, and the reason is shown', async () => {
-    const silenced = new Desk({ config: USUAL });
+    const silenced = new Scenario({ config: USUAL });
     silenced.silence('s1', ['alertname=Disk'], { until: '30:00' });
     silenced.at('1:00').push({ alertname: 'Disk', host: 'a' }).at('2:00');
-    const plain = new Desk({ config: USUAL });
+    const plain = new Scenario({ config: USUAL });
     plain.at('1:00').push({ alertname: 'Disk', host: 'a' }).at('2:00');
     const [a, b] = [await recorded(plain), await recorded(silenced)];
 
@@ -167,8 +167,8 @@ describe('other decisions', () => {
     const every = (repeat: string): Config =>
       config({ checks: [check()], route: route({ wait: '10s', interval: '1m', repeat }) });
     const [often, seldom] = [every('1h'), every('2h')];
-    const night = (model: Config): Desk =>
-      new Desk({ config: model }).reading('servers.a.cpu', 99).at('4:30:00');
+    const night = (model: Config): Scenario =>
+      new Scenario({ config: model }).reading('servers.a.cpu', 99).at('4:30:00');
 
     const { lines, verdict } = await compared(
       await recorded(night(often)),
@@ -186,8 +186,8 @@ describe('other decisions', () => {
       route: route({ to: 'web', wait: '10s', interval: '1m' }),
       receivers: [receiver('web')],
     });
-    const load = (model: Config): Desk =>
-      new Desk({ config: model }).push({ alertname: 'Load' }).at('0:30');
+    const load = (model: Config): Scenario =>
+      new Scenario({ config: model }).push({ alertname: 'Load' }).at('0:30');
 
     const { lines } = await compared(await recorded(load(USUAL)), await recorded(load(web)));
 
@@ -210,7 +210,7 @@ describe('other decisions', () => {
   });
 
   test('a log that ends early: notifications after its end are counted in a note', async () => {
-    const short = new Desk({ config: USUAL });
+    const short = new Scenario({ config: USUAL });
     short.at('1:00').push({ alertname: 'Disk', host: 'a' }).at('2:00');
     const [a, b] = [await recorded(evening()), await recorded(short)];
 
@@ -229,8 +229,11 @@ describe('other decisions', () => {
   });
 
   test('a notification while the other log has no entries counts, also when the replay begins in that time', async () => {
-    const quiet = new Desk({ config: USUAL }).at('59:00').push({ alertname: 'Load' }).at('1:00:00');
-    const loud = new Desk({ config: USUAL }).at('40:00').push({ alertname: 'Disk' });
+    const quiet = new Scenario({ config: USUAL })
+      .at('59:00')
+      .push({ alertname: 'Load' })
+      .at('1:00:00');
+    const loud = new Scenario({ config: USUAL }).at('40:00').push({ alertname: 'Disk' });
     loud.at('59:00').push({ alertname: 'Load' }).at('1:00:00');
     const [a, b] = [await recorded(quiet, [1]), await recorded(loud, [1])];
 
@@ -242,7 +245,7 @@ describe('other decisions', () => {
 
   test('with --alert only the notifications of that alert are compared', async () => {
     const silenced = evening();
-    const other = new Desk({ config: USUAL });
+    const other = new Scenario({ config: USUAL });
     other.at('1:00').push({ alertname: 'Disk', host: 'a' }).at('10:00');
     const load = {
       kind: 'matchers',
@@ -262,10 +265,12 @@ describe('one notification is one message that a person gets', () => {
   const LONG = { until: '99:00:00' };
 
   test('decided anew every minute while its receiver is down, it counts once', async () => {
-    const down = new Desk({ config: USUAL }).answers('team', ...Array<number>(200).fill(503));
+    const down = new Scenario({ config: USUAL }).answers('team', ...Array<number>(200).fill(503));
     down.at('1:00').push(A, LONG).at('13:00');
-    const up = new Desk({ config: USUAL }).at('1:00').push(A, LONG).at('13:00');
-    const silenced = new Desk({ config: USUAL }).silence('s1', ['alertname=A'], { until: '30:00' });
+    const up = new Scenario({ config: USUAL }).at('1:00').push(A, LONG).at('13:00');
+    const silenced = new Scenario({ config: USUAL }).silence('s1', ['alertname=A'], {
+      until: '30:00',
+    });
     silenced.at('1:00').push(A, LONG).at('13:00');
     const folder = await recorded(down);
 
@@ -285,9 +290,12 @@ describe('one notification is one message that a person gets', () => {
   });
 
   test('rejected repeatedly, it also counts once', async () => {
-    const rejecting = new Desk({ config: USUAL }).answers('team', ...Array<number>(100).fill(400));
+    const rejecting = new Scenario({ config: USUAL }).answers(
+      'team',
+      ...Array<number>(100).fill(400),
+    );
     rejecting.at('1:00').push(A, LONG).at('13:00');
-    const up = new Desk({ config: USUAL }).at('1:00').push(A, LONG).at('13:00');
+    const up = new Scenario({ config: USUAL }).at('1:00').push(A, LONG).at('13:00');
 
     const { verdict } = await compared(await recorded(rejecting), await recorded(up));
 
@@ -295,12 +303,12 @@ describe('one notification is one message that a person gets', () => {
   });
 
   test('of an alert that ended undelivered and fired again, it is another one', async () => {
-    const flapping = (desk: Desk): Desk => {
-      desk.at('1:00').push(A, LONG).at('2:00').push(A, { until: '2:00' });
-      return desk.at('4:00').push(A, LONG).at('4:30');
+    const flapping = (scenario: Scenario): Scenario => {
+      scenario.at('1:00').push(A, LONG).at('2:00').push(A, { until: '2:00' });
+      return scenario.at('4:00').push(A, LONG).at('4:30');
     };
-    const down = new Desk({ config: USUAL }).answers('team', ...Array<number>(100).fill(503));
-    const up = new Desk({ config: USUAL });
+    const down = new Scenario({ config: USUAL }).answers('team', ...Array<number>(100).fill(503));
+    const up = new Scenario({ config: USUAL });
 
     const { verdict } = await compared(
       await recorded(flapping(down)),
@@ -313,8 +321,10 @@ describe('one notification is one message that a person gets', () => {
 
   test('the first one of A is paired with the first one of B, even if a repeat is nearer in time', async () => {
     const hourly = config({ route: route({ wait: '10s', interval: '1m', repeat: '10m' }) });
-    const loud = new Desk({ config: hourly }).at('1:00').push(A, LONG).at('12:00');
-    const quiet = new Desk({ config: hourly }).silence('s1', ['alertname=A'], { until: '11:00' });
+    const loud = new Scenario({ config: hourly }).at('1:00').push(A, LONG).at('12:00');
+    const quiet = new Scenario({ config: hourly }).silence('s1', ['alertname=A'], {
+      until: '11:00',
+    });
     quiet.at('1:00').push(A, LONG).at('12:00');
 
     const { lines, verdict } = await compared(await recorded(loud), await recorded(quiet));
@@ -326,12 +336,12 @@ describe('one notification is one message that a person gets', () => {
   });
 
   test('of one incident is not paired with that of the next one', async () => {
-    const two = (desk: Desk): Desk => {
-      desk.at('1:00').push(A, LONG).at('3:00').push(A, { until: '3:00' });
-      return desk.at('9:00').push(A, LONG).at('10:00');
+    const two = (scenario: Scenario): Scenario => {
+      scenario.at('1:00').push(A, LONG).at('3:00').push(A, { until: '3:00' });
+      return scenario.at('9:00').push(A, LONG).at('10:00');
     };
-    const loud = two(new Desk({ config: USUAL }));
-    const quiet = new Desk({ config: USUAL }).silence('s1', ['alertname=A'], { until: '5:00' });
+    const loud = two(new Scenario({ config: USUAL }));
+    const quiet = new Scenario({ config: USUAL }).silence('s1', ['alertname=A'], { until: '5:00' });
 
     const { lines } = await compared(await recorded(loud), await recorded(two(quiet)));
 
@@ -342,8 +352,8 @@ describe('one notification is one message that a person gets', () => {
   });
 
   test('of before the time that is compared is not listed as late', async () => {
-    const early = new Desk({ config: USUAL }).at('1:00').push(A, LONG).at('20:00');
-    const late = new Desk({ config: USUAL }).silence('s1', ['alertname=A'], { until: '10:00' });
+    const early = new Scenario({ config: USUAL }).at('1:00').push(A, LONG).at('20:00');
+    const late = new Scenario({ config: USUAL }).silence('s1', ['alertname=A'], { until: '10:00' });
     late.at('1:00').push(A, LONG).at('20:00');
 
     const { lines, verdict } = await compared(await recorded(early), await recorded(late), {
@@ -356,7 +366,7 @@ describe('one notification is one message that a person gets', () => {
 });
 
 describe('the clusters of the two logs', () => {
-  const DISK = (): Desk => evening();
+  const DISK = (): Scenario => evening();
   const of = async (clusterId: string): Promise<string> => {
     const folder = path.join(await temporaryFolder(), 'data');
     await mkdir(folder);
@@ -416,10 +426,10 @@ describe('the clusters of the two logs', () => {
 
 describe('the formats', () => {
   test('JSON has the difference in all its fields, and a summary', async () => {
-    const silenced = new Desk({ config: USUAL });
+    const silenced = new Scenario({ config: USUAL });
     silenced.silence('s1', ['alertname=Disk'], { until: '30:00' });
     silenced.at('1:00').push({ alertname: 'Disk' }).at('2:00');
-    const plain = new Desk({ config: USUAL }).at('1:00').push({ alertname: 'Disk' }).at('2:00');
+    const plain = new Scenario({ config: USUAL }).at('1:00').push({ alertname: 'Disk' }).at('2:00');
     const [a, b] = [await recorded(plain), await recorded(silenced)];
     const out = async (format: 'json' | 'jsonl'): Promise<string> => {
       const stdout = new Captured();

@@ -17,7 +17,7 @@ import {
 import { parseAlertQuery, type AlertQuery } from '../../../src/io/replay/timeline/alert-filter.ts';
 import type { Unknown } from '../../../src/io/replay/recording/unknown.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { thorough } from '../../support/thorough.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
@@ -31,15 +31,15 @@ const MODEL = config({
  * An alert every ten minutes from 0:10 to 1:00, each resolved after five minutes, and a silence
  * until 0:45.
  */
-function hour(): Desk {
-  const desk = new Desk({ config: MODEL });
-  desk.at('4:00').silence('s1', ['series=servers.x.cpu'], { until: '45:00' });
+function hour(): Scenario {
+  const scenario = new Scenario({ config: MODEL });
+  scenario.at('4:00').silence('s1', ['series=servers.x.cpu'], { until: '45:00' });
   for (const [i, host] of ['a', 'b', 'c', 'd', 'e', 'f'].entries()) {
     const minute = (i + 1) * 10;
-    desk.at(`${minute}:00`).reading(`servers.${host}.cpu`, 99);
-    desk.at(`${minute + 5}:00`).reading(`servers.${host}.cpu`, 5);
+    scenario.at(`${minute}:00`).reading(`servers.${host}.cpu`, 99);
+    scenario.at(`${minute + 5}:00`).reading(`servers.${host}.cpu`, 5);
   }
-  return desk.at('1:10:00');
+  return scenario.at('1:10:00');
 }
 
 const HOUR = hour();
@@ -70,8 +70,8 @@ async function cut(before: string | null, snapshotsAt: readonly string[]): Promi
   return { folder, firstIndex, lastIndex, indexAt };
 }
 
-function timesOf(desk: Desk): readonly number[] {
-  return desk.log.map((bytes) => decodeBatch(bytes).at);
+function timesOf(scenario: Scenario): readonly number[] {
+  return scenario.log.map((bytes) => decodeBatch(bytes).at);
 }
 
 function msOf(clock: string): number {
@@ -359,7 +359,7 @@ describe('two logs, one of them cut', () => {
   test('a notification just after an unknown part is neither a difference nor an equality', async () => {
     // The notification of 0:40:10 is in the range; the other log is known since 0:40.
     const short = await cut('38:00', ['40:10']);
-    const other = new Desk({ config: MODEL })
+    const other = new Scenario({ config: MODEL })
       .at('41:15')
       .reading('servers.d.cpu', 99)
       .at('1:10:00');

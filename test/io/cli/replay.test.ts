@@ -13,9 +13,9 @@ import { parseAlertQuery, type AlertQuery } from '../../../src/io/replay/timelin
 import { openSnapshotStore } from '../../../src/io/storage/snapshots/open.ts';
 import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { changedPages } from '../../../src/projections/state/store/pages.ts';
+import { changedPages } from '../../../src/projections/state/store/paged-table.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { thorough } from '../../support/thorough.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
@@ -52,25 +52,25 @@ function alert(text: string): AlertQuery {
  * A notification that needed two attempts, a silence, a push, a leader that crashed, and a resolved
  * alert.
  */
-function incident(): Desk {
+function incident(): Scenario {
   const secret = receiver('team');
   const integrations = secret.integrations.map((each) => ({
     ...each,
     settings: JSON.stringify({ url: `https://example.com/${SECRET}` }),
   }));
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({
       checks: [check({ for: '1m', series: 'servers.*.cpu' })],
       route: route({ wait: '10s', interval: '1m' }),
       receivers: [{ ...secret, integrations }],
     }),
   });
-  desk.answers('team', 503, 'ok');
-  desk.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
-  desk.at('2:00').silence('s1', ['series=servers.b.cpu'], { until: '5:30' });
-  desk.reading('servers.b.cpu', 95).at('4:00').push({ alertname: 'Pushed' });
-  desk.at('5:00').reading('servers.a.cpu', 5).dies().at('6:00').leads('node-2').at('7:00');
-  return desk;
+  scenario.answers('team', 503, 'ok');
+  scenario.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
+  scenario.at('2:00').silence('s1', ['series=servers.b.cpu'], { until: '5:30' });
+  scenario.reading('servers.b.cpu', 95).at('4:00').push({ alertname: 'Pushed' });
+  scenario.at('5:00').reading('servers.a.cpu', 5).dies().at('6:00').leads('node-2').at('7:00');
+  return scenario;
 }
 
 describe('the time line', () => {
@@ -159,12 +159,12 @@ describe('the time line', () => {
 
   test('shows a decision that came too late as ignored, not as a notification', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk({ config: config({ route: route({ wait: '10s' }) }) });
-    desk.push({ alertname: 'Disk' }).dies().at('0:10');
-    const twice: readonly Command[] = desk.decisions();
-    desk.commit(...twice);
-    desk.commit(...twice);
-    await record(folder, { batches: desk.log });
+    const scenario = new Scenario({ config: config({ route: route({ wait: '10s' }) }) });
+    scenario.push({ alertname: 'Disk' }).dies().at('0:10');
+    const twice: readonly Command[] = scenario.decisions();
+    scenario.commit(...twice);
+    scenario.commit(...twice);
+    await record(folder, { batches: scenario.log });
 
     const shown = await moments(folder);
 
@@ -178,9 +178,9 @@ describe('the time line', () => {
 
   test('names each of two notifications that were decided at one instant', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk();
-    desk.push({ alertname: 'A' }).push({ alertname: 'B' }).at('1:00');
-    await record(folder, { batches: desk.log });
+    const scenario = new Scenario();
+    scenario.push({ alertname: 'A' }).push({ alertname: 'B' }).at('1:00');
+    await record(folder, { batches: scenario.log });
 
     const shown = await moments(folder);
 
@@ -192,12 +192,12 @@ describe('the time line', () => {
 
   test('shows an edited silence, a replaced one and one that was ended by hand', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk();
-    desk.silence('s1', ['team=web'], { until: '10:00' });
-    desk.at('1:00').silence('s2', ['team=web'], { edits: 's1', from: '0:00', until: '20:00' });
-    desk.at('2:00').silence('s3', ['team=db'], { edits: 's1', until: '20:00' });
-    desk.at('3:00').unsilence('s3');
-    await record(folder, { batches: desk.log });
+    const scenario = new Scenario();
+    scenario.silence('s1', ['team=web'], { until: '10:00' });
+    scenario.at('1:00').silence('s2', ['team=web'], { edits: 's1', from: '0:00', until: '20:00' });
+    scenario.at('2:00').silence('s3', ['team=db'], { edits: 's1', until: '20:00' });
+    scenario.at('3:00').unsilence('s3');
+    await record(folder, { batches: scenario.log });
 
     const { lines } = await replayed(folder);
 
@@ -212,7 +212,7 @@ describe('the time line', () => {
 
   test('shows the authenticated actor next to the name that the client gave', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk();
+    const scenario = new Scenario();
     const silence: SetSilence = {
       kind: 'silence',
       id: '',
@@ -225,13 +225,13 @@ describe('the time line', () => {
       annotations: [],
       actor: { kind: 'user', name: 'ann' },
     };
-    desk.at('1:00').append(silence);
+    scenario.at('1:00').append(silence);
     const token = { kind: 'token', name: 'deploy' } as const;
-    desk.at('2:00').append({ kind: 'expireSilence', id: 's1', actor: token });
+    scenario.at('2:00').append({ kind: 'expireSilence', id: 's1', actor: token });
     const address = { kind: 'address', name: '10.0.0.7' } as const;
     const removal = { action: 'removeMember', subject: 'node-2', detail: 'b' } as const;
-    desk.at('3:00').append({ kind: 'admin', ...removal, actor: address });
-    await record(folder, { batches: desk.log });
+    scenario.at('3:00').append({ kind: 'admin', ...removal, actor: address });
+    await record(folder, { batches: scenario.log });
 
     const { lines } = await replayed(folder);
     const shown = (await moments(folder)).slice(-3);
@@ -250,9 +250,9 @@ describe('the time line', () => {
 
   test('shows the end of a silence when nothing else happens, under its own time', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk();
-    desk.silence('s1', ['team=web'], { until: '5:00' }).at('7:00').reading('servers.a.cpu', 1);
-    await record(folder, { batches: desk.log });
+    const scenario = new Scenario();
+    scenario.silence('s1', ['team=web'], { until: '5:00' }).at('7:00').reading('servers.a.cpu', 1);
+    await record(folder, { batches: scenario.log });
 
     const { lines } = await replayed(folder);
 
@@ -367,7 +367,7 @@ describe('the proof', () => {
   test('detects a snapshot folder that belongs to another log', async () => {
     const [here, there] = [await temporaryFolder(), await temporaryFolder()];
     await record(here, { batches: incident().log });
-    const other = new Desk({ config: config({ checks: [check()] }) });
+    const other = new Scenario({ config: config({ checks: [check()] }) });
     other.reading('servers.x.cpu', 91).at('3:00');
     await record(there, { batches: other.log, snapshotsAt: [2] });
     await rm(path.join(here, 'snapshots'), { recursive: true });
@@ -624,9 +624,9 @@ describe('output', () => {
 
   test('a series name cannot send control sequences to the terminal', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk({ config: config({ checks: [check({ series: '**' })] }) });
-    desk.reading('evil\u001b[2J\nname', 99);
-    await record(folder, { batches: desk.log });
+    const scenario = new Scenario({ config: config({ checks: [check({ series: '**' })] }) });
+    scenario.reading('evil\u001b[2J\nname', 99);
+    await record(folder, { batches: scenario.log });
 
     const { lines } = await replayed(folder);
 
@@ -636,9 +636,9 @@ describe('output', () => {
 
   test('exits with 0 when the reader closes it', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk({ config: config({ checks: [check()] }) });
-    for (let i = 0; i < 2_000; i++) desk.commit(...crossing(i));
-    await record(folder, { batches: desk.log });
+    const scenario = new Scenario({ config: config({ checks: [check()] }) });
+    for (let i = 0; i < 2_000; i++) scenario.commit(...crossing(i));
+    await record(folder, { batches: scenario.log });
     const stdout = new Leaving();
 
     const code = await replay(
@@ -666,9 +666,9 @@ describe('output', () => {
 
   test('a bar and colours are for terminals only', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk({ config: config({ checks: [check()] }) });
-    for (let i = 0; i < 200; i++) desk.commit(...crossing(i));
-    await record(folder, { batches: desk.log });
+    const scenario = new Scenario({ config: config({ checks: [check()] }) });
+    for (let i = 0; i < 200; i++) scenario.commit(...crossing(i));
+    await record(folder, { batches: scenario.log });
     const run = async (isTTY: boolean, color: boolean) => {
       const [stdout, stderr] = [new Captured({ isTTY }), new Captured({ isTTY })];
       await replay({ directory: folder, ...EVERYTHING, color }, { stdout, stderr });

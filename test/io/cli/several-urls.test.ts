@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseUrl } from '../../../src/io/cli/shared/client.ts';
 import { inProcess } from '../../system/blackbox/in-process.ts';
-import { openDesk } from '../daemon/http/harness.ts';
+import { openHarness } from '../daemon/http/harness.ts';
 import { temporaryFolder } from './recording.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -61,7 +61,7 @@ it.each(['a,', ',a', 'a,,b', 'a,ftp://b', 'a:x,b', 'a,/x'])('--url %s is refused
 describe('a read', () => {
   it('passes members that are down, reset the connection or have no leader', async () => {
     const failing = [await member(resets), await member(answers(503, 'no leader'))];
-    const urls = [await stopped(), ...failing.map(({ url }) => url), (await openDesk()).url];
+    const urls = [await stopped(), ...failing.map(({ url }) => url), (await openHarness()).url];
     vi.stubEnv('TOCSIN_URL', urls.join());
     expect(await inProcess('silence', 'ls')).toMatchObject({ code: 0 });
     for (const { requests } of failing) expect(requests).toHaveLength(1);
@@ -91,11 +91,11 @@ describe('a read', () => {
 describe('a change', () => {
   it('is not sent to a member that is down, hangs or is not ready', async () => {
     const skipped = [await member(hangs, hangs), await member(hangs, answers(503, 'not ready'))];
-    const desk = await openDesk();
-    const urls = [await stopped(), ...skipped.map(({ url }) => url), desk.url].join();
+    const harness = await openHarness();
+    const urls = [await stopped(), ...skipped.map(({ url }) => url), harness.url].join();
     const { code, stdout } = await inProcess(...SILENCE, ...SHORT, '--url', urls);
     expect(code).toBe(0);
-    expect((await desk.request('/api/v2/silences')).text).toContain(stdout.trim());
+    expect((await harness.request('/api/v2/silences')).text).toContain(stdout.trim());
     expect(skipped.flatMap(({ requests }) => requests)).toEqual([]);
   });
 
@@ -124,7 +124,7 @@ describe('a change', () => {
   });
 
   it('reload names the member that has reloaded', async () => {
-    const { url } = await openDesk();
+    const { url } = await openHarness();
     const { stdout } = await inProcess('reload', '--url', `${await stopped()},${url}`);
     expect(stdout).toBe(`${url} has reloaded its configuration\n`);
   });

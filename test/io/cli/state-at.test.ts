@@ -8,17 +8,17 @@ import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
-function busyDesk(): Desk {
-  const desk = new Desk();
-  for (let i = 0; i < 6; i++) desk.push({ alertname: 'Down', host: `h${i}` }).at(`${i + 1}:00`);
-  return desk;
+function busyScenario(): Scenario {
+  const scenario = new Scenario();
+  for (let i = 0; i < 6; i++) scenario.push({ alertname: 'Down', host: `h${i}` }).at(`${i + 1}:00`);
+  return scenario;
 }
 
 /** The root hash after each entry, the first one at index 1. */
-function rootsOf({ log }: Desk): readonly string[] {
+function rootsOf({ log }: Scenario): readonly string[] {
   const projection = new Projection(INITIAL_STATE);
   return log.map((bytes, i) => {
     projection.apply(i + 1, decodeBatch(bytes));
@@ -38,11 +38,11 @@ async function snapshot(...args: readonly string[]) {
 
 describe('tocsin snapshot show at a point of the log', () => {
   it('has the root hash of that entry, with or without a snapshot before it', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log, snapshotsAt: [4] });
-    const roots = rootsOf(desk);
-    for (const index of [1, 3, 5, desk.log.length]) {
+    await record(folder, { batches: scenario.log, snapshotsAt: [4] });
+    const roots = rootsOf(scenario);
+    for (const index of [1, 3, 5, scenario.log.length]) {
       const shown = await show(folder, String(index));
       expect(shown.exit).toBe(0);
       expect(shown.stdout).toContain(roots[index - 1]);
@@ -58,21 +58,21 @@ describe('tocsin snapshot show at a point of the log', () => {
   });
 
   it('reads a time as the last entry up to it', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log, snapshotsAt: [4] });
-    const at = decodeBatch(desk.log[5] ?? new Uint8Array()).at;
-    const last = desk.log.findLastIndex((bytes) => decodeBatch(bytes).at <= at);
+    await record(folder, { batches: scenario.log, snapshotsAt: [4] });
+    const at = decodeBatch(scenario.log[5] ?? new Uint8Array()).at;
+    const last = scenario.log.findLastIndex((bytes) => decodeBatch(bytes).at <= at);
     const shown = await show(folder, new Date(at).toISOString());
-    expect(shown.stdout).toContain(rootsOf(desk)[last]);
+    expect(shown.stdout).toContain(rootsOf(scenario)[last]);
     expect(await show(folder, '2020-01-01')).toMatchObject({ exit: 3, stdout: '' });
     expect(await show(folder, '999')).toMatchObject({ exit: 2, stdout: '' });
   });
 
   it('compares any two points, and says how a time was read', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log, snapshotsAt: [4] });
+    await record(folder, { batches: scenario.log, snapshotsAt: [4] });
     const diffed = await snapshot('diff', folder, '2026-01-05T00:03:10', 'latest', '--tz', 'UTC');
     expect(diffed).toMatchObject({ exit: 0 });
     expect(diffed.stdout).toContain('Down on h3: firing → ended');
@@ -88,11 +88,11 @@ describe('tocsin snapshot show at a point of the log', () => {
 
 describe('a data directory with a log and without snapshots', () => {
   it('has the state of each of its entries, folded from the first one', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log });
+    await record(folder, { batches: scenario.log });
     await rm(path.join(folder, 'snapshots'), { recursive: true });
-    const roots = rootsOf(desk);
+    const roots = rootsOf(scenario);
     const shown = await show(folder, '3');
     expect(shown).toMatchObject({ exit: 0, stdout: expect.stringContaining(roots[2] ?? '-') });
     expect(shown.stderr).toContain('states are folded from the log alone');
@@ -105,9 +105,9 @@ describe('a data directory with a log and without snapshots', () => {
   });
 
   it('says so where the store is there and cannot be read', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log, snapshotsAt: [4] });
+    await record(folder, { batches: scenario.log, snapshotsAt: [4] });
     const store = path.join(folder, 'snapshots');
     for (const file of await readdir(store))
       if (file !== 'NEWEST') await rm(path.join(store, file));

@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { check, config } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 let folder = '';
@@ -11,20 +11,20 @@ let folder = '';
 let [stored, folded] = [0, 0];
 
 beforeEach(async () => {
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({
       checks: [check({ name: 'Cpu', for: '5m' })],
     }),
   });
-  desk.reading('servers.a.cpu', 99);
-  desk.push({ alertname: 'Disk', host: 'db-1' }).push({ alertname: 'Disk', host: 'db-2' });
-  desk.push({ alertname: 'Down', host: 'web-1' });
-  desk.silence('s-db', ['host=~"db-.*"', 'rack="7"'], { until: '2:00:00' });
-  desk.silence('s-all', ['alertname=~"D.*"'], { until: '2:00:00' }).at('2:00');
-  stored = desk.log.length;
-  folded = desk.reading('servers.a.cpu', 98).log.length;
+  scenario.reading('servers.a.cpu', 99);
+  scenario.push({ alertname: 'Disk', host: 'db-1' }).push({ alertname: 'Disk', host: 'db-2' });
+  scenario.push({ alertname: 'Down', host: 'web-1' });
+  scenario.silence('s-db', ['host=~"db-.*"', 'rack="7"'], { until: '2:00:00' });
+  scenario.silence('s-all', ['alertname=~"D.*"'], { until: '2:00:00' }).at('2:00');
+  stored = scenario.log.length;
+  folded = scenario.reading('servers.a.cpu', 98).log.length;
   folder = await temporaryFolder();
-  await record(folder, { batches: desk.log, snapshotsAt: [2, stored] });
+  await record(folder, { batches: scenario.log, snapshotsAt: [2, stored] });
 });
 
 async function snapshot(...args: readonly string[]) {
@@ -45,12 +45,12 @@ async function rowsAt(index: number, ...args: readonly string[]) {
 }
 
 it('two points have the same differences whether or not a snapshot lies between them', async () => {
-  const desk = new Desk().push({ alertname: 'Disk' }).at('2:00');
-  const between = desk.log.length + 1;
-  for (let i = 0; i < 2; i++) desk.commit({ kind: 'clock' });
+  const scenario = new Scenario().push({ alertname: 'Disk' }).at('2:00');
+  const between = scenario.log.length + 1;
+  for (let i = 0; i < 2; i++) scenario.commit({ kind: 'clock' });
   const differences = async (snapshotsAt: readonly number[]) => {
     const own = await temporaryFolder();
-    await record(own, { batches: desk.log, snapshotsAt });
+    await record(own, { batches: scenario.log, snapshotsAt });
     return (await snapshot('diff', own, String(between - 1), String(between + 1))).stdout;
   };
 

@@ -8,7 +8,7 @@ import { commandList } from '../../../src/io/cli/command-list.ts';
 import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
 import { periodOf, timeParser, withLocalTimes } from '../../../src/io/cli/shared/time-flags.ts';
 import { parseRange, type RangeTexts } from '../../../src/io/replay/recording/written-range.ts';
-import { NOON, openDesk } from '../daemon/http/harness.ts';
+import { NOON, openHarness } from '../daemon/http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured } from './recording.ts';
 
@@ -138,7 +138,7 @@ test('--tz changes the times of a table, but no label, comment, JSON or CSV', ()
 });
 
 test('a silence ends at 18:00, and the lists show local times', async () => {
-  const { url } = await openDesk();
+  const { url } = await openHarness();
   const day = iso(setNow(iso(NOON))).slice(0, 10);
   const run = async (line: string): Promise<string> => {
     const [name = '', ...args] = line.split(' ');
@@ -159,9 +159,9 @@ test('a silence ends at 18:00, and the lists show local times', async () => {
 test('a node gets --since, and the zone of TOCSIN_TZ', async () => {
   const history = incident();
   const node = { directory: await recorded(history), lastIndex: history.log.length };
-  const desk = await openDesk();
+  const harness = await openHarness();
   let asked: readonly string[] = [];
-  desk.askHistory = ({ url }) => {
+  harness.askHistory = ({ url }) => {
     asked = new URL(url, 'http://past').searchParams.getAll('arg');
     const { body, status } = runTool(asked, node);
     return Promise.resolve({ ok: true, status, headers: {}, body: body ?? new ReadableStream() });
@@ -170,7 +170,7 @@ test('a node gets --since, and the zone of TOCSIN_TZ', async () => {
   vi.stubEnv('TOCSIN_TZ', BERLIN);
 
   await askTool(
-    ['incidents', '--since', '2026-01-05', '--until=2026-01-05', '--url', desk.url],
+    ['incidents', '--since', '2026-01-05', '--until=2026-01-05', '--url', harness.url],
     io,
   );
 

@@ -7,14 +7,14 @@ import { expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
 import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
 import { inProcess } from '../../system/blackbox/in-process.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { record, temporaryFolder } from './recording.ts';
 
 function logWith(host: string): readonly Uint8Array[] {
-  const desk = new Desk();
+  const scenario = new Scenario();
   for (let i = 0; i < 12; i++)
-    desk.push({ alertname: 'Down', host: i === 10 ? host : `h${i}` }).at(`${i + 1}:00`);
-  return desk.log;
+    scenario.push({ alertname: 'Down', host: i === 10 ? host : `h${i}` }).at(`${i + 1}:00`);
+  return scenario.log;
 }
 
 const LOG = logWith('a');
@@ -89,7 +89,7 @@ it('names the member whose log differs', async () => {
 });
 
 it('names the member whose state differs although its log is the same', async () => {
-  const disturb: Sketch['disturb'] = (state) => ({ ...state, alerts: new Desk().state.alerts });
+  const disturb: Sketch['disturb'] = (state) => ({ ...state, alerts: new Scenario().state.alerts });
   const { urls } = await cluster({}, {}, { snapshotsAt: [LOG.length], disturb });
   const { code, states, stderr } = await verified(...urls);
   expect([code, states]).toEqual([1, ['good', 'good', 'differs']]);

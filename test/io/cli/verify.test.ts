@@ -6,13 +6,14 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { replay } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { verifyCommand } from '../../../src/io/cli/history/verify.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, flipByte, record, temporaryFolder } from './recording.ts';
 
-function busyDesk(last = 'end'): Desk {
-  const desk = new Desk();
-  for (let i = 0; i < 12; i++) desk.push({ alertname: 'Down', host: `h${i}` }).at(`${i + 1}:00`);
-  return desk.push({ alertname: last });
+function busyScenario(last = 'end'): Scenario {
+  const scenario = new Scenario();
+  for (let i = 0; i < 12; i++)
+    scenario.push({ alertname: 'Down', host: `h${i}` }).at(`${i + 1}:00`);
+  return scenario.push({ alertname: last });
 }
 
 const SMALL = { segmentBytesMax: 1_000 };
@@ -39,7 +40,7 @@ async function replayed(directory: string) {
 describe('tocsin verify', () => {
   it('finds one record in the logs of three members, whatever their segments and snapshots', async () => {
     const [a = '', b = '', c = ''] = await folders(3);
-    const { log } = busyDesk();
+    const { log } = busyScenario();
     await record(a, { batches: log, snapshotsAt: [5, 10] });
     await record(b, { batches: log, snapshotsAt: [10], ...SMALL });
     await record(c, { batches: log.slice(0, -3) });
@@ -53,7 +54,7 @@ describe('tocsin verify', () => {
     vi.stubEnv('TOCSIN_URL', 'ftp://x');
     onTestFinished(() => void vi.unstubAllEnvs());
     const [a = ''] = await folders(1);
-    await record(a, { batches: busyDesk().log });
+    await record(a, { batches: busyScenario().log });
     const { exit, stdout } = await run(a);
     expect(exit).toBe(0);
     expect(stdout).toContain('\nno members were compared');
@@ -61,9 +62,9 @@ describe('tocsin verify', () => {
 
   it('names the first entry that differs', async () => {
     const [a = '', b = ''] = await folders(2);
-    const { log } = busyDesk();
+    const { log } = busyScenario();
     await record(a, { batches: log });
-    await record(b, { batches: busyDesk('another').log, snapshotsAt: [log.length] });
+    await record(b, { batches: busyScenario('another').log, snapshotsAt: [log.length] });
     const { exit, stdout } = await run(a, b);
     expect(exit).toBe(1);
     expect(stdout).toMatch(/not one record: entry \d+ is the first that differs/);
@@ -71,8 +72,8 @@ describe('tocsin verify', () => {
 
   it('does not report the uncommitted end of a partitioned member as a difference', async () => {
     const [a = '', b = ''] = await folders(2);
-    await record(a, { batches: busyDesk().log });
-    await record(b, { batches: busyDesk('another').log });
+    await record(a, { batches: busyScenario().log });
+    await record(b, { batches: busyScenario('another').log });
     const { exit, stdout } = await run(a, b, '-o', 'json');
     expect(exit).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({
@@ -84,9 +85,9 @@ describe('tocsin verify', () => {
 
   it('names states that differ although the logs are equal', async () => {
     const [a = '', b = ''] = await folders(2);
-    const { log } = busyDesk();
+    const { log } = busyScenario();
     await record(a, { batches: log, snapshotsAt: [5] });
-    const disturb = () => busyDesk().state;
+    const disturb = () => busyScenario().state;
     await record(b, { batches: log, snapshotsAt: [5], disturb });
     const { exit, stdout } = await run(a, b);
     expect(exit).toBe(1);
@@ -95,7 +96,7 @@ describe('tocsin verify', () => {
 
   it('finds damage, and checks one directory by itself', async () => {
     const [a = ''] = await folders(1);
-    await record(a, { batches: busyDesk().log, ...SMALL });
+    await record(a, { batches: busyScenario().log, ...SMALL });
     expect((await run(a)).exit).toBe(0);
     await flipByte(path.join(a, 'log'), 1);
     const { exit, stdout } = await run(a);
@@ -109,7 +110,7 @@ describe('tocsin verify', () => {
 describe('several directories as one', () => {
   it('gives each entry that any member still has, proven by the hash chain', async () => {
     const [a = '', b = '', c = ''] = await folders(3);
-    const sketch = { batches: busyDesk().log, snapshotsAt: [4, 12] };
+    const sketch = { batches: busyScenario().log, snapshotsAt: [4, 12] };
     await record(a, sketch);
     await record(b, { ...sketch, ...SMALL });
     await record(c, { ...sketch, segmentBytesMax: 1_500 });
@@ -128,8 +129,8 @@ describe('several directories as one', () => {
 
   it('takes nothing from a log that is not the same record', async () => {
     const [a = '', b = ''] = await folders(2);
-    await record(a, { batches: busyDesk().log, ...SMALL });
-    const other = new Desk({ startsAt: '2026-02-02T00:00:00Z' });
+    await record(a, { batches: busyScenario().log, ...SMALL });
+    const other = new Scenario({ startsAt: '2026-02-02T00:00:00Z' });
     for (let i = 0; i < 20; i++)
       other.push({ alertname: 'Other', host: `h${i}` }).at(`${i + 1}:00`);
     await record(b, { batches: other.log.slice(0, 12) });
@@ -141,8 +142,8 @@ describe('several directories as one', () => {
 
   it('has the snapshots of all of them', async () => {
     const [a = '', b = ''] = await folders(2);
-    await record(a, { batches: busyDesk().log, snapshotsAt: [4] });
-    await record(b, { batches: busyDesk().log, snapshotsAt: [8] });
+    await record(a, { batches: busyScenario().log, snapshotsAt: [4] });
+    await record(b, { batches: busyScenario().log, snapshotsAt: [8] });
     const [stdout, stderr] = [new Captured(), new Captured()];
     let exit = -1;
     const command = snapshotCommand({ stdout, stderr, finish: (code) => (exit = code) });
@@ -153,8 +154,8 @@ describe('several directories as one', () => {
 
   it('refuses directories of different clusters', async () => {
     const [a = '', b = ''] = await folders(2);
-    await record(a, { batches: busyDesk().log });
-    await record(b, { batches: busyDesk().log, clusterId: 'other' });
+    await record(a, { batches: busyScenario().log });
+    await record(b, { batches: busyScenario().log, clusterId: 'other' });
     expect(await replayed(`${a},${b}`)).toMatchObject({ code: 1, lines: [] });
   });
 });

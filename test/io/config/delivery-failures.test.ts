@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings.ts';
-import { openDesk } from '../daemon/http/harness.ts';
+import { openHarness } from '../daemon/http/harness.ts';
 import { BASE, configOf, problemsOf } from './reading.ts';
 
 test('a section becomes a check and the first route', () => {
@@ -44,7 +44,7 @@ test.for([
 ] as const)(
   '%s is held back in reducer version %i: %s',
   async ([section, reducers, isHeldBack]) => {
-    const { state } = (await openDesk({}, {}, reducers)).node.view();
+    const { state } = (await openHarness({}, {}, reducers)).node.view();
     const source = `${BASE}${section}\n`;
     const file = { origin: 'tocsin.yml', source, externalUrl: null, config: configOf(source) };
     const reasons = heldBackBy({ kind: 'config', ...file }, state);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const RECEIVERS = ['root', 'tree', 'own', 'other']
   .map((name) => `{name: ${name}, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}`)
@@ -16,13 +16,13 @@ function read(...checks: readonly string[]) {
   });
 }
 
-function deskOf(...checks: readonly string[]): Desk {
+function scenarioOf(...checks: readonly string[]): Scenario {
   const result = read(...checks);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return new Desk({ config: result.command.config });
+  return new Scenario({ config: result.command.config });
 }
 
-const receiversOf = (desk: Desk) => desk.notified().map((line) => line.split(' ')[1]);
+const receiversOf = (scenario: Scenario) => scenario.notified().map((line) => line.split(' ')[1]);
 
 describe('routes of a check', () => {
   it.each([
@@ -31,13 +31,15 @@ describe('routes of a check', () => {
     ["{receiver: own, matchers: ['series=b']}", ['tree']],
     ['{repeat_interval: 1h}', ['root']],
   ])('%s notifies %j', (route, expected) => {
-    const desk = deskOf(`series: a, above: 1, routes: [${route}]`).reading('a', 2);
-    expect(receiversOf(desk)).toEqual(expected);
+    const scenario = scenarioOf(`series: a, above: 1, routes: [${route}]`).reading('a', 2);
+    expect(receiversOf(scenario)).toEqual(expected);
   });
 
   it('take no pushed alert of the same name', () => {
-    const desk = deskOf('series: a, above: 1, routes: [{receiver: own}]').push({ alertname: 'C' });
-    expect(receiversOf(desk)).toEqual(['tree']);
+    const scenario = scenarioOf('series: a, above: 1, routes: [{receiver: own}]').push({
+      alertname: 'C',
+    });
+    expect(receiversOf(scenario)).toEqual(['tree']);
   });
 
   it.each([
@@ -45,11 +47,14 @@ describe('routes of a check', () => {
     ['series: b, above: {"a+": 1}'],
     ['series: {b: b}, above: 1'],
   ])('take no alert of another check of the same name: %s', (other) => {
-    const desk = deskOf(
+    const scenario = scenarioOf(
       'series: a, above: 1, routes: [{receiver: own}]',
       `${other}, routes: [{receiver: other}]`,
     );
-    expect(receiversOf(desk.reading('b', 2).wait('1s').reading('a', 2))).toEqual(['other', 'own']);
+    expect(receiversOf(scenario.reading('b', 2).wait('1s').reading('a', 2))).toEqual([
+      'other',
+      'own',
+    ]);
   });
 
   it('name an unknown receiver at its line', () => {

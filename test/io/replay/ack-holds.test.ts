@@ -11,8 +11,8 @@ import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replaySchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { ack, escalateCommand, take } from '../../projections/on-call/desk.ts';
-import { ask, deskWith } from './incident.ts';
+import { ack, escalateCommand, take } from '../../projections/on-call/scenario.ts';
+import { ask, scenarioWith } from './incident.ts';
 
 const hook = (more = ''): string => `{url: 'http://127.0.0.1:1/'${more}}`;
 const FILE = `
@@ -29,9 +29,9 @@ const down = (host: string) => ({ alertname: 'Down', host });
 
 /** Anabel acknowledges the first host, the second is held, Benedict takes over, and the third is held for him. */
 function incident() {
-  const desk = ack(deskWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'anabel');
-  take(desk.at('2:00').push(down('h2')).at('7:00'), down('h1'), 'benedict');
-  return desk.at('8:00').push(down('h3')).at('13:00');
+  const scenario = ack(scenarioWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'anabel');
+  take(scenario.at('2:00').push(down('h2')).at('7:00'), down('h1'), 'benedict');
+  return scenario.at('8:00').push(down('h3')).at('13:00');
 }
 
 async function recorded({ log } = incident()): Promise<string> {
@@ -63,19 +63,20 @@ test('explain shows the hold and the take-over, and says why somebody was not pa
 });
 
 test('noise counts a held alert as acknowledged once a person acknowledges it too', async () => {
-  const desk = ack(deskWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'anabel');
-  desk.at('2:00').push(down('h2')).at('7:00');
+  const scenario = ack(scenarioWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'anabel');
+  scenario.at('2:00').push(down('h2')).at('7:00');
   const acks = async () =>
-    JSON.parse((await ask(noiseCommand, await recorded(desk), '-o', 'json')).text).noise[0].acks;
+    JSON.parse((await ask(noiseCommand, await recorded(scenario), '-o', 'json')).text).noise[0]
+      .acks;
   expect(await acks()).toBe(1);
-  ack(desk, down('h2'), 'anabel');
+  ack(scenario, down('h2'), 'anabel');
   expect(await acks()).toBe(2);
 });
 
 test('explain says that Escalate has cancelled a call', async () => {
-  const desk = deskWith(FILE).push(down('h1')).at('1:00');
+  const scenario = scenarioWith(FILE).push(down('h1')).at('1:00');
   const folder = await recorded(
-    desk.append({ ...escalateCommand(down('h1')), author: 'anabel' }).at('5:00'),
+    scenario.append({ ...escalateCommand(down('h1')), author: 'anabel' }).at('5:00'),
   );
   expect(
     (await ask(explainCommand, folder, 'Down', '--why-not', 'anabel/webhook[1]')).text,
@@ -97,9 +98,18 @@ test('quiet messages count as no pages, in noise and in a what-if without the ho
 });
 
 test('a what-if with an ack_timeout of the policy pages again for the acknowledged alert', async () => {
-  const desk = ack(deskWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'anabel').at('12:00');
+  const scenario = ack(scenarioWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'anabel').at(
+    '12:00',
+  );
   const other = await fileWith(FILE.replace('ack_hold: 1h', '$&, ack_timeout: 10m'));
-  const { text } = await ask(replayCommand, await recorded(desk), '--what-if', other, '-o', 'json');
+  const { text } = await ask(
+    replayCommand,
+    await recorded(scenario),
+    '--what-if',
+    other,
+    '-o',
+    'json',
+  );
   expect(whatIfSchema.parse(JSON.parse(text)).people).toMatchObject([
     { name: 'anabel', a: 1, b: 2 },
   ]);
@@ -169,8 +179,8 @@ test('explain and replay say that a hold ended, and not that an acknowledgement 
 });
 
 test('explain says that the notice for the author of an acknowledgement was about the resolution', async () => {
-  const desk = ack(deskWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'benedict');
-  desk.at('2:00').push(down('h1'), { from: '0:00', until: '2:00' }).at('7:00');
-  const { text } = await ask(explainCommand, await recorded(desk), 'host=h1', '--full');
+  const scenario = ack(scenarioWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'benedict');
+  scenario.at('2:00').push(down('h1'), { from: '0:00', until: '2:00' }).at('7:00');
+  const { text } = await ask(explainCommand, await recorded(scenario), 'host=h1', '--full');
   expect(text).toContain('benedict was told by webhook of the resolution');
 });

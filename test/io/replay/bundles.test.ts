@@ -13,7 +13,7 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { storm, stormDesk } from '../../projections/bundles/storm-desk.ts';
+import { storm, stormScenario } from '../../projections/bundles/storm-scenario.ts';
 import { ask, configOf } from './incident.ts';
 
 const FILE = `
@@ -29,18 +29,18 @@ const FROM = ['--from', '2026-01-05T00:00:00Z'];
 
 /** Five pages leave singly. Twenty more wait, and so do five other kinds of alert, of which one is a warning. */
 function incident(...answers: readonly (number | 'accepted')[]) {
-  const desk = stormDesk(null);
-  desk.append({
+  const scenario = stormScenario(null);
+  scenario.append({
     kind: 'config',
     origin: 'tocsin.yml',
     source: FILE,
     externalUrl: null,
     config: configOf(FILE),
   });
-  storm(storm(desk, 0, 5).at('0:10'), 5, 25);
+  storm(storm(scenario, 0, 5).at('0:10'), 5, 25);
   for (const [i, alertname] of ['A', 'B', 'C', 'D'].entries())
-    storm(desk, 30 + i, 31 + i, { alertname });
-  return storm(desk, 40, 41, { alertname: 'Slow', severity: 'warning' }).answers(
+    storm(scenario, 30 + i, 31 + i, { alertname });
+  return storm(scenario, 40, 41, { alertname: 'Slow', severity: 'warning' }).answers(
     'anabel/ntfy[0]',
     ...answers,
   );
@@ -72,9 +72,11 @@ test('explain shows the wait and the bundle, and says if the bundle only counted
 });
 
 test('message shows the bundle, also for a page that it carried', async () => {
-  const desk = incident().at('3:00');
-  const [page, { bundle }] = [...entries(desk.state.notifications)].find(([, row]) => row.bundle);
-  const folder = await recorded(desk);
+  const scenario = incident().at('3:00');
+  const [page, { bundle }] = [...entries(scenario.state.notifications)].find(
+    ([, row]) => row.bundle,
+  );
+  const folder = await recorded(scenario);
   const { code, text } = await ask(messageCommand, folder, page);
   expect([code, text]).toEqual([0, (await ask(messageCommand, folder, bundle)).text]);
   expect(text).toMatch(/\[FIRING:25\][^]*20 alerts: Down[^]*1 more alert firing/);

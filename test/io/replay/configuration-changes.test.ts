@@ -11,7 +11,7 @@ import {
 } from '../../../src/io/replay/timeline/configuration-changes.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
 import { Captured } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import {
   check,
   config,
@@ -122,8 +122,8 @@ describe('the changes between two configurations', () => {
 
 describe('a reload of the same text', () => {
   function reloaded(after: Applied): Promise<string> {
-    const desk = new Desk({ config: null }).append({ kind: 'config', ...PLAIN });
-    return recorded(desk.at('1:00').append({ kind: 'config', ...after }));
+    const scenario = new Scenario({ config: null }).append({ kind: 'config', ...PLAIN });
+    return recorded(scenario.at('1:00').append({ kind: 'config', ...after }));
   }
 
   async function reported(directory: string): Promise<string> {

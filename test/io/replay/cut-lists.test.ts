@@ -12,20 +12,22 @@ import { LINES_MAX, StoryLines } from '../../../src/io/replay/story/story-lines.
 import type { EventOf } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { config, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
-import { ask, deskWith, FILE } from './incident.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, FILE } from './incident.ts';
 
-async function stored(desk: Desk): Promise<string> {
+async function stored(scenario: Scenario): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log });
+  await record(folder, { batches: scenario.log });
   return folder;
 }
 
 describe('a long outage', () => {
   it('has all its attempts in a report and in "why not", and lasts until the last one', async () => {
-    const desk = new Desk({ config: config({ route: route({ interval: '10s' }) }) });
-    desk.answers('team', ...Array.from({ length: 520 }, () => 503));
-    const folder = await stored(desk.push({ alertname: 'Down' }, { until: '9:00:00' }).at('40:00'));
+    const scenario = new Scenario({ config: config({ route: route({ interval: '10s' }) }) });
+    scenario.answers('team', ...Array.from({ length: 520 }, () => 503));
+    const folder = await stored(
+      scenario.push({ alertname: 'Down' }, { until: '9:00:00' }).at('40:00'),
+    );
     const json = await ask(reportCommand, folder, '-o', 'json');
     const attempts = reportSchema.parse(JSON.parse(json.text)).notifications[0]?.attempts ?? [];
     expect(attempts).toHaveLength(521);
@@ -71,18 +73,20 @@ it('a line of a history counts no further event once it has been folded', () => 
 
 describe('a group of over a thousand alerts', () => {
   it('is whole in noise and in a search, and a report says which alerts it has not measured', async () => {
-    const desk = new Desk();
+    const scenario = new Scenario();
     const alerts = Array.from({ length: 1_010 }, (_, i) => ({
       labels: ['alertname', 'Down', 'host', `host-${i}-end`],
       annotations: [],
-      startsAt: desk.now,
-      endsAt: desk.now + 3_600_000,
+      startsAt: scenario.now,
+      endsAt: scenario.now + 3_600_000,
       generatorUrl: '',
     }));
-    const folder = await stored(desk.append({ kind: 'alerts', source: 'P', alerts }).at('1:00'));
+    const folder = await stored(
+      scenario.append({ kind: 'alerts', source: 'P', alerts }).at('1:00'),
+    );
     const noise = await ask(noiseCommand, folder, '--by', 'host', '-o', 'csv');
     expect(new Set(noise.lines.slice(1).map((line) => line.replace(/^[^,]*/, ''))).size).toBe(1);
-    const last = desk.notifications[0]?.alerts.at(-1)?.labels[3] ?? '';
+    const last = scenario.notifications[0]?.alerts.at(-1)?.labels[3] ?? '';
     expect((await ask(replayCommand, folder, '--text', last)).text).toContain('was notified');
     const { text } = await ask(reportCommand, folder, '-o', 'md');
     expect(text).toContain('of the first 100 alerts');
@@ -93,7 +97,7 @@ describe('a group of over a thousand alerts', () => {
 it('the timeline renders the annotations of an alert without a reading', async () => {
   const check =
     "{name: Quiet, series: 'q.*', missing: 10s, annotations: {summary: '{{ $labels.series }} is quiet'}}";
-  const desk = deskWith(`${FILE}  - ${check}\n`, 8).reading('q.a', 1).at('1:00');
-  const { text } = await ask(replayCommand, await stored(desk), '-o', 'json');
+  const scenario = scenarioWith(`${FILE}  - ${check}\n`, 8).reading('q.a', 1).at('1:00');
+  const { text } = await ask(replayCommand, await stored(scenario), '-o', 'json');
   expect(text).toContain('"summary":"q.a is quiet"');
 });

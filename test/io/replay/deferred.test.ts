@@ -12,10 +12,10 @@ import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { Captured, temporaryFolder } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
-function apply(desk: Desk, maxAlerts: number, above = 5, name = 'Hi'): Desk {
+function apply(scenario: Scenario, maxAlerts: number, above = 5, name = 'Hi'): Scenario {
   const source = `
 max_alerts: ${maxAlerts}
 route: {receiver: ok, group_by: [series], group_wait: 2s}
@@ -24,16 +24,16 @@ checks: [{name: ${name}, series: 's.*', above: ${above}, for: 10s}]
 `;
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  return desk.append({ kind: 'config', ...read.command });
+  return scenario.append({ kind: 'config', ...read.command });
 }
 
 const STORM = { 's.0': 9, 's.1': 9, 's.2': 9, 's.3': 9, 's.4': 9 };
 
 /** Two alerts fire at 0:10. Of the deferred ones, s.2 recovers, s.3 fires after a reload, and s.4 stays. */
-function storm(): Desk {
-  const desk = apply(new Desk({ config: null }), 2).readings(STORM);
-  desk.at('1:00').reading('s.2', 1).at('2:00');
-  return apply(desk, 3).at('3:00').reading('other', 1);
+function storm(): Scenario {
+  const scenario = apply(new Scenario({ config: null }), 2).readings(STORM);
+  scenario.at('1:00').reading('s.2', 1).at('2:00');
+  return apply(scenario, 3).at('3:00').reading('other', 1);
 }
 
 describe('a redacted export', () => {
@@ -49,10 +49,10 @@ describe('a redacted export', () => {
 
   test('has no other field of a reload in its range', async () => {
     const secret = 'hunter2';
-    const desk = storm();
-    const applied = desk.state.config?.command;
+    const scenario = storm();
+    const applied = scenario.state.config?.command;
     if (applied === undefined) throw new Error('there is no configuration');
-    desk.append({
+    scenario.append({
       ...applied,
       kind: 'config',
       origin: `${secret}.yml`,
@@ -63,7 +63,7 @@ describe('a redacted export', () => {
     const out = path.join(await temporaryFolder(), 'incident');
     const [stdout, stderr] = [new Captured(), new Captured()];
     const range = { from: null, to: null };
-    const args = { directory: await recorded(desk), range, out, keptLabels: [] };
+    const args = { directory: await recorded(scenario), range, out, keptLabels: [] };
     expect(await exportTo(args, { stdout, stderr })).toBe(0);
     const opened = await openRecording(out);
     if (!opened.ok) throw new Error(opened.message);
@@ -76,11 +76,15 @@ describe('a redacted export', () => {
   });
 });
 
-async function reported(desk: Desk, output: 'md' | 'json', clock?: string): Promise<string> {
+async function reported(
+  scenario: Scenario,
+  output: 'md' | 'json',
+  clock?: string,
+): Promise<string> {
   const [stdout, stderr] = [new Captured(), new Captured()];
   const at = Date.parse(`2026-01-05T00:${clock ?? ''}Z`);
   const range = { from: clock === undefined ? null : ({ kind: 'time', at } as const), to: null };
-  await report({ directory: await recorded(desk), range, output }, { stdout, stderr });
+  await report({ directory: await recorded(scenario), range, output }, { stdout, stderr });
   return stdout.text;
 }
 
@@ -129,9 +133,9 @@ describe('a what-if', () => {
 
   /** Nothing is in breach, so the leader never gives more than its first room. */
   function quiet(maxAlerts: number, rows: number): Promise<string> {
-    const desk = apply(new Desk({ config: null }), maxAlerts, 50);
-    desk.append({ kind: 'room', rows }).readings(STORM);
-    return recorded(desk.at('3:00').reading('other', 1));
+    const scenario = apply(new Scenario({ config: null }), maxAlerts, 50);
+    scenario.append({ kind: 'room', rows }).readings(STORM);
+    return recorded(scenario.at('3:00').reading('other', 1));
   }
 
   test('says how many alerts only B defers, and that a leader may have granted more capacity', async () => {
@@ -197,9 +201,9 @@ describe('tocsin tune', () => {
   });
 
   test('knows those that were deferred before its warm-up', async () => {
-    const desk = storm().at('6:00:00').reading('s.4', 1).at('6:10:00').reading('other', 1);
+    const scenario = storm().at('6:00:00').reading('s.4', 1).at('6:10:00').reading('other', 1);
     const from = ['--from', '2026-01-05T05:30:00Z'];
-    const { lines, talk } = await ask(tuneCommand, await recorded(desk), ...TUNE, ...from);
+    const { lines, talk } = await ask(tuneCommand, await recorded(scenario), ...TUNE, ...from);
     expect(lines[1]).toMatch(/ - \| - \| now$/);
     expect(talk).toContain('with no change, 1 deferred alert never fired');
   });

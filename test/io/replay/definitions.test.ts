@@ -20,8 +20,8 @@ import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { define, put, remove } from '../../support/scenario-definitions.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, recorded } from './incident.ts';
 
 const FILE = `
 route: {receiver: team, group_by: [alertname], group_wait: 5s, group_interval: 1m}
@@ -49,13 +49,13 @@ const BACKUP = {
   routes: [{ receiver: 'spare' }],
 };
 
-let desk: Desk;
+let scenario: Scenario;
 let folder = '';
 /** Entries: before and after the threshold was changed, and a snapshot between them. */
 let [created, snapshot, changed] = [0, 0, 0];
 
 function save(kind: DefinitionKind, name: string, value: object, expected = 0): number {
-  const { command: applied, index } = configOf(desk.state);
+  const { command: applied, index } = configOf(scenario.state);
   const read = readDefinition(kind, name, JSON.stringify(value), { applied, classicNames: false });
   if (!read.ok) throw new Error(read.message);
   const definition = { ...read.definition, attachment: JSON.stringify({ destination: SECRET }) };
@@ -64,32 +64,37 @@ function save(kind: DefinitionKind, name: string, value: object, expected = 0): 
 
 function append(change: DefinitionChange, readWith: number | null = null): number {
   const actor = { kind: 'user', name: 'private-ana' } as const;
-  desk.append({ ...define(change), request: `request-${desk.log.length}`, readWith, actor });
-  return desk.log.length;
+  scenario.append({
+    ...define(change),
+    request: `request-${scenario.log.length}`,
+    readWith,
+    actor,
+  });
+  return scenario.log.length;
 }
 
 /** `Load` fires from 1:10 until it is deleted at 6:00; the file takes over `backup`. */
 beforeEach(async () => {
-  desk = deskWith(FILE);
+  scenario = scenarioWith(FILE);
   save('receivers', 'private-pager', PAGER);
   save('time_intervals', 'private-days', { time_intervals: [{ weekdays: ['sunday'] }] });
   save('monitors', 'private-probe', { http: { url: 'http://127.0.0.1:1/private' } });
   save('heartbeats', 'backup', BACKUP);
   created = save('checks', 'Load', LOAD);
-  desk.at('1:00').reading('shop.a.load', 95).at('2:00');
-  snapshot = desk.log.length;
-  desk.at('3:00');
+  scenario.at('1:00').reading('shop.a.load', 95).at('2:00');
+  snapshot = scenario.log.length;
+  scenario.at('3:00');
   changed = save('checks', 'Load', { ...LOAD, above: 80 }, created);
   // Its version is outdated, so it has no effect.
   save('checks', 'Load', { ...LOAD, above: 99 }, created);
-  desk.at('4:00').reading('shop.b.load', 85).at('6:00');
+  scenario.at('4:00').reading('shop.b.load', 85).at('6:00');
   append(remove('checks', 'Load'));
   const read = readConfig(`${FILE}heartbeats: [{name: backup, interval: 1h, grace: 1m}]`, {
     file: 'a.yml',
   });
-  if (read.ok) desk.at('8:00').append({ kind: 'config', ...read.command });
-  desk.at('9:00').reading('other', 1);
-  folder = await recorded(desk, [snapshot, desk.log.length]);
+  if (read.ok) scenario.at('8:00').append({ kind: 'config', ...read.command });
+  scenario.at('9:00').reading('other', 1);
+  folder = await recorded(scenario, [snapshot, scenario.log.length]);
 });
 
 async function fileWith(text: string): Promise<string> {
@@ -112,9 +117,9 @@ test('replay, explain and a report show who changed what', async () => {
 
 test('replay shows both halves of a rename', async () => {
   save('people', 'ana', PAGER);
-  const ana = configOf(desk.state).command.config.receivers.find(({ name }) => name === 'ana')!;
-  desk.append(define(put({ ...ana, name: 'ana.k' }), remove('people', 'ana')));
-  const { text } = await ask(replayCommand, await recorded(desk, []), '--what', 'definition');
+  const ana = configOf(scenario.state).command.config.receivers.find(({ name }) => name === 'ana')!;
+  scenario.append(define(put({ ...ana, name: 'ana.k' }), remove('people', 'ana')));
+  const { text } = await ask(replayCommand, await recorded(scenario, []), '--what', 'definition');
   expect(text).toMatch(/people\/ana\.k .*created by renaming ana\b/);
   expect(text).toMatch(/people\/ana .*deleted by renaming it to ana\.k/);
 });
@@ -128,7 +133,7 @@ test('config log and diff list the changes that took effect, without secrets', a
     { change: 'deleted', by: expect.stringContaining('private-ana') },
   ]);
   expect(second).toMatchObject({ number: 2, definitions: [{ change: 'taken over' }] });
-  expect(configurations(desk.state)[1]?.definitions?.[1]).toMatchObject({ index: changed });
+  expect(configurations(scenario.state)[1]?.definitions?.[1]).toMatchObject({ index: changed });
   expect((await ask(configCommand, 'log', folder)).text).toContain('checks/Load changed: above 90');
   const diff = await ask(configCommand, 'diff', folder, String(created), String(changed + 1));
   expect(diff.text).toMatch(/^-\s+above: 90\n\+\s+above: 80$/m);
@@ -149,13 +154,13 @@ test('config log and diff list the changes that took effect, without secrets', a
 test('a change of routes names the route, also one that loses its matchers', async () => {
   const first = save('checks', 'Load', { ...LOAD, routes: [{ matchers: ['a="b"'] }] });
   save('checks', 'Load', { ...LOAD, routes: [{ receiver: 'spare' }] }, first);
-  const { text } = await ask(configCommand, 'diff', await recorded(desk));
+  const { text } = await ask(configCommand, 'diff', await recorded(scenario));
   expect(text).toContain('# check Load: route 1: matchers a="b" → none');
   expect(text).toContain('# check Load: route 1: receiver nothing → spare');
 });
 
 test('a log whose beginning is gone has the definitions of its snapshot', async () => {
-  const cut = await recorded(desk, [snapshot], snapshot);
+  const cut = await recorded(scenario, [snapshot], snapshot);
   const diff = await ask(configCommand, 'diff', cut, String(snapshot), String(changed));
   expect(diff.text).toContain('# check Load: above 90 → above 80');
 });
@@ -225,12 +230,12 @@ test('people, schedules and policies are in the history, a what-if and a redacte
   save('schedules', 'private-shifts', { rotations });
   const policy = save('escalations', 'private-policy', { steps: steps('1m') });
   const middle = save('checks', 'Load', { ...LOAD, routes: [{ escalation: 'private-policy' }] });
-  desk.at('10:00').reading('shop.a.load', 95).at('12:00');
+  scenario.at('10:00').reading('shop.a.load', 95).at('12:00');
   save('escalations', 'private-policy', { steps: steps('2m') }, policy);
-  const days = get(desk.state.definitions, 'time_intervals/private-days');
+  const days = get(scenario.state.definitions, 'time_intervals/private-days');
   save('time_intervals', 'private-days', { time_intervals: [{ years: ['2001'] }] }, days?.version);
-  desk.at('14:00').reading('other', 1);
-  const own = await recorded(desk, [middle, desk.log.length]);
+  scenario.at('14:00').reading('other', 1);
+  const own = await recorded(scenario, [middle, scenario.log.length]);
 
   const story = await ask(explainCommand, own, 'Load');
   expect(story.text).toContain('its time interval private-days was changed');
@@ -251,7 +256,14 @@ test('people, schedules and policies are in the history, a what-if and a redacte
     const out = path.join(await temporaryFolder(), 'out');
     const exported = await ask(exportCommand, own, '--out', out, '--redact', ...range);
     expect(exported).toMatchObject({ code: 0 });
-    const { text } = await ask(snapshotCommand, 'show', out, String(desk.log.length), '-o', 'json');
+    const { text } = await ask(
+      snapshotCommand,
+      'show',
+      out,
+      String(scenario.log.length),
+      '-o',
+      'json',
+    );
     expect(text).toContain('person-1');
     expect(text).not.toMatch(/private|hunter2/);
   }
@@ -261,13 +273,13 @@ test('the acknowledgement of a leaver ends in a what-if and in a redacted export
   for (const name of ['private-bea', 'private-cem']) save('people', name, PAGER);
   save('escalations', 'private-policy', { steps: [{ notify: ['spare'], wait: '1h' }] });
   save('checks', 'Load', { ...LOAD, routes: [{ escalation: 'private-policy' }] });
-  desk.at('10:00').reading('shop.a.load', 95).at('11:00');
-  const alerts = [...entries(desk.state.alerts)].map(([fingerprint]) => fingerprint);
+  scenario.at('10:00').reading('shop.a.load', 95).at('11:00');
+  const alerts = [...entries(scenario.state.alerts)].map(([fingerprint]) => fingerprint);
   const terms = { author: 'private-bea', comment: '', durationMs: 3_600_000 };
-  desk.append({ kind: 'ack', alerts, ...terms, before: desk.log.length + 1 }).at('12:00');
+  scenario.append({ kind: 'ack', alerts, ...terms, before: scenario.log.length + 1 }).at('12:00');
   append({ ...remove('people', 'private-bea'), successor: 'private-cem' });
-  desk.at('13:00').reading('other', 1);
-  const own = await recorded(desk, [desk.log.length]);
+  scenario.at('13:00').reading('other', 1);
+  const own = await recorded(scenario, [scenario.log.length]);
 
   const same = await ask(replayCommand, own, '--set', 'checks.Load.for=10s');
   const out = path.join(await temporaryFolder(), 'out');
@@ -275,7 +287,7 @@ test('the acknowledgement of a leaver ends in a what-if and in a redacted export
   expect([same.code, exported.code]).toEqual([0, 0]);
   const { text } = await ask(replayCommand, out);
   expect(text).toMatch(/00:12:00.*the acknowledgement of person-\d was withdrawn/);
-  const state = await ask(snapshotCommand, 'show', out, String(desk.log.length), '-o', 'json');
+  const state = await ask(snapshotCommand, 'show', out, String(scenario.log.length), '-o', 'json');
   expect(text + state.text).not.toContain('private');
 });
 

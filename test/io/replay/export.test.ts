@@ -18,7 +18,7 @@ import { openRecording, recordedState } from '../../../src/io/replay/recording/r
 import { PageHashes } from '../../../src/io/storage/snapshots/root.ts';
 import type { WrittenRange } from '../../../src/io/replay/recording/written-range.ts';
 import { Captured, flipByte, record, temporaryFolder } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, inhibit, interval, route } from '../../support/scenario-config.ts';
 import { stagedIncident } from '../../support/staged-incident.ts';
 
@@ -191,7 +191,7 @@ describe('tocsin export --redact', () => {
 const SECRET = 'hunter2';
 
 /** A secret in every field that takes a text, of every integration, command and row. */
-function hostile(): Desk {
+function hostile(): Scenario {
   const settings = JSON.stringify({ url: `http://${SECRET}`, [SECRET]: { token: [SECRET] } });
   const receivers = INTEGRATIONS.map(({ schema: { type } }) => ({
     name: `${type}-${SECRET}`,
@@ -227,7 +227,7 @@ function hostile(): Desk {
     monitors: [{ name: SECRET, type: 'http', intervalMs: 1_000, timeoutMs: 500, settings }],
   });
   const integrationTypes = INTEGRATIONS.map(({ schema }) => schema.type);
-  const desk = new Desk({ config: null, integrationTypes });
+  const scenario = new Scenario({ config: null, integrationTypes });
   const actor = { kind: 'user', name: SECRET } as const;
   const templates = [{ name: `${SECRET}.tmpl`, text: SECRET }];
   const said = {
@@ -237,24 +237,30 @@ function hostile(): Desk {
     templates,
     actor,
   };
-  desk.append({ kind: 'config', ...said, config: model }).leads(`node-${SECRET}`);
-  const times = { startsAt: desk.now, endsAt: desk.now + 600_000 };
+  scenario.append({ kind: 'config', ...said, config: model }).leads(`node-${SECRET}`);
+  const times = { startsAt: scenario.now, endsAt: scenario.now + 600_000 };
   const about = { createdBy: SECRET, comment: SECRET, annotations: [SECRET, SECRET], actor };
   const matchers = [{ name: 'host', op: '=~', value: `${SECRET}-b.*` }] as const;
   for (let round = 0; round < 2; round++) {
-    desk.answers(`slack-${SECRET}/slack[0]`, 500, { receipt: { ts: SECRET } });
+    scenario.answers(`slack-${SECRET}/slack[0]`, 500, { receipt: { ts: SECRET } });
     for (const host of ['a', 'b', 'c']) {
       const labels = { alertname: 'Pushed', host: `${SECRET}-${host}`, dc: SECRET };
-      desk.push({ ...labels, round: `${SECRET}${round}` }, { annotations: { summary: SECRET } });
+      scenario.push(
+        { ...labels, round: `${SECRET}${round}` },
+        { annotations: { summary: SECRET } },
+      );
     }
-    desk.push({ alertname: 'Calm', host: 'x1', dc: SECRET });
-    desk.readings({ [`servers.${SECRET}-${round}.cpu`]: 99, [`load;dc=${SECRET}-1`]: 95 + round });
-    desk.at(`${round * 3 + 2}:00`);
+    scenario.push({ alertname: 'Calm', host: 'x1', dc: SECRET });
+    scenario.readings({
+      [`servers.${SECRET}-${round}.cpu`]: 99,
+      [`load;dc=${SECRET}-1`]: 95 + round,
+    });
+    scenario.at(`${round * 3 + 2}:00`);
     const id = `2a6e1f00-7b1c-4c55-9d0e-5a3c1f8e2b1${round}`;
-    desk.append({ kind: 'silence', id: '', freshId: id, matchers, ...times, ...about });
-    desk.append({ kind: 'admin', action: 'backup', subject: SECRET, detail: SECRET, actor });
+    scenario.append({ kind: 'silence', id: '', freshId: id, matchers, ...times, ...about });
+    scenario.append({ kind: 'admin', action: 'backup', subject: SECRET, detail: SECRET, actor });
   }
-  return desk.at('9:00');
+  return scenario.at('9:00');
 }
 
 /** What a directory holds, as texts: every entry, every page of every snapshot, and the files as they are. */

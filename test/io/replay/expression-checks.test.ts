@@ -13,8 +13,8 @@ import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { Captured, temporaryFolder } from '../cli/recording.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith, incident as plainIncident, recorded } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, incident as plainIncident, recorded } from './incident.ts';
 
 const FILE = `
 route: {receiver: chat, group_by: ['...'], group_wait: 1s, group_interval: 10m, repeat_interval: 10m}
@@ -36,10 +36,10 @@ checks:
  * The ratio of one data centre is high from 1:00 to 2:00. The load of a machine is critical at 0:30, and high again during
  * its cooldown. One reading is slow.
  */
-function incident(): Desk {
-  const desk = deskWith(FILE);
+function incident(): Scenario {
+  const scenario = scenarioWith(FILE);
   for (let seconds = 10; seconds <= 180; seconds += 10) {
-    desk.at(`${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`).readings({
+    scenario.at(`${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`).readings({
       'shop.lisbon.node1.failed': seconds >= 60 && seconds < 120 ? 9 : 1,
       'shop.lisbon.node2.failed': 1,
       'shop.zurich.node1.failed': 1,
@@ -49,7 +49,7 @@ function incident(): Desk {
       'machines.hulk.latency': seconds === 70 ? 200 : 1,
     });
   }
-  return desk;
+  return scenario;
 }
 
 const DESK = incident();
@@ -61,10 +61,10 @@ async function written(folder: string, name: string, text: string): Promise<stri
   return file;
 }
 
-function reloaded(desk: Desk, source: string): Desk {
+function reloaded(scenario: Scenario, source: string): Scenario {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  return desk.append({ kind: 'config', ...read.command });
+  return scenario.append({ kind: 'config', ...read.command });
 }
 
 describe('the timeline', () => {
@@ -84,15 +84,15 @@ describe('the timeline', () => {
   });
 
   test('names the keys that a reload changes, also where a check becomes plain', async () => {
-    const desk = deskWith(FILE);
+    const scenario = scenarioWith(FILE);
     for (let i = 1; i <= 6; i++) {
       const failed = i < 6 ? 0 : 9;
-      desk.wait('10s').readings({ 'shop.a.node1.failed': failed, 'orders;dc=a': 9 });
+      scenario.wait('10s').readings({ 'shop.a.node1.failed': failed, 'orders;dc=a': 9 });
     }
     const changed = FILE.replace('ErrorRatio', 'Ratio')
       .replace('critical: 16', 'critical: 20')
       .replace('2 of 3', '5s');
-    const folder = await recorded(reloaded(desk.at('1:15'), changed));
+    const folder = await recorded(reloaded(scenario.at('1:15'), changed));
 
     const { text } = await ask(replayCommand, folder, '--from', at('01:12'), '-o', 'jsonl');
 
@@ -166,9 +166,9 @@ describe('a what-if', () => {
   });
 
   test('fills the windows of a new check from the readings long before its range', async () => {
-    const desk = deskWith(FILE);
-    for (let hour = 1; hour <= 8; hour++) desk.at(`${hour}:00:00`).reading('jobs', 1);
-    const folder = await recorded(desk.at('8:30:00').reading('other', 1));
+    const scenario = scenarioWith(FILE);
+    for (let hour = 1; hour <= 8; hour++) scenario.at(`${hour}:00:00`).reading('jobs', 1);
+    const folder = await recorded(scenario.at('8:30:00').reading('other', 1));
     const file = await written(
       folder,
       'new.yml',

@@ -14,7 +14,7 @@ import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 import { temporaryFolder } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
 const KEY = 'private-key-0123456789';
@@ -45,20 +45,22 @@ let folder = '';
 
 /** `nightly` is in time, then three minutes late, and then it fails. */
 beforeEach(async () => {
-  const desk = new Desk({ config: null }).append(commandOf(FILE));
-  desk.at('10:30').ping('nightly').at('23:00').ping('nightly');
-  desk.at('30:10').ping('nightly', 'fail', 'private {{ output');
+  const scenario = new Scenario({ config: null }).append(commandOf(FILE));
+  scenario.at('10:30').ping('nightly').at('23:00').ping('nightly');
+  scenario.at('30:10').ping('nightly', 'fail', 'private {{ output');
   // Two runs of `mirror` overlap, and the later run takes 50 seconds.
-  desk
+  scenario
     .at('34:00')
     .ping('mirror', 'start', '', 'run-of-a')
     .at('34:10')
     .ping('mirror', 'start', '', 'run-of-b');
-  desk.at('34:20').append({ ...SUCCESS_OF_MIRROR, runId: 'run-of-a', outputEnd: 'private end' });
-  desk.at('35:00').append({ ...SUCCESS_OF_MIRROR, runId: 'run-of-b' });
-  const snapshotAt = desk.log.length;
-  desk.at('36:00').append(commandOf(FILE.replace(KEY, `${KEY}0`).replace('1h', '2h')));
-  folder = await recorded(desk.at('37:00').ping('mirror'), [snapshotAt]);
+  scenario
+    .at('34:20')
+    .append({ ...SUCCESS_OF_MIRROR, runId: 'run-of-a', outputEnd: 'private end' });
+  scenario.at('35:00').append({ ...SUCCESS_OF_MIRROR, runId: 'run-of-b' });
+  const snapshotAt = scenario.log.length;
+  scenario.at('36:00').append(commandOf(FILE.replace(KEY, `${KEY}0`).replace('1h', '2h')));
+  folder = await recorded(scenario.at('37:00').ping('mirror'), [snapshotAt]);
 });
 
 test('replay and explain show the pings, and why the alert fired', async () => {
@@ -160,9 +162,9 @@ tests:
 });
 
 test('explain says that an alert still waits for capacity, also since before the range', async () => {
-  const desk = new Desk({ config: null }).append(commandOf(FILE));
-  desk.append({ kind: 'room', rows: 0 }).at('1:00').ping('mirror', 'fail').at('3:00');
-  const data = await recorded(desk);
+  const scenario = new Scenario({ config: null }).append(commandOf(FILE));
+  scenario.append({ kind: 'room', rows: 0 }).at('1:00').ping('mirror', 'fail').at('3:00');
+  const data = await recorded(scenario);
   for (const range of [[], ['--from', '2026-01-05T00:02:00Z']]) {
     const { text } = await ask(explainCommand, data, 'mirror', '-o', 'json', ...range);
     expect(JSON.parse(text)).toMatchObject({ stories: [{ breach: { state: 'deferred' } }] });

@@ -10,7 +10,7 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { createSimulatedDisk } from '../../support/simulator/simulated-disk.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 export const FILE = `
 route:
@@ -36,10 +36,10 @@ export function configOf(source: string): Config {
   return read.command.config;
 }
 
-/** A desk whose log has the text of its configuration, as that of a node has. */
-export function deskWith(source = FILE, reducers = REDUCERS_MAX): Desk {
-  const desk = new Desk({ config: null, reducers });
-  return desk.append({
+/** A scenario whose log has the text of its configuration, as that of a node has. */
+export function scenarioWith(source = FILE, reducers = REDUCERS_MAX): Scenario {
+  const scenario = new Scenario({ config: null, reducers });
+  return scenario.append({
     kind: 'config',
     origin: 'tocsin.yml',
     source,
@@ -52,19 +52,19 @@ export function deskWith(source = FILE, reducers = REDUCERS_MAX): Desk {
  * Two machines are busy, one of them for eight seconds only; a datacenter is down, and there is a
  * silence.
  */
-export function incident(until = '12:00'): Desk {
-  const desk = deskWith();
-  desk.at('1:00').readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 95 });
-  desk.at('1:12').readings({ 'servers.b.cpu': 20 });
-  desk.at('2:00').silence('s-1', ['alertname="InstanceDown"'], { until: '10:00' });
-  desk.at('2:10').push({ alertname: 'InstanceDown', host: 'x' });
-  desk.at('5:00').readings({ 'servers.a.cpu': 20 });
-  return desk.at(until);
+export function incident(until = '12:00'): Scenario {
+  const scenario = scenarioWith();
+  scenario.at('1:00').readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 95 });
+  scenario.at('1:12').readings({ 'servers.b.cpu': 20 });
+  scenario.at('2:00').silence('s-1', ['alertname="InstanceDown"'], { until: '10:00' });
+  scenario.at('2:10').push({ alertname: 'InstanceDown', host: 'x' });
+  scenario.at('5:00').readings({ 'servers.a.cpu': 20 });
+  return scenario.at(until);
 }
 
-/** Writes the log of a desk; without what the retention cut before an entry, if that is given. */
+/** Writes the log of a scenario; without what the retention cut before an entry, if that is given. */
 export async function recorded(
-  desk: Desk,
+  scenario: Scenario,
   snapshotsAt: readonly number[] = [],
   cutBefore: number | null = null,
 ): Promise<string> {
@@ -73,7 +73,7 @@ export async function recorded(
   // A real disk would be synced for each entry.
   const logDisk = createSimulatedDisk();
   const log = await record(folder, {
-    batches: desk.log,
+    batches: scenario.log,
     snapshotsAt,
     segmentBytesMax: 1_000,
     logDisk,

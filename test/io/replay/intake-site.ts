@@ -50,28 +50,32 @@ export function says(summary: string, labels: Record<string, string> = {}) {
  * The sender closes `disk` twice, a person closes `fan`, `load` rises and then expires, and `link` stays open. The
  * intake `grafana` gets two items with equal labels, and is then removed.
  */
-export function eventfulHalfHour(): { readonly desk: Tools; readonly snapshotAt: number } {
-  const desk = site().at('1:00');
-  desk.sends('trigger', 'private-disk', { ...says('private disk is full'), senderAt: 2_000 });
-  desk.sends('trigger', 'private-fan', says(MARKUP));
-  desk.sends('trigger', 'private-load', says('private load is high', { severity: 'warning' }));
+export function eventfulHalfHour(): { readonly scenario: Tools; readonly snapshotAt: number } {
+  const scenario = site().at('1:00');
+  scenario.sends('trigger', 'private-disk', { ...says('private disk is full'), senderAt: 2_000 });
+  scenario.sends('trigger', 'private-fan', says(MARKUP));
+  scenario.sends('trigger', 'private-load', says('private load is high', { severity: 'warning' }));
   const item = {
     intake: 'grafana',
     ...says('private item', { alertname: 'private-rule', intake_id: 'private-group' }),
   };
-  desk.sends('trigger', 'private-a', item).sends('trigger', 'private-b', item);
-  desk.at('2:00').sends('acknowledge', 'private-disk', { user: 'private-user' });
+  scenario.sends('trigger', 'private-a', item).sends('trigger', 'private-b', item);
+  scenario.at('2:00').sends('acknowledge', 'private-disk', { user: 'private-user' });
   for (let i = 0; i < 30; i++)
-    desk.wait('1s').sends('trigger', 'private-disk', says('private disk is full'));
-  desk.sends('close', 'private-disk', { senderAt: 1_000 });
+    scenario.wait('1s').sends('trigger', 'private-disk', says('private disk is full'));
+  scenario.sends('close', 'private-disk', { senderAt: 1_000 });
   const refusal = 'message is missing';
-  desk.append({ kind: 'intake', intake: 'zabbix', format: 'opsgenie', events: [], refusal });
-  const snapshotAt = desk.at('3:00').log.length;
-  desk.at('4:00').sends('close', 'private-disk').at('4:30').sends('close', 'private-disk');
-  desk.at('5:00').closesByHand('private-fan');
-  desk.at('6:00').sends('trigger', 'private-load', says('private load is high'));
-  desk.at('7:00').sends('close', 'private-a', item).at('7:30').sends('close', 'private-a', item);
-  desk.at('8:00').reload(FILE.replace(/ {2}- \{name: grafana.*\n/, ''));
-  desk.at('20:00').sends('trigger', 'private-link', says('private link is down'));
-  return { desk: desk.at('30:00').sends('close', 'private-unknown'), snapshotAt };
+  scenario.append({ kind: 'intake', intake: 'zabbix', format: 'opsgenie', events: [], refusal });
+  const snapshotAt = scenario.at('3:00').log.length;
+  scenario.at('4:00').sends('close', 'private-disk').at('4:30').sends('close', 'private-disk');
+  scenario.at('5:00').closesByHand('private-fan');
+  scenario.at('6:00').sends('trigger', 'private-load', says('private load is high'));
+  scenario
+    .at('7:00')
+    .sends('close', 'private-a', item)
+    .at('7:30')
+    .sends('close', 'private-a', item);
+  scenario.at('8:00').reload(FILE.replace(/ {2}- \{name: grafana.*\n/, ''));
+  scenario.at('20:00').sends('trigger', 'private-link', says('private link is down'));
+  return { scenario: scenario.at('30:00').sends('close', 'private-unknown'), snapshotAt };
 }

@@ -16,18 +16,18 @@ import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { BASE, Tools, ZABBIX } from '../../projections/intakes/tools.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 import { eventfulHalfHour, FILE, KEY, MARKUP, says, site, WITH_KEY_FILE } from './intake-site.ts';
 
 let folder = '';
 
 async function recordHalfHour(): Promise<void> {
-  const { desk, snapshotAt } = eventfulHalfHour();
-  folder = await recorded(desk, [snapshotAt]);
+  const { scenario, snapshotAt } = eventfulHalfHour();
+  folder = await recorded(scenario, [snapshotAt]);
 }
 
 describe('the history', () => {
@@ -166,10 +166,10 @@ describe('the history', () => {
 });
 
 test('a report tells equal summaries apart by their hosts', async () => {
-  const desk = site();
+  const scenario = site();
   for (const host of ['db-1', 'db-2'])
-    desk.sends('trigger', `event-${host.at(-1)}`, { annotations: { summary: 'Down', host } });
-  const { text } = await ask(reportCommand, await recorded(desk.at('1:00')), '-o', 'md');
+    scenario.sends('trigger', `event-${host.at(-1)}`, { annotations: { summary: 'Down', host } });
+  const { text } = await ask(reportCommand, await recorded(scenario.at('1:00')), '-o', 'md');
   for (const host of ['db-1', 'db-2'])
     expect(text).toContain(`| Down (zabbix, critical, ${host}) |`);
 });
@@ -177,7 +177,7 @@ test('a report tells equal summaries apart by their hosts', async () => {
 test('verify proves a log with intakes, and --against names the alert that only one log has', async () => {
   const [a, b] = [site().sends('trigger', 'disk'), site().sends('trigger', 'disk')];
   a.at('1:00').sends('trigger', 'fan');
-  for (const desk of [a, b]) desk.at('10:00').sends('close', 'unknown');
+  for (const scenario of [a, b]) scenario.at('10:00').sends('close', 'unknown');
   const data = await recorded(a, [a.log.length - 1]);
   expect((await ask(verifyCommand, data)).code).toBe(0);
   const { text } = await ask(replayCommand, data, '--against', await recorded(b));
@@ -186,30 +186,30 @@ test('verify proves a log with intakes, and --against names the alert that only 
 });
 
 describe('the explanation of a running node', () => {
-  const explained = ({ now, state }: Desk, query: string) => {
+  const explained = ({ now, state }: Scenario, query: string) => {
     const parsed = parseMatchers(query, false);
     const selector = { matchers: parsed.ok ? parsed.value : [] };
     return runToCompletion(explain({ state, now, localTimeIn }, selector, '/data'));
   };
 
-  test.each<[string, (desk: Tools) => unknown]>([
+  test.each<[string, (scenario: Tools) => unknown]>([
     [
       'close_after (20m) ends it at 2026-01-05T00:21:00',
-      (desk) => desk.sends('trigger', 'a', says('', { severity: 'info' })),
+      (scenario) => scenario.sends('trigger', 'a', says('', { severity: 'info' })),
     ],
-    ['Its sender closed it', (desk) => desk.sends('close', 'a')],
-    ['ana closed it by hand', (desk) => desk.closesByHand('a')],
-    ['no trigger came for close_after', (desk) => desk.at('20:01')],
-    ['the intake was removed', (desk) => desk.reload(BASE)],
-    ['was renamed', (desk) => desk.reload(FILE.replace('name: zabbix', 'name: new'))],
+    ['Its sender closed it', (scenario) => scenario.sends('close', 'a')],
+    ['ana closed it by hand', (scenario) => scenario.closesByHand('a')],
+    ['no trigger came for close_after', (scenario) => scenario.at('20:01')],
+    ['the intake was removed', (scenario) => scenario.reload(BASE)],
+    ['was renamed', (scenario) => scenario.reload(FILE.replace('name: zabbix', 'name: new'))],
     [
       'has raised the severity',
-      (desk) => desk.sends('trigger', 'a', says('', { severity: 'critical' })),
+      (scenario) => scenario.sends('trigger', 'a', says('', { severity: 'critical' })),
     ],
   ])('says "%s"', (text, act) => {
-    const desk = site().sends('trigger', 'a', says('', { severity: 'error' }));
-    act(desk.at('1:00'));
-    const [alert] = explained(desk, 'intake=zabbix,severity=error').alerts;
+    const scenario = site().sends('trigger', 'a', says('', { severity: 'error' }));
+    act(scenario.at('1:00'));
+    const [alert] = explained(scenario, 'intake=zabbix,severity=error').alerts;
     expect(alert?.origin?.text).toContain(text);
   });
 
@@ -275,15 +275,15 @@ describe('a what-if', () => {
   );
 
   test('keeps a rename although it reads no key_file', async () => {
-    const desk = site(WITH_KEY_FILE).at('1:00').sends('trigger', 'a').at('2:00');
-    desk.reload(WITH_KEY_FILE.replace('name: zabbix', 'name: new')).at('15:00');
-    const same = await whatIf(await recorded(desk), '--set', 'route.repeat_interval=9h');
+    const scenario = site(WITH_KEY_FILE).at('1:00').sends('trigger', 'a').at('2:00');
+    scenario.reload(WITH_KEY_FILE.replace('name: zabbix', 'name: new')).at('15:00');
+    const same = await whatIf(await recorded(scenario), '--set', 'route.repeat_interval=9h');
     expect(same).toMatchObject({ code: 0, pages: [] });
   });
 
   test.each(['file', 'API'] as const)('edits or leaves out an intake of the %s', async (owner) => {
-    const desk = owner === 'file' ? site() : site(BASE).intakes(ZABBIX);
-    const data = await recorded(desk.at('1:00').sends('trigger', 'a').at('15:00'));
+    const scenario = owner === 'file' ? site() : site(BASE).intakes(ZABBIX);
+    const data = await recorded(scenario.at('1:00').sends('trigger', 'a').at('15:00'));
     const without = await whatIf(data, '--without', 'intake:zabbix');
     expect(without.pages.map(({ b }) => b)).toEqual([null, null, null, null]);
     const rerouted = await whatIf(data, '--set', 'intakes.zabbix.routes.0.receiver=mail');
@@ -326,11 +326,11 @@ describe('a redacted export', () => {
     'follows a rename and a hold %j',
     async (flags) => {
       const source = FILE.replace('{name: ops,', '{name: ops, ack_hold: 1h,');
-      const desk = site(source).sends('trigger', 'private-a').at('1:00');
-      desk.sends('acknowledge', 'private-a').at('2:00').sends('close', 'private-a');
-      desk.at('3:00').sends('trigger', 'private-a').sends('trigger', 'private-b').at('4:00');
-      desk.reload(source.replace('name: zabbix', 'name: other')).at('5:00');
-      const data = await recorded(desk.closesByHand('private-b').at('20:00'));
+      const scenario = site(source).sends('trigger', 'private-a').at('1:00');
+      scenario.sends('acknowledge', 'private-a').at('2:00').sends('close', 'private-a');
+      scenario.at('3:00').sends('trigger', 'private-a').sends('trigger', 'private-b').at('4:00');
+      scenario.reload(source.replace('name: zabbix', 'name: other')).at('5:00');
+      const data = await recorded(scenario.closesByHand('private-b').at('20:00'));
       for (const range of [[], ['--from', '2026-01-05T00:02:30Z']]) {
         const { text } = await redacted(data, ...flags, ...range);
         expect(text).toContain('replacedBy');
@@ -340,10 +340,10 @@ describe('a redacted export', () => {
   );
 
   test('follows a rename through the API', async () => {
-    const desk = new Tools('API', [`{name: zabbix, key: ${KEY}, routes: [{escalation: ops}]}`]);
-    desk.sends('trigger', 'private-a').at('1:00');
-    desk.intakes(`{name: private-name, key: ${KEY}, routes: [{escalation: ops}]}`);
-    const data = await recorded(desk.at('15:00'));
+    const scenario = new Tools('API', [`{name: zabbix, key: ${KEY}, routes: [{escalation: ops}]}`]);
+    scenario.sends('trigger', 'private-a').at('1:00');
+    scenario.intakes(`{name: private-name, key: ${KEY}, routes: [{escalation: ops}]}`);
+    const data = await recorded(scenario.at('15:00'));
     for (const range of [[], ['--from', '2026-01-05T00:00:30Z']]) {
       const { text } = await redacted(data, ...range);
       expect(text).toContain('replacedBy');

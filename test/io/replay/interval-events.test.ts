@@ -2,13 +2,13 @@
 
 import { expect, test } from 'vitest';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, interval, receiver, route } from '../../support/scenario-config.ts';
 import { ask, recorded } from './incident.ts';
 
 /** From 0:10 to 0:20 nobody is notified of what fires at 0:12. */
-function deploy(): Desk {
-  const desk = new Desk({
+function deploy(): Scenario {
+  const scenario = new Scenario({
     config: config({
       checks: [check({ name: 'HighCpu', series: 'servers.*.cpu' })],
       receivers: [receiver('team')],
@@ -24,8 +24,8 @@ function deploy(): Desk {
       }),
     }),
   });
-  desk.at('12:00').reading('servers.a.cpu', 99);
-  return desk.at('45:00');
+  scenario.at('12:00').reading('servers.a.cpu', 99);
+  return scenario.at('45:00');
 }
 
 test('each begins and ends at its minute', async () => {

@@ -19,7 +19,7 @@ import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
-import { ask, deskWith, FILE, recorded } from './incident.ts';
+import { ask, scenarioWith, FILE, recorded } from './incident.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const time = (clock: string): string => `2026-01-05T00:${clock}Z`;
@@ -29,34 +29,34 @@ const FILLERS = Object.fromEntries(Array.from({ length: 80 }, (_, i) => [`filler
 
 /** At 5:00 an alert fires, its pager is down, a breach is pending, a silence holds, and chat has been notified. */
 function history() {
-  const desk = deskWith(FILE).leads('node-1');
-  desk.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
-  desk.at('0:30').readings(FILLERS);
-  desk.at('2:00').silence('s-1', ['alertname="InstanceDown"'], { until: '20:00' });
-  desk.at('2:10').push({ alertname: 'InstanceDown', host: 'x' }, { until: '30:00' });
-  desk.at('2:20').readings({ 'servers.a.cpu': 95 });
-  desk.at('3:00');
-  const cutBefore = desk.log.length;
-  desk.at('3:30').push({ alertname: 'Disk' }, { until: '3:40' });
-  desk.at('4:55').readings({ 'servers.b.cpu': 95 });
-  desk.at('5:00').readings({ 'filler.1': 1 });
-  const snapshot = desk.log.length;
-  desk.at('5:02').readings({ 'filler.1': 2 });
-  desk.at('6:30').push({ alertname: 'InstanceDown', host: 'y' }, { until: '30:00' });
-  desk.at('7:00').answers('web-pager');
-  desk.at('9:00').readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 20 });
-  return { desk: desk.at('12:00'), snapshot, cutBefore };
+  const scenario = scenarioWith(FILE).leads('node-1');
+  scenario.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
+  scenario.at('0:30').readings(FILLERS);
+  scenario.at('2:00').silence('s-1', ['alertname="InstanceDown"'], { until: '20:00' });
+  scenario.at('2:10').push({ alertname: 'InstanceDown', host: 'x' }, { until: '30:00' });
+  scenario.at('2:20').readings({ 'servers.a.cpu': 95 });
+  scenario.at('3:00');
+  const cutBefore = scenario.log.length;
+  scenario.at('3:30').push({ alertname: 'Disk' }, { until: '3:40' });
+  scenario.at('4:55').readings({ 'servers.b.cpu': 95 });
+  scenario.at('5:00').readings({ 'filler.1': 1 });
+  const snapshot = scenario.log.length;
+  scenario.at('5:02').readings({ 'filler.1': 2 });
+  scenario.at('6:30').push({ alertname: 'InstanceDown', host: 'y' }, { until: '30:00' });
+  scenario.at('7:00').answers('web-pager');
+  scenario.at('9:00').readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 20 });
+  return { scenario: scenario.at('12:00'), snapshot, cutBefore };
 }
 
 const shared = mkdtempSync(path.join(tmpdir(), 'tocsin-late-start-'));
 afterAll(() => rmSync(shared, { recursive: true }));
 
 async function writeLogs() {
-  const { cutBefore, desk, snapshot } = history();
+  const { cutBefore, scenario, snapshot } = history();
   const beside = (name: string): string => path.join(shared, name);
   const [whole, cut, exported] = [beside('whole'), beside('cut'), beside('export')];
-  await rename(await recorded(desk), whole);
-  await rename(await recorded(desk, [snapshot], cutBefore), cut);
+  await rename(await recorded(scenario), whole);
+  await rename(await recorded(scenario, [snapshot], cutBefore), cut);
   await ask(exportCommand, whole, '--from', String(snapshot + 1), '--out', exported);
   return { whole, cut, exported };
 }
@@ -192,11 +192,11 @@ test.for([
 });
 
 test('--alert shows a recorded notification whose alerts are gone, and says that it may be of others', async () => {
-  const desk = deskWith(FILE).at('1:00');
-  desk.readings(FILLERS).at('2:00').readings({ 'servers.a.cpu': 95 });
-  const cutBefore = desk.log.length;
-  desk.at('3:00').readings({ 'servers.a.cpu': 20 }).at('2:00:00').readings(FILLERS);
-  const folder = await recorded(desk, [desk.log.length], cutBefore);
+  const scenario = scenarioWith(FILE).at('1:00');
+  scenario.readings(FILLERS).at('2:00').readings({ 'servers.a.cpu': 95 });
+  const cutBefore = scenario.log.length;
+  scenario.at('3:00').readings({ 'servers.a.cpu': 20 }).at('2:00:00').readings(FILLERS);
+  const folder = await recorded(scenario, [scenario.log.length], cutBefore);
   const shown = (alert: string): ReturnType<typeof ask> =>
     ask(replayCommand, folder, '--alert', alert, '--what', 'notify');
 

@@ -6,8 +6,8 @@ import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { roundedParts } from '../../../src/io/replay/story/latency-parts.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith } from './incident.ts';
 
 const FILE = `
 global: {resolve_timeout: 1d}
@@ -21,19 +21,21 @@ time_intervals: [{name: night, time_intervals: [{times: [{start_time: '00:00', e
 `;
 const fan = (host: string) => ({ alertname: 'Fan', host });
 const POWER = { alertname: 'Power' };
-const silenced = (until: string): Desk => deskWith(FILE).silence('5e1f', ['host=a'], { until });
+const silenced = (until: string): Scenario =>
+  scenarioWith(FILE).silence('5e1f', ['host=a'], { until });
 /** The group has its ticks at 0:30, 5:30, 10:30 and so on. */
-const joined = (desk: Desk): Desk => desk.push(fan('other')).at('1:00').push(fan('a'));
+const joined = (scenario: Scenario): Scenario =>
+  scenario.push(fan('other')).at('1:00').push(fan('a'));
 
-async function recorded(desk: Desk): Promise<string> {
+async function recorded(scenario: Scenario): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.at('20:00').log });
+  await record(folder, { batches: scenario.at('20:00').log });
   return folder;
 }
 
-test.each<readonly [string, () => Desk, string]>([
-  ['a new group', () => deskWith(FILE).push(fan('a')), '30s group wait'],
-  ['a group that has notified', () => joined(deskWith(FILE)), '4m30s group interval'],
+test.each<readonly [string, () => Scenario, string]>([
+  ['a new group', () => scenarioWith(FILE).push(fan('a')), '30s group wait'],
+  ['a group that has notified', () => joined(scenarioWith(FILE)), '4m30s group interval'],
   ['a silence', () => silenced('13:00').push(fan('a')), '13m muted + 2m30s group interval'],
   [
     'a silence that ends before the next tick',
@@ -42,22 +44,26 @@ test.each<readonly [string, () => Desk, string]>([
   ],
   [
     'a silence that begins later',
-    () => joined(deskWith(FILE)).at('2:00').silence('5e1f', ['host=a'], { until: '7:00' }),
+    () => joined(scenarioWith(FILE)).at('2:00').silence('5e1f', ['host=a'], { until: '7:00' }),
     '5m muted + 4m30s group interval',
   ],
   [
     'an inhibition',
-    () => deskWith(FILE).push(POWER).push(fan('a')).at('2:00').push(POWER, { until: '2:00' }),
+    () => scenarioWith(FILE).push(POWER).push(fan('a')).at('2:00').push(POWER, { until: '2:00' }),
     '2m muted + 3m30s group interval',
   ],
-  ['a time interval', () => deskWith(FILE).push(fan('night')), '7m muted + 3m30s group interval'],
+  [
+    'a time interval',
+    () => scenarioWith(FILE).push(fan('night')),
+    '7m muted + 3m30s group interval',
+  ],
   [
     'a new group without a leader',
-    () => deskWith(FILE).push(fan('a')).at('0:10').push(fan('b')).dies().at('0:50').leads('n2'),
+    () => scenarioWith(FILE).push(fan('a')).at('0:10').push(fan('b')).dies().at('0:50').leads('n2'),
     '10s group wait + 40s no leader',
   ],
-])('explain names the delay of %s', async (_, desk, parts) => {
-  const { text } = await ask(explainCommand, await recorded(desk()), 'host=~"a|night"');
+])('explain names the delay of %s', async (_, scenario, parts) => {
+  const { text } = await ask(explainCommand, await recorded(scenario()), 'host=~"a|night"');
   expect(/after it began = (.*)/.exec(text)?.[1]).toBe(parts);
 });
 
@@ -74,7 +80,7 @@ test('the report has the same parts, and `groupMs` in JSON includes the group in
 });
 
 test('`--full` keeps the milliseconds', async () => {
-  const folder = await recorded(deskWith(FILE).push(fan('a')));
+  const folder = await recorded(scenarioWith(FILE).push(fan('a')));
   const { text } = await ask(explainCommand, folder, 'host=a', '--full');
   expect(text).toContain('30.000 s after it began = 30.000 group wait');
 });

@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { ack } from '../../projections/on-call/desk.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith } from './incident.ts';
+import { ack } from '../../projections/on-call/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith } from './incident.ts';
 
 const hooks = (count: number): string =>
   `webhook_configs: [${Array.from({ length: count }, (_, i) => `{url: 'http://127.0.0.1:1/${i}'}`).join()}]`;
@@ -22,9 +22,10 @@ route: {receiver: team, group_wait: 10s, group_interval: 1m}
 receivers: [{name: team, ${hooks(1)}}]
 `;
 const MEMORY = { alertname: 'Memory' };
-const resolve = (desk: Desk, until: string): Desk => desk.at(until).push(MEMORY, { until });
+const resolve = (scenario: Scenario, until: string): Scenario =>
+  scenario.at(until).push(MEMORY, { until });
 
-async function story({ log }: Desk): Promise<readonly string[]> {
+async function story({ log }: Scenario): Promise<readonly string[]> {
   const folder = await temporaryFolder();
   await record(folder, { batches: log });
   return (await ask(explainCommand, folder, 'Memory')).text.trimEnd().split('\n').slice(1);
@@ -33,9 +34,9 @@ async function story({ log }: Desk): Promise<readonly string[]> {
 test.each([1, 6, 12])(
   'shows that an acknowledged alert resolved and fired again, with %i channels for each person',
   async (channels) => {
-    const desk = ack(deskWith(onCall(channels)).push(MEMORY).at('1:00'), MEMORY, 'ana');
-    resolve(desk, '7:10').at('7:13').push(MEMORY).at('20:00');
-    const lines = await story(desk);
+    const scenario = ack(scenarioWith(onCall(channels)).push(MEMORY).at('1:00'), MEMORY, 'ana');
+    resolve(scenario, '7:10').at('7:13').push(MEMORY).at('20:00');
+    const lines = await story(scenario);
     expect(lines.join('\n')).toMatch(
       /ana acknowledged[^]* it resolved[^]*the acknowledgement of ana ended with the alert[^]*00:07:13\.000 +#\d+ +it fired again[^]*eli was paged/,
     );
@@ -45,18 +46,20 @@ test.each([1, 6, 12])(
 
 test('does not count the pages of a second firing in a line of the first', async () => {
   const source = onCall(1).replaceAll("/0'}", "/0', send_resolved: false}");
-  const desk = resolve(deskWith(source).push(MEMORY), '2:00').at('3:00:00').push(MEMORY);
-  expect((await story(desk.at('3:01:00'))).join('\n')).toMatch(/it fired again[^]*ana was paged/);
+  const scenario = resolve(scenarioWith(source).push(MEMORY), '2:00').at('3:00:00').push(MEMORY);
+  expect((await story(scenario.at('3:01:00'))).join('\n')).toMatch(
+    /it fired again[^]*ana was paged/,
+  );
 });
 
 test.each([
   ['a receiver', TEAM],
   ['an escalation', onCall(1)],
 ])('keeps a night of flapping short, and ends with the last firing, for %s', async (_, source) => {
-  const desk = deskWith(source);
+  const scenario = scenarioWith(source);
   for (let minute = 0; minute < 120; minute += 10)
-    resolve(desk.at(`${minute}:00`).push(MEMORY), `${minute + 3}:00`);
-  const lines = await story(desk.at('120:00').push(MEMORY).at('122:00'));
+    resolve(scenario.at(`${minute}:00`).push(MEMORY), `${minute + 3}:00`);
+  const lines = await story(scenario.at('120:00').push(MEMORY).at('122:00'));
   expect(lines.length).toBeLessThanOrEqual(24);
   expect(lines.join('\n')).toMatch(
     /fired 11 times, for 3m at most[^]*02:00:00\.000 +#\d+ +it fired again/,

@@ -7,20 +7,20 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { BASE, configOf } from '../config/reading.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
 test.for([[], ['--from', '2026-01-05T00:30:00Z']])(
   'a replay shows a failing monitor, and a redacted export %j none of its names',
   async (range) => {
     const monitors = "[{name: private-db, poll_from: any, tcp: {address: 'private:1'}}]";
-    const desk = new Desk({ config: configOf(`${BASE}monitors: ${monitors}`) });
+    const scenario = new Scenario({ config: configOf(`${BASE}monitors: ${monitors}`) });
     for (const [i, node] of ['private-a', 'private-b'].entries()) {
       const results = [{ monitor: 'private-db', part: '', problem: `private problem ${i}` }];
-      desk.wait('20m').append({ kind: 'pollers', voters: [node], learners: [] });
-      desk.append({ kind: 'polls', node, results });
+      scenario.wait('20m').append({ kind: 'pollers', voters: [node], learners: [] });
+      scenario.append({ kind: 'polls', node, results });
     }
-    const folder = await recorded(desk);
+    const folder = await recorded(scenario);
     const { text } = await ask(replayCommand, folder);
     expect(text).toContain('monitors run on private-a');
     expect(text).toContain('fails on private-b: private problem 1');

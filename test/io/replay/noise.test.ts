@@ -4,14 +4,14 @@
 
 import { expect, test } from 'vitest';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
-import { deskWith, FILE, recorded } from './incident.ts';
+import { scenarioWith, FILE, recorded } from './incident.ts';
 
 /** Two hosts whose latency flaps, a disk that is full for a while, and a receiver that is down at first. */
 async function week(): Promise<string> {
-  const desk = new Desk({
+  const scenario = new Scenario({
     startsAt: '2026-01-05T05:30:00Z',
     config: config({
       checks: [
@@ -26,16 +26,16 @@ async function week(): Promise<string> {
       receivers: [receiver('chat'), receiver('web')],
     }),
   });
-  desk.answers('chat', 503, 503, 'unreadable');
-  desk.reading('servers.a.ms', 10).reading('servers.b.ms', 10);
+  scenario.answers('chat', 503, 503, 'unreadable');
+  scenario.reading('servers.a.ms', 10).reading('servers.b.ms', 10);
   for (let minute = 0; minute < 6; minute++) {
-    desk.at(`${minute}:10`).reading('servers.a.ms', 99);
-    desk.at(`${minute}:20`).reading('servers.a.ms', 10);
+    scenario.at(`${minute}:10`).reading('servers.a.ms', 99);
+    scenario.at(`${minute}:20`).reading('servers.a.ms', 10);
   }
-  desk.at('7:00').reading('servers.b.ms', 99).at('8:00').reading('servers.b.ms', 10);
-  desk.push({ alertname: 'Disk', host: 'db-1' }, { until: '40:00' });
+  scenario.at('7:00').reading('servers.b.ms', 99).at('8:00').reading('servers.b.ms', 10);
+  scenario.push({ alertname: 'Disk', host: 'db-1' }, { until: '40:00' });
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.at('1:10:00').log });
+  await record(folder, { batches: scenario.at('1:10:00').log });
   return folder;
 }
 
@@ -91,17 +91,17 @@ test('by any label, and in a range', async () => {
 });
 
 test('counts each message that failed, however often it was tried, though none is delivered between them', async () => {
-  const desk = deskWith(FILE);
-  desk.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
-  desk.answers('chat', ...Array.from({ length: 1_000 }, () => 400));
+  const scenario = scenarioWith(FILE);
+  scenario.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
+  scenario.answers('chat', ...Array.from({ length: 1_000 }, () => 400));
   for (const minute of [0, 10, 20]) {
-    desk.at(`${minute}:00`).reading('servers.a.cpu', 95);
-    desk.push({ alertname: 'Disk' }, { until: `${minute + 3}:00` });
-    desk.at(`${minute + 3}:00`).reading('servers.a.cpu', 20);
+    scenario.at(`${minute}:00`).reading('servers.a.cpu', 95);
+    scenario.push({ alertname: 'Disk' }, { until: `${minute + 3}:00` });
+    scenario.at(`${minute + 3}:00`).reading('servers.a.cpu', 20);
   }
-  desk.at('30:00').reading('servers.a.cpu', 95).at('33:00').reading('servers.b.cpu', 95);
+  scenario.at('30:00').reading('servers.a.cpu', 95).at('33:00').reading('servers.b.cpu', 95);
 
-  const { lines } = await noise(await recorded(desk.at('36:00')), '-o', 'jsonl');
+  const { lines } = await noise(await recorded(scenario.at('36:00')), '-o', 'jsonl');
 
   expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
     { by: { check: 'HighCpu' }, notified: 0, failed: 5 },

@@ -21,13 +21,13 @@ import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../src/io/replay/recording/state-at.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { override } from '../../support/schedules.ts';
-import { ask, deskWith } from './incident.ts';
+import { ask, scenarioWith } from './incident.ts';
 
 const hook = (more = ''): string => `{url: 'http://127.0.0.1:1/'${more}}`;
 const PLAIN = `
@@ -56,36 +56,40 @@ const PROMISING = FILE.replace(
 
 const keyOf = (alertname: string): string => fingerprint(labelsFrom([['alertname', alertname]]));
 
-function ack(desk: Desk, alertname: string, author: string): Desk {
+function ack(scenario: Scenario, alertname: string, author: string): Scenario {
   const about = { alerts: [keyOf(alertname)], author, comment: 'classified', durationMs: null };
-  return desk.append({ kind: 'ack', ...about, before: desk.log.length + 1 });
+  return scenario.append({ kind: 'ack', ...about, before: scenario.log.length + 1 });
 }
 
 /** Disk is acknowledged in step 1, and Load in step 2. */
-function night(source = FILE, reducers = REDUCERS_MAX): Desk {
-  const desk = deskWith(source, reducers).push({ alertname: 'Disk' });
-  desk.at('1:00').push({ alertname: 'Load' }).at('4:00');
-  if (reducers >= 8) ack(ack(desk, 'Disk', 'anabel').at('13:00'), 'Load', 'benedict');
-  return desk.at('20:00').push({ alertname: 'Disk' }, { from: '0:00', until: '20:00' }).at('30:00');
+function night(source = FILE, reducers = REDUCERS_MAX): Scenario {
+  const scenario = scenarioWith(source, reducers).push({ alertname: 'Disk' });
+  scenario.at('1:00').push({ alertname: 'Load' }).at('4:00');
+  if (reducers >= 8) ack(ack(scenario, 'Disk', 'anabel').at('13:00'), 'Load', 'benedict');
+  return scenario
+    .at('20:00')
+    .push({ alertname: 'Disk' }, { from: '0:00', until: '20:00' })
+    .at('30:00');
 }
 
 /** The receiver is down at first, a storm follows, and a reload leaves an end to be owed. */
-function storm(): Desk {
-  const desk = deskWith(PROMISING).answers('chatroom', ...Array<number>(14).fill(503));
-  desk
+function storm(): Scenario {
+  const scenario = scenarioWith(PROMISING).answers('chatroom', ...Array<number>(14).fill(503));
+  scenario
     .push({ alertname: 'Disk' })
     .at('2:00')
     .push({ alertname: 'Load' })
     .push({ alertname: 'Swap' });
-  ack(desk.at('3:00'), 'Disk', 'anabel').at('14:00');
-  const moved = deskWith(PROMISING.replace('receiver: chatroom', 'receiver: mailbox')).state.config;
-  if (moved !== null) desk.append({ kind: 'config', ...moved.command });
-  desk.at('16:00').append({ kind: 'unack', alerts: [keyOf('Disk')] });
-  return desk.push({ alertname: 'Load' }, { from: '2:00', until: '16:00' }).at('25:00');
+  ack(scenario.at('3:00'), 'Disk', 'anabel').at('14:00');
+  const moved = scenarioWith(PROMISING.replace('receiver: chatroom', 'receiver: mailbox')).state
+    .config;
+  if (moved !== null) scenario.append({ kind: 'config', ...moved.command });
+  scenario.at('16:00').append({ kind: 'unack', alerts: [keyOf('Disk')] });
+  return scenario.push({ alertname: 'Load' }, { from: '2:00', until: '16:00' }).at('25:00');
 }
 
 /** In one segment, because each further one costs a flush of the disk. */
-async function recorded({ log }: Desk, snapshotsAt: readonly number[] = []): Promise<string> {
+async function recorded({ log }: Scenario, snapshotsAt: readonly number[] = []): Promise<string> {
   const folder = await temporaryFolder();
   await record(folder, { batches: log, snapshotsAt, segmentBytesMax: 1_000_000 });
   return folder;
@@ -170,8 +174,8 @@ describe('the record', () => {
     expect(storiesSchema.parse(JSON.parse(text)).stories[0]?.whyNot?.text).toContain(why);
   });
 
-  const whyNot = async (desk: Desk, alertname: string, name: string): Promise<string> =>
-    (await ask(explainCommand, await recorded(desk), alertname, '--why-not', name)).text;
+  const whyNot = async (scenario: Scenario, alertname: string, name: string): Promise<string> =>
+    (await ask(explainCommand, await recorded(scenario), alertname, '--why-not', name)).text;
 
   test('says why a catch-all has the alert of a team, and how far each policy has got', async () => {
     const source = `${FILE.replace('escalation: operations, ', '').replace(
@@ -183,7 +187,7 @@ escalations:
   - {name: rest, matchers: ['alertname=~".+"'], escalation: operations, otherwise: true}
   - {name: payments, matchers: ['alertname=Disk'], escalation: payments}
 `;
-    const folder = await recorded(deskWith(source).push({ alertname: 'Disk' }).at('7:00'));
+    const folder = await recorded(scenarioWith(source).push({ alertname: 'Disk' }).at('7:00'));
     const { text } = await ask(explainCommand, folder, 'Disk', '--why-not', 'benedict');
     expect(text).toContain("it went to the catch-all's policy operations too, because its team");
     expect(text).toContain('step 2 has not come; the next step is at 2026-01-05T00:10');
@@ -191,18 +195,18 @@ escalations:
 
   test('blames an `after` only until it has passed', async () => {
     const source = FILE.replace('group_by: [alertname]', 'group_by: []');
-    const desk = deskWith(source).push({ alertname: 'Disk' }).at('1:00');
-    expect(await whyNot(desk, 'Disk', 'anabel/webhook[1]')).toContain(
+    const scenario = scenarioWith(source).push({ alertname: 'Disk' }).at('1:00');
+    expect(await whyNot(scenario, 'Disk', 'anabel/webhook[1]')).toContain(
       'its `after` has not passed; it is due at 2026-01-05T00:02',
     );
-    desk.at('2:30').push({ alertname: 'Load' });
-    expect(await whyNot(desk, 'Load', 'anabel/webhook[1]')).toContain('or the next tick');
+    scenario.at('2:30').push({ alertname: 'Load' });
+    expect(await whyNot(scenario, 'Load', 'anabel/webhook[1]')).toContain('or the next tick');
   });
 
   test('says who was on call, also when a later step names the same person', async () => {
     const source = FILE.replace('notify: [benedict]', 'notify: [anabel]');
-    const desk = deskWith(source).push({ alertname: 'Disk' }).at('12:00');
-    expect(await whyNot(desk, 'Disk', 'cyrus')).toContain('anabel was on call in frontline');
+    const scenario = scenarioWith(source).push({ alertname: 'Disk' }).at('12:00');
+    expect(await whyNot(scenario, 'Disk', 'cyrus')).toContain('anabel was on call in frontline');
   });
 
   test('says that nobody is on call', async () => {
@@ -256,13 +260,13 @@ describe('across a reload that renames and regroups', () => {
     .replace('receiver: chatroom, group_by: [alertname]', 'receiver: room, group_by: [team]');
   // Renames are recognised by destinations, so each integration needs its own.
   const withUrls = (text: string, count = 0) => text.replaceAll(':1/', () => `:1/${count++}`);
-  const desk = deskWith(withUrls(FILE)).push({ alertname: 'Disk' }).at('1:00');
-  const applied = deskWith(withUrls(changed)).state.config;
-  if (applied !== null) desk.append({ kind: 'config', ...applied.command });
-  ack(desk.at('4:00'), 'Disk', 'anna').at('5:00');
+  const scenario = scenarioWith(withUrls(FILE)).push({ alertname: 'Disk' }).at('1:00');
+  const applied = scenarioWith(withUrls(changed)).state.config;
+  if (applied !== null) scenario.append({ kind: 'config', ...applied.command });
+  ack(scenario.at('4:00'), 'Disk', 'anna').at('5:00');
 
   test('explain and the report show the move, and --why-not knows both names', async () => {
-    const folder = await recorded(desk);
+    const folder = await recorded(scenario);
     const whyNot = async (name: string, ...range: readonly string[]) =>
       (await ask(explainCommand, folder, 'Disk', '--why-not', name, ...range)).text;
     const told = await whyNot('cyrus');
@@ -281,18 +285,18 @@ describe('across a reload that renames and regroups', () => {
   });
 
   test('a what-if without the reload pages as often', async () => {
-    const index = String(desk.state.config?.index);
+    const index = String(scenario.state.config?.index);
     const flags = ['--without', `config:${index}`, '-o', 'json'];
-    const { talk, text } = await ask(replayCommand, await recorded(desk), ...flags);
+    const { talk, text } = await ask(replayCommand, await recorded(scenario), ...flags);
     const { people = [] } = whatIfSchema.parse(JSON.parse(text || JSON.stringify(talk)));
     expect(people.map(({ a, b, name }) => `${name} ${a} ${b}`)).toEqual(['anabel 1 2', 'anna 1 0']);
   });
 });
 
 test('a live explanation has the escalation and the acknowledgement', () => {
-  const desk = deskWith(FILE).push({ alertname: 'Disk' }).at('1:00');
+  const scenario = scenarioWith(FILE).push({ alertname: 'Disk' }).at('1:00');
   const explained = () => {
-    const view = { state: desk.state, now: desk.now, localTimeIn };
+    const view = { state: scenario.state, now: scenario.now, localTimeIn };
     const answer = runToCompletion(explain(view, { fingerprint: keyOf('Disk') }, ''));
     return explanationSchema.parse({ index: 1, term: 1, now: null, ...answer }).alerts[0];
   };
@@ -300,7 +304,7 @@ test('a live explanation has the escalation and the acknowledgement', () => {
     further: ['anabel/webhook[0]', 'anabel/webhook[1]'],
     escalation: { step: 1, reached: [{ schedule: 'frontline' }, { status: 'waiting' }] },
   });
-  ack(desk, 'Disk', 'anabel');
+  ack(scenario, 'Disk', 'anabel');
   expect(explained()).toMatchObject({
     ack: { author: 'anabel' },
     groups: [{ policy: 'operations' }],
@@ -308,10 +312,10 @@ test('a live explanation has the escalation and the acknowledgement', () => {
 });
 
 test('a live explanation has a paused escalation in place of a running one', () => {
-  const desk = deskWith(FILE).push({ alertname: 'Disk' }).at('1:00');
-  desk.push({ alertname: 'Disk' }, { from: '0:00', until: '1:00' });
+  const scenario = scenarioWith(FILE).push({ alertname: 'Disk' }).at('1:00');
+  scenario.push({ alertname: 'Disk' }, { from: '0:00', until: '1:00' });
   const group = () => {
-    const view = { state: desk.state, now: desk.now, localTimeIn };
+    const view = { state: scenario.state, now: scenario.now, localTimeIn };
     const answer = runToCompletion(explain(view, { fingerprint: keyOf('Disk') }, ''));
     return explanationSchema.parse({ index: 1, term: 1, now: null, ...answer }).alerts[0]
       ?.groups[0];
@@ -325,7 +329,7 @@ test('a live explanation has a paused escalation in place of a running one', () 
     since: '2026-01-05T00:01:00.000Z',
     until: '2026-01-05T00:31:00.000Z',
   });
-  desk.at('2:00').push({ alertname: 'Disk' });
+  scenario.at('2:00').push({ alertname: 'Disk' });
   expect(group()?.pausedEscalation).toBeUndefined();
   expect(group()?.escalation).toMatchObject({ step: 1, nextAt: '2026-01-05T00:11:00.000Z' });
 });
@@ -338,8 +342,8 @@ describe('a what-if', () => {
     return { ...document, paged: document.people?.map(({ a, b, name }) => `${name} ${a} ${b}`) };
   };
 
-  test.each([NIGHT, STORM])('without a change reproduces record %#', async (desk) => {
-    const own = await recorded(desk, [8, desk.log.length - 1]);
+  test.each([NIGHT, STORM])('without a change reproduces record %#', async (scenario) => {
+    const own = await recorded(scenario, [8, scenario.log.length - 1]);
     const { outcomes, pages, proof } = await whatIf(own, '--outcomes', 'recorded');
     expect(proof).toMatchObject({ firstDifference: null, nullRoots: { compared: 2, matched: 2 } });
     expect([pages, outcomes.modelled]).toEqual([[], 0]);
@@ -377,20 +381,20 @@ describe('a what-if', () => {
 
   test('applies the acknowledgement of a link to an alert that fires later in B', async () => {
     const source = `${FILE}checks: [{name: Disk, series: disk, above: 90}]`;
-    const desk = deskWith(source).reading('disk', 99);
-    const alerts = desk.firing().map((each) => each.fingerprint);
+    const scenario = scenarioWith(source).reading('disk', 99);
+    const alerts = scenario.firing().map((each) => each.fingerprint);
     const link = {
       alerts,
       author: 'anabel',
       comment: '',
       durationMs: null,
-      before: desk.log.length,
+      before: scenario.log.length,
     };
-    desk
+    scenario
       .at('4:00')
       .append({ kind: 'ack', ...link })
       .at('30:00');
-    const { paged } = await whatIf(await recorded(desk), '--set', 'checks.Disk.for=1m');
+    const { paged } = await whatIf(await recorded(scenario), '--set', 'checks.Disk.for=1m');
     expect(paged).toEqual(['anabel 2 2']);
   });
 
@@ -447,11 +451,11 @@ describe('a chain of rotations, and overrides with several people or nobody', ()
     'shift: 1d}]',
     'shift: 1d}, {people: [benedict, []], start: 2026-01-05T09:00, shift: 1d, together: true}]',
   ).replace('{name: cyrus,', '{name: cyrus, shift_notice: 1h,');
-  function overridden(): Desk {
-    const desk = deskWith(CHAINED).push({ alertname: 'Disk' }).at('3:00');
+  function overridden(): Scenario {
+    const scenario = scenarioWith(CHAINED).push({ alertname: 'Disk' }).at('3:00');
     const add = (id: string, people: readonly string[]) =>
-      desk.append({
-        ...override(id, people, desk.now, desk.now + 60_000),
+      scenario.append({
+        ...override(id, people, scenario.now, scenario.now + 60_000),
         schedule: 'frontline',
         author: 'anabel',
       });
@@ -502,13 +506,17 @@ describe('a chain of rotations, and overrides with several people or nobody', ()
 
 describe('a request for the next step, and a page by hand', () => {
   const PAGE = ['alertname', 'TocsinPage', 'id', 'a1', 'to', 'cyrus'];
-  function byHand(): Desk {
-    const desk = ack(deskWith(FILE).push({ alertname: 'Disk' }).at('1:00'), 'Disk', 'anabel');
-    const request = { alerts: [keyOf('Disk')], author: 'anabel', before: desk.log.length };
-    desk.at('3:00').append({ kind: 'escalate', ...request });
+  function byHand(): Scenario {
+    const scenario = ack(
+      scenarioWith(FILE).push({ alertname: 'Disk' }).at('1:00'),
+      'Disk',
+      'anabel',
+    );
+    const request = { alerts: [keyOf('Disk')], author: 'anabel', before: scenario.log.length };
+    scenario.at('3:00').append({ kind: 'escalate', ...request });
     const page = { labels: PAGE, to: 'cyrus', summary: 'classified', author: 'benedict' };
-    desk.at('4:00').append({ kind: 'page', ...page });
-    return desk
+    scenario.at('4:00').append({ kind: 'page', ...page });
+    return scenario
       .at('6:30')
       .append({ kind: 'closePage', fingerprint: fingerprint(PAGE) })
       .at('8:00');

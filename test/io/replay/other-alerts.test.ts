@@ -3,13 +3,14 @@
 import { expect, test } from 'vitest';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import { ask, scenarioWith, recorded } from './incident.ts';
 
 /** Three hosts are down, and a silence hides one of them. */
 function hostsWithout(silenced: string): Promise<string> {
-  const desk = deskWith().silence('s-1', [`host="${silenced}"`], { until: '10:00' });
-  for (const host of ['x', 'y', 'z']) desk.push({ alertname: 'Down', host }, { until: '10:00' });
-  return recorded(desk.at('3:00'));
+  const scenario = scenarioWith().silence('s-1', [`host="${silenced}"`], { until: '10:00' });
+  for (const host of ['x', 'y', 'z'])
+    scenario.push({ alertname: 'Down', host }, { until: '10:00' });
+  return recorded(scenario.at('3:00'));
 }
 
 test('a what-if shows the alerts of both sides', async () => {

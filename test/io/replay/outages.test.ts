@@ -7,20 +7,20 @@ import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { Outages, outageNotes } from '../../../src/io/replay/reader/outages.ts';
 import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
 import { inProcess } from '../../system/blackbox/in-process.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { deskWith, recorded } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { scenarioWith, recorded } from './incident.ts';
 import { ALL, writeJournal } from './journal/journals.ts';
 
 const at = (time: string): string => `2026-01-05T00:${time}.000Z`;
 const OUTAGE = `Tocsin saw nothing from ${at('05:00')} to ${at('06:35')} (1m35s)`;
 const IN_STORY = 'Tocsin saw nothing from 00:05:00 to 00:06:35 (1m35s)';
 
-function audit(desk: Desk, action: AdminAction, subject: string, detail: string): void {
-  desk.append({ kind: 'admin', action, subject, detail, actor: actorOf('user', 'ana') });
+function audit(scenario: Scenario, action: AdminAction, subject: string, detail: string): void {
+  scenario.append({ kind: 'admin', action, subject, detail, actor: actorOf('user', 'ana') });
 }
 
 /** Server `brief` recovers before the outage. `during` is pending in it, `after` is seen just after it, and `late` much later. */
-const DESK = deskWith();
+const DESK = scenarioWith();
 DESK.at('1:00').reading('servers.brief.cpu', 95).at('1:05').reading('servers.brief.cpu', 20);
 for (const time of ['2:00', '2:01', '2:02']) audit(DESK.at(time), 'addMember', 'id4', 'n4 at h:1');
 audit(DESK.at('3:00'), 'removeMember', 'id3', 'n3');

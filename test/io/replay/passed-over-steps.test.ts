@@ -7,16 +7,16 @@ import { replaySchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith } from './incident.ts';
 
 const hook = (more = ''): string => `webhook_configs: [{url: 'http://127.0.0.1:1/'${more}}]`;
 const turns = (people: string): string =>
   `rotations: [{people: ${people}, start: 2026-01-01T00:00, shift: 52w}]`;
 
-/** Returns a desk on which the alert Disk has fired. Each item of `steps` lists the names that a step notifies. */
-function firing(steps: readonly string[], urgency = 'high'): Desk {
-  return deskWith(`
+/** Returns a scenario in which the alert Disk has fired. Each item of `steps` lists the names that a step notifies. */
+function firing(steps: readonly string[], urgency = 'high'): Scenario {
+  return scenarioWith(`
 global: {resolve_timeout: 1d}
 route: {receiver: chatroom, escalation: ops, group_wait: 0s}
 receivers: [{name: chatroom, ${hook()}}]
@@ -33,15 +33,15 @@ escalations:
 `).push({ alertname: 'Disk' });
 }
 
-async function recorded({ log }: Desk): Promise<string> {
+async function recorded({ log }: Scenario): Promise<string> {
   const folder = await temporaryFolder();
   await record(folder, { batches: log, snapshotsAt: [], segmentBytesMax: 1_000_000 });
   return folder;
 }
 
 /** Returns what `tocsin explain` says about each step that the escalation took. */
-async function stepsOf(desk: Desk): Promise<readonly string[]> {
-  const { text } = await ask(explainCommand, await recorded(desk), 'Disk', '--full');
+async function stepsOf(scenario: Scenario): Promise<readonly string[]> {
+  const { text } = await ask(explainCommand, await recorded(scenario), 'Disk', '--full');
   return text.match(/(?<=it )(?:went|escalated) to .*(?= of the policy ops)/g) ?? [];
 }
 
@@ -70,10 +70,10 @@ test('only the steps since the last step that was taken count as passed over', a
 });
 
 test('a request for the next step passes over an empty last step', async () => {
-  const desk = firing(['zoe', 'data']).at('1:00');
+  const scenario = firing(['zoe', 'data']).at('1:00');
   const alerts = [fingerprint(labelsFrom([['alertname', 'Disk']]))];
-  desk.append({ kind: 'escalate', alerts, author: 'zoe', before: desk.log.length + 1 });
-  expect(await stepsOf(desk.at('2:00'))).toEqual([
+  scenario.append({ kind: 'escalate', alerts, author: 'zoe', before: scenario.log.length + 1 });
+  expect(await stepsOf(scenario.at('2:00'))).toEqual([
     'went to zoe · step 1',
     'escalated to zoe; step 2 was passed over because nobody was on call in data · step 1 of round 2',
   ]);

@@ -13,7 +13,7 @@ import { limitedTo, openRecording } from '../../../src/io/replay/recording/recor
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import {
   check,
@@ -26,7 +26,7 @@ import {
   route,
 } from '../../support/scenario-config.ts';
 import { define, ownRoute, put } from '../../support/scenario-definitions.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
 import { recorded } from './incident.ts';
@@ -35,8 +35,8 @@ const iso = (at: number): string => new Date(at).toISOString();
 const PLAIN = { others: [], warnings: [] };
 const HIGH = put(check({ above: 90 }));
 
-function deskWith(model: Partial<Config> = {}): Desk {
-  return new Desk({ config: config(model) });
+function scenarioWith(model: Partial<Config> = {}): Scenario {
+  return new Scenario({ config: config(model) });
 }
 
 interface Asking {
@@ -48,38 +48,48 @@ interface Asking {
   readonly elapsedMs?: () => number;
 }
 
-async function written(desk: Desk, snapshotsAt: readonly number[] = []): Promise<string> {
+async function written(scenario: Scenario, snapshotsAt: readonly number[] = []): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log, snapshotsAt });
+  await record(folder, { batches: scenario.log, snapshotsAt });
   return folder;
 }
 
 async function resultOf(
-  desk: Desk,
+  scenario: Scenario,
   { definition, name }: DefinitionChange,
   { elapsedMs = () => 0, folder, from = '-1d', plot, previewer = new Previewer(), to }: Asking = {},
 ): Promise<PreviewResult> {
-  const opened = await openRecording(folder ?? (await written(desk)));
+  const opened = await openRecording(folder ?? (await written(scenario)));
   if (!opened.ok || definition === null) throw new Error('nothing to preview');
   onTestFinished(() => opened.recording.close());
   const query = runToCompletion(
-    previewQueryOf(desk.state, { ...PLAIN, name, definition, from, plot, to }),
+    previewQueryOf(scenario.state, { ...PLAIN, name, definition, from, plot, to }),
   );
-  const { now } = desk;
-  const moment = { appliedIndex: desk.log.length, now, offsetMs: 0, listenedAt: now, elapsedMs };
-  const recording = limitedTo(opened.recording, desk.log.length);
+  const { now } = scenario;
+  const moment = {
+    appliedIndex: scenario.log.length,
+    now,
+    offsetMs: 0,
+    listenedAt: now,
+    elapsedMs,
+  };
+  const recording = limitedTo(opened.recording, scenario.log.length);
   return previewer.preview(recording, query as PreviewQuery, moment);
 }
 
-async function previewOf(desk: Desk, change: DefinitionChange, asking?: Asking): Promise<Preview> {
-  const result = await resultOf(desk, change, asking);
+async function previewOf(
+  scenario: Scenario,
+  change: DefinitionChange,
+  asking?: Asking,
+): Promise<Preview> {
+  const result = await resultOf(scenario, change, asking);
   if (!result.ok) throw new Error(result.message);
   return result.preview;
 }
 
-function linesOf(desk: Desk, { alerts }: Preview): readonly string[] {
+function linesOf(scenario: Scenario, { alerts }: Preview): readonly string[] {
   const clock = (time: string | null): string =>
-    time === null ? '' : desk.clock(Date.parse(time));
+    time === null ? '' : scenario.clock(Date.parse(time));
   return alerts.map(
     ({ endsAt, labels, startsAt }) => `${labels['series']} ${clock(startsAt)}-${clock(endsAt)}`,
   );
@@ -88,11 +98,11 @@ function linesOf(desk: Desk, { alerts }: Preview): readonly string[] {
 type Outcome = Pick<Preview, 'alerts' | 'notifications'>;
 
 /** What the real fold and its leader did for the check of this name. */
-function happened(desk: Desk, name: string): Outcome {
+function happened(scenario: Scenario, name: string): Outcome {
   const projection = new Projection(INITIAL_STATE);
   const outcome: Outcome = { alerts: [], notifications: {} };
   const open = new Map<string, Preview['alerts'][number]>();
-  for (const [i, bytes] of desk.log.entries()) {
+  for (const [i, bytes] of scenario.log.entries()) {
     const batch = decodeBatch(bytes);
     for (const fact of projection.apply(i + 1, batch)) {
       if (fact.kind === 'firing' && fact.check === name) {
@@ -106,7 +116,7 @@ function happened(desk: Desk, name: string): Outcome {
       if (ended !== undefined) ended.endsAt = iso(batch.at);
     }
   }
-  for (const { alerts, integration } of desk.notifications) {
+  for (const { alerts, integration } of scenario.notifications) {
     if (!alerts.some(({ labels }) => labelValue(labels, 'alertname') === name)) continue;
     const [to = ''] = integration.split('/');
     outcome.notifications[to] = (outcome.notifications[to] ?? 0) + 1;
@@ -158,12 +168,15 @@ const CHECKS = {
 };
 
 it('a preview leaves excluded series out', async () => {
-  const desk = deskWith()
+  const scenario = scenarioWith()
     .at('0:10')
     .readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 95 })
     .at('1:00');
   for (const each of [check(), expressionCheck({ value: 'series + 1', above: 90 })]) {
-    const { alerts, series } = await previewOf(desk, put({ ...each, exclude: ['servers.a.*'] }));
+    const { alerts, series } = await previewOf(
+      scenario,
+      put({ ...each, exclude: ['servers.a.*'] }),
+    );
     expect([series, alerts.map(({ labels }) => labels['series'])]).toEqual([1, ['servers.b.cpu']]);
   }
 });
@@ -176,37 +189,37 @@ describe('the preview of a check that ran', () => {
       fc.boolean(),
       fc.nat(6),
       async (all, inhibits, cut) => {
-        const desk = deskWith({
+        const scenario = scenarioWith({
           checks: [check({ name: 'HighLoad', series: 'servers.*.load', above: 90 })],
           receivers: [receiver('team'), receiver('web', true, false)],
           inhibitRules: inhibits ? [inhibit('alertname=HighLoad', 'alertname=HighCpu')] : [],
           timeIntervals: [interval('early', { times: [[0, 20]] })],
         });
-        desk.readings({ 'other.x': 99, 'servers.a.cpu': 10 });
+        scenario.readings({ 'other.x': 99, 'servers.a.cpu': 10 });
         let from = '';
         const snapshotsAt: number[] = [];
         for (const [i, [waitMs, each]] of all.entries()) {
-          if (i === 3) snapshotsAt.push(desk.log.length);
-          desk.until(desk.now + waitMs);
+          if (i === 3) snapshotsAt.push(scenario.log.length);
+          scenario.until(scenario.now + waitMs);
           if (i === cut) {
-            from = iso(desk.now);
-            desk.append(define(change)).wait('1s');
+            from = iso(scenario.now);
+            scenario.append(define(change)).wait('1s');
           }
-          if ('value' in each) desk.reading(`servers.${each.host}.${each.metric}`, each.value);
-          else if ('forget' in each) desk.forgets(`servers.${each.forget}.${each.metric}`);
+          if ('value' in each) scenario.reading(`servers.${each.host}.${each.metric}`, each.value);
+          else if ('forget' in each) scenario.forgets(`servers.${each.forget}.${each.metric}`);
           else if ('gapMs' in each)
-            desk
+            scenario
               .dies()
-              .until(desk.now + each.gapMs)
+              .until(scenario.now + each.gapMs)
               .leads('node-2');
           else {
-            const until = desk.clock(Math.ceil(desk.now / 1_000) * 1_000 + 600_000);
-            desk.silence(`s-${i}`, [`series=servers.${each.silence}.cpu`], { until });
+            const until = scenario.clock(Math.ceil(scenario.now / 1_000) * 1_000 + 600_000);
+            scenario.silence(`s-${i}`, [`series=servers.${each.silence}.cpu`], { until });
           }
         }
-        const folder = await written(desk.wait('10m'), snapshotsAt);
-        const preview = await previewOf(desk, change, { folder, from });
-        expect(sorted(preview)).toEqual(sorted(happened(desk, change.name)));
+        const folder = await written(scenario.wait('10m'), snapshotsAt);
+        const preview = await previewOf(scenario, change, { folder, from });
+        expect(sorted(preview)).toEqual(sorted(happened(scenario, change.name)));
         expect(preview.warnings).toEqual([]);
         notified += Object.keys(preview.notifications).length;
       },
@@ -218,67 +231,76 @@ describe('the preview of a check that ran', () => {
 
 describe('a preview', () => {
   it('uses a receiver of today for readings from before the first configuration', async () => {
-    const desk = new Desk({ config: null });
-    desk.at('1:00').readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 5, 'servers.b.load': 95 });
-    desk.at('9:00').reading('servers.a.cpu', 5).at('30:00');
-    desk.config(config({ receivers: [receiver('team'), receiver('new')] }));
-    const preview = await previewOf(desk, put(check({ above: 90 }), ownRoute({ receiver: 'new' })));
-    expect(linesOf(desk, preview)).toEqual(['servers.a.cpu 1:00-9:00']);
+    const scenario = new Scenario({ config: null });
+    scenario.at('1:00').readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 5, 'servers.b.load': 95 });
+    scenario.at('9:00').reading('servers.a.cpu', 5).at('30:00');
+    scenario.config(config({ receivers: [receiver('team'), receiver('new')] }));
+    const preview = await previewOf(
+      scenario,
+      put(check({ above: 90 }), ownRoute({ receiver: 'new' })),
+    );
+    expect(linesOf(scenario, preview)).toEqual(['servers.a.cpu 1:00-9:00']);
     expect(preview).toMatchObject({ series: 2, notifications: { new: 2 }, truncated: false });
     expect(preview.warnings).toEqual(['this node has no readings before 2026-01-05T00:00:00.000Z']);
   });
 
   it('replaces a check of the file, with its state and its routes', async () => {
     const own = { ...route({ to: 'old', when: ['alertname=HighCpu'] }), isOfDefinition: true };
-    const desk = deskWith({
+    const scenario = scenarioWith({
       checks: [check({ above: 50 })],
       route: { ...route(), routes: [own] },
       receivers: [receiver('team'), receiver('old')],
     });
-    desk.at('1:00').reading('servers.a.cpu', 95).at('5:00').reading('servers.a.cpu', 96).at('9:00');
-    const preview = await previewOf(desk, HIGH, { from: '-5m' });
+    scenario
+      .at('1:00')
+      .reading('servers.a.cpu', 95)
+      .at('5:00')
+      .reading('servers.a.cpu', 96)
+      .at('9:00');
+    const preview = await previewOf(scenario, HIGH, { from: '-5m' });
     expect(preview.alerts).toMatchObject([{ value: 96, endsAt: null }]);
     expect(preview.notifications).toEqual({ team: 1 });
   });
 
   it('misses a series that was silent before the range, but not in a gap', async () => {
-    const desk = deskWith().reading('servers.a.cpu', 1);
-    const snapshot = desk.log.length;
-    desk.at('1:00').reading('servers.b.cpu', 1).at('20:00').dies().at('40:00').leads('node-2');
-    const folder = await written(desk.at('41:00'), [snapshot]);
+    const scenario = scenarioWith().reading('servers.a.cpu', 1);
+    const snapshot = scenario.log.length;
+    scenario.at('1:00').reading('servers.b.cpu', 1).at('20:00').dies().at('40:00').leads('node-2');
+    const folder = await written(scenario.at('41:00'), [snapshot]);
     const missing = put(check({ missing: '5m' }));
-    const before = await previewOf(desk, missing, { folder, from: '00:10', to: '00:19' });
-    expect(linesOf(desk, before)).toEqual(['servers.a.cpu 15:30-', 'servers.b.cpu 15:30-']);
-    const into = await previewOf(desk, missing, { folder, from: '00:18', to: '00:35' });
+    const before = await previewOf(scenario, missing, { folder, from: '00:10', to: '00:19' });
+    expect(linesOf(scenario, before)).toEqual(['servers.a.cpu 15:30-', 'servers.b.cpu 15:30-']);
+    const into = await previewOf(scenario, missing, { folder, from: '00:18', to: '00:35' });
     expect(into).toMatchObject({ series: 2, alerts: [] });
   });
 
   it('begins at the first snapshot of a log whose beginning is gone', async () => {
-    const desk = deskWith();
-    for (let i = 0; i < 40; i++) desk.wait('1m').reading('servers.a.cpu', i % 30 === 5 ? 95 : 5);
-    const preview = await previewOf(desk, HIGH, { folder: await recorded(desk, [25], 25) });
-    expect(linesOf(desk, preview)).toEqual(['servers.a.cpu 36:00-37:00']);
+    const scenario = scenarioWith();
+    for (let i = 0; i < 40; i++)
+      scenario.wait('1m').reading('servers.a.cpu', i % 30 === 5 ? 95 : 5);
+    const preview = await previewOf(scenario, HIGH, { folder: await recorded(scenario, [25], 25) });
+    expect(linesOf(scenario, preview)).toEqual(['servers.a.cpu 36:00-37:00']);
     expect(preview.warnings).toEqual([`this node has no readings before ${preview.from}`]);
   });
 
   it('gives no reading of a forgotten series to the one that has its id', async () => {
-    const desk = deskWith().reading('other.x', 1).at('1:00').reading('other.x', 99);
-    desk.forgets('other.x').at('2:00').reading('servers.a.cpu', 1);
-    desk.at('3:00').reading('servers.a.cpu', 95);
-    expect(linesOf(desk, await previewOf(desk, HIGH))).toEqual(['servers.a.cpu 3:00-']);
+    const scenario = scenarioWith().reading('other.x', 1).at('1:00').reading('other.x', 99);
+    scenario.forgets('other.x').at('2:00').reading('servers.a.cpu', 1);
+    scenario.at('3:00').reading('servers.a.cpu', 95);
+    expect(linesOf(scenario, await previewOf(scenario, HIGH))).toEqual(['servers.a.cpu 3:00-']);
   });
 
   it('reads only the new entries when it is repeated with another threshold', async () => {
-    const desk = deskWith();
-    for (let i = 0; i < 700; i++) desk.wait('1s').reading('servers.a.cpu', 80);
+    const scenario = scenarioWith();
+    for (let i = 0; i < 700; i++) scenario.wait('1s').reading('servers.a.cpu', 80);
     const previewer = new Previewer();
-    expect((await previewOf(desk, HIGH, { previewer })).alerts).toEqual([]);
-    desk.at('20:00').reading('servers.b.cpu', 85);
+    expect((await previewOf(scenario, HIGH, { previewer })).alerts).toEqual([]);
+    scenario.at('20:00').reading('servers.b.cpu', 85);
     // Reading the log again would be cut off.
     const elapsedMs = (): number => PREVIEW_LIMITS.readMs + 1;
-    const again = await previewOf(desk, put(check({ above: 70 })), { previewer, elapsedMs });
-    expect(linesOf(desk, again)).toEqual(['servers.a.cpu 0:01-', 'servers.b.cpu 20:00-']);
-    const cut = await previewOf(desk, HIGH, { elapsedMs });
+    const again = await previewOf(scenario, put(check({ above: 70 })), { previewer, elapsedMs });
+    expect(linesOf(scenario, again)).toEqual(['servers.a.cpu 0:01-', 'servers.b.cpu 20:00-']);
+    const cut = await previewOf(scenario, HIGH, { elapsedMs });
     expect(cut).toMatchObject({ truncated: true, to: '2026-01-05T00:01:02.000Z' });
     expect(cut.warnings.join()).toContain('limit of 10 s for reading the log');
   });
@@ -289,10 +311,10 @@ describe('a preview', () => {
   ] as const)(
     'keeps the newest part of its range if time runs out while %s',
     async (_, phase, lateCall) => {
-      const desk = deskWith();
+      const scenario = scenarioWith();
       for (let i = 0; i < 1_000; i++)
-        desk.wait('1s').reading('servers.a.cpu', i % 980 === 9 ? 95 : 5);
-      const folder = await written(desk, phase === 'read' ? [300, 600, 900] : []);
+        scenario.wait('1s').reading('servers.a.cpu', i % 980 === 9 ? 95 : 5);
+      const folder = await written(scenario, phase === 'read' ? [300, 600, 900] : []);
       const lateMs = 1 + (phase === 'read' ? PREVIEW_LIMITS.readMs : PREVIEW_LIMITS.totalMs);
       let calls = 0;
       const asking = {
@@ -301,46 +323,47 @@ describe('a preview', () => {
         elapsedMs: () => (++calls < lateCall ? 0 : lateMs),
       };
 
-      const preview = await previewOf(desk, HIGH, asking);
+      const preview = await previewOf(scenario, HIGH, asking);
 
-      expect(preview).toMatchObject({ truncated: true, to: iso(desk.now) });
-      expect(linesOf(desk, preview)).toEqual(['servers.a.cpu 16:30-16:31']);
+      expect(preview).toMatchObject({ truncated: true, to: iso(scenario.now) });
+      expect(linesOf(scenario, preview)).toEqual(['servers.a.cpu 16:30-16:31']);
       expect(preview.warnings).toEqual([expect.stringContaining(`begins at ${preview.from}`)]);
-      expect(await previewOf(desk, HIGH, { ...asking, elapsedMs: () => 0 })).toEqual(preview);
+      expect(await previewOf(scenario, HIGH, { ...asking, elapsedMs: () => 0 })).toEqual(preview);
     },
   );
 
   it('stops when it is cancelled, and the next one is right', async () => {
-    const desk = deskWith();
-    for (let i = 0; i < 200; i++) desk.wait('1m').reading('servers.a.cpu', i % 2 === 0 ? 95 : 5);
-    const [folder, previewer] = [await written(desk), new Previewer()];
+    const scenario = scenarioWith();
+    for (let i = 0; i < 200; i++)
+      scenario.wait('1m').reading('servers.a.cpu', i % 2 === 0 ? 95 : 5);
+    const [folder, previewer] = [await written(scenario), new Previewer()];
     for (const allowed of [1, 50]) {
       let calls = 0;
       const elapsedMs = (): number => {
         if (++calls > allowed) throw new Error('cancelled');
         return 0;
       };
-      const stopped = resultOf(desk, HIGH, { folder, previewer, elapsedMs });
+      const stopped = resultOf(scenario, HIGH, { folder, previewer, elapsedMs });
       await expect(stopped).rejects.toThrow('cancelled');
       expect(calls).toBe(allowed + 1);
     }
-    expect((await previewOf(desk, HIGH, { folder, previewer })).alerts).toHaveLength(100);
+    expect((await previewOf(scenario, HIGH, { folder, previewer })).alerts).toHaveLength(100);
   });
 
   it('judges many readings of named inputs in steps, and says so', async () => {
-    const desk = deskWith();
+    const scenario = scenarioWith();
     const names = Array.from({ length: 1_000 }, (_, i) => `servers.${i}.cpu`);
-    desk.readings(Object.fromEntries(names.map((name) => [name, 5])));
+    scenario.readings(Object.fromEntries(names.map((name) => [name, 5])));
     const ids = Int32Array.from(names.keys());
     for (let second = 1; second <= 600; second++) {
       const values = Float64Array.from(ids, (id) =>
         id === 7 && second >= 100 && second < 400 ? 95 : 5,
       );
       const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values } as const];
-      desk.log.push(encodeBatch({ at: desk.now + second * 1_000, commands }));
+      scenario.log.push(encodeBatch({ at: scenario.now + second * 1_000, commands }));
     }
     const any = expressionCheck({ series: { cpu: 'servers.*.cpu' }, value: 'max(cpu)', above: 90 });
-    const preview = await previewOf(desk.at('10:01'), put(any), { from: '00:00' });
+    const preview = await previewOf(scenario.at('10:01'), put(any), { from: '00:00' });
     expect(preview.warnings).toEqual([expect.stringContaining('in steps of 4 s')]);
     expect(preview.alerts).toMatchObject([
       { startsAt: '2026-01-05T00:01:43.000Z', endsAt: '2026-01-05T00:06:43.000Z' },
@@ -349,14 +372,14 @@ describe('a preview', () => {
   });
 
   it('ends early at the limit of alerts, and refuses too many series', async () => {
-    const desk = new Desk({ config: config({ route: route({ by: [] }) }) });
+    const scenario = new Scenario({ config: config({ route: route({ by: [] }) }) });
     const all = (count: number, reading: number): Record<string, number> =>
       Object.fromEntries(Array.from({ length: count }, (_, i) => [`servers.${i}.cpu`, reading]));
-    for (let i = 0; i < 22; i++) desk.wait('1s').readings(all(1_000, i % 2 === 0 ? 95 : 5));
-    const preview = await previewOf(desk, HIGH);
+    for (let i = 0; i < 22; i++) scenario.wait('1s').readings(all(1_000, i % 2 === 0 ? 95 : 5));
+    const preview = await previewOf(scenario, HIGH);
     expect(preview.alerts).toHaveLength(PREVIEW_LIMITS.alerts);
     expect(preview).toMatchObject({ truncated: true, to: '2026-01-05T00:00:21.000Z' });
-    desk.readings(all(PREVIEW_LIMITS.series + 1, 5));
+    scenario.readings(all(PREVIEW_LIMITS.series + 1, 5));
     const asked = {
       ...PLAIN,
       name: '',
@@ -364,7 +387,7 @@ describe('a preview', () => {
       from: '-1h',
       to: undefined,
     };
-    expect(runToCompletion(previewQueryOf(desk.state, asked))).toContain('over 10000 series');
+    expect(runToCompletion(previewQueryOf(scenario.state, asked))).toContain('over 10000 series');
   });
 
   it.each([
@@ -372,85 +395,85 @@ describe('a preview', () => {
     [{ from: '-1m', to: '-2m' }, 'from is after to'],
     [{ from: '2030-01-01T00:00:00Z' }, 'from is in the future'],
   ])('refuses the range %j', async (range, message) => {
-    const result = await resultOf(deskWith().at('5:00'), HIGH, range);
+    const result = await resultOf(scenarioWith().at('5:00'), HIGH, range);
     expect(result).toMatchObject({ status: 400, message: expect.stringContaining(message) });
   });
 
   it('counts the pages of an escalation for each person', async () => {
     const paging = put(check({ above: 90 }), ownRoute({ escalation: 'web' }));
     const policy = ['primary', 'ben'].map((name) => ({ notify: [name], waitMs: 300_000 }));
-    const desk = deskWith({
+    const scenario = scenarioWith({
       receivers: PEOPLE,
       schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation()] }],
       escalations: [{ name: 'web', steps: policy }],
     }).append(define(paging));
-    desk.append(override('o-1', 'cy', desk.now, desk.now + 3_600_000));
-    desk
+    scenario.append(override('o-1', 'cy', scenario.now, scenario.now + 3_600_000));
+    scenario
       .at('1:00')
       .reading('servers.a.cpu', 95)
       .at('20:00')
       .reading('servers.a.cpu', 5)
       .at('40:00');
-    const preview = await previewOf(desk, paging);
+    const preview = await previewOf(scenario, paging);
     expect(Object.keys(preview.notifications)).toEqual(expect.arrayContaining(['cy', 'ben']));
-    expect(sorted(preview)).toEqual(sorted(happened(desk, 'HighCpu')));
+    expect(sorted(preview)).toEqual(sorted(happened(scenario, 'HighCpu')));
   });
 
   it('refuses a route to an unknown receiver', async () => {
     const change = put(check({ above: 90 }), ownRoute({ receiver: 'nobody' }));
-    const result = await resultOf(deskWith(), change);
+    const result = await resultOf(scenarioWith(), change);
     expect(result).toMatchObject({ status: 400, message: expect.stringContaining('"nobody"') });
   });
 });
 
 it('a preview orders pushed and polled points by their recorded times', async () => {
-  const desk = deskWith().at('1:00').reading('servers.a.cpu', 95, '1:00');
-  desk.at('1:10').reading('servers.a.cpu', 5, '0:50');
-  desk.at('1:20').reading('servers.a.cpu', 5, '1:20').at('5:00');
+  const scenario = scenarioWith().at('1:00').reading('servers.a.cpu', 95, '1:00');
+  scenario.at('1:10').reading('servers.a.cpu', 5, '0:50');
+  scenario.at('1:20').reading('servers.a.cpu', 5, '1:20').at('5:00');
   const polled = [
     ['servers.a.cpu', 95, '4:50'],
     ['servers.a.cpu', 5, '5:00'],
   ] as const;
-  desk.points(polled, { replaces: true }).at('6:00');
-  expect(linesOf(desk, await previewOf(desk, HIGH))).toEqual(['servers.a.cpu 1:00-1:20']);
+  scenario.points(polled, { replaces: true }).at('6:00');
+  expect(linesOf(scenario, await previewOf(scenario, HIGH))).toEqual(['servers.a.cpu 1:00-1:20']);
 });
 
 describe('the plot of a preview', () => {
   const HOSTS = Array.from({ length: 50 }, (_, i) => `h${String(i).padStart(2, '0')}`);
 
   it('has the series that fired first, and then the series nearest to the threshold', async () => {
-    const desk = deskWith();
-    desk.readings(Object.fromEntries(HOSTS.map((host, i) => [`servers.${host}.cpu`, i])));
-    desk.at('1:00').readings({ 'servers.h20.cpu': 91, 'servers.h30.cpu': 99 });
-    desk.at('2:00').reading('servers.h30.cpu', 1).at('3:00');
+    const scenario = scenarioWith();
+    scenario.readings(Object.fromEntries(HOSTS.map((host, i) => [`servers.${host}.cpu`, i])));
+    scenario.at('1:00').readings({ 'servers.h20.cpu': 91, 'servers.h30.cpu': 99 });
+    scenario.at('2:00').reading('servers.h30.cpu', 1).at('3:00');
     const series = [20, 30, 49, 48, 47, 46].map((i) => `servers.h${i}.cpu`);
-    const { plot } = await previewOf(desk, HIGH, { plot: true });
+    const { plot } = await previewOf(scenario, HIGH, { plot: true });
     expect(plot).toEqual({ instances: 50, fired: series.slice(0, 2), series, values: [] });
-    expect(await previewOf(desk, HIGH)).not.toHaveProperty('plot');
+    expect(await previewOf(scenario, HIGH)).not.toHaveProperty('plot');
   });
 
   it('has the ratio and not its counters, from before the alert until after it', async () => {
-    const desk = deskWith();
+    const scenario = scenarioWith();
     for (const bad of [1, 30, 2]) {
       const readings = HOSTS.flatMap((host) => [
         [`web.${host}.bad`, host === 'h40' ? bad : 1],
         [`web.${host}.all`, 100],
       ]);
-      desk.readings(Object.fromEntries(readings)).wait('1m');
+      scenario.readings(Object.fromEntries(readings)).wait('1m');
     }
     const series = { bad: 'web.<host>.bad', all: 'web.<host>.all' };
     const ratio = put(expressionCheck({ series, value: 'bad / all', above: 0.1 }));
-    const { plot, ...rest } = await previewOf(desk, ratio, { plot: true });
+    const { plot, ...rest } = await previewOf(scenario, ratio, { plot: true });
     expect(plot).toMatchObject({ instances: 50, fired: ['host=h40'] });
     expect(plot?.values.map((each) => [each.series, ...new Set(each.last)])).toEqual([
       ['host=h40', 0.01, 0.3, 0.02],
       ...HOSTS.slice(0, 5).map((host) => [`host=${host}`, 0.01]),
     ]);
-    expect(rest).toEqual(await previewOf(desk, ratio));
+    expect(rest).toEqual(await previewOf(scenario, ratio));
 
     const inside = { bad: 'web.h<n>.bad', all: 'web.h<n>.all' };
     const numbered = put(expressionCheck({ series: inside, value: 'bad / all', above: 0.1 }));
-    const preview = await previewOf(desk, numbered, { plot: true });
+    const preview = await previewOf(scenario, numbered, { plot: true });
     expect(preview.plot).toMatchObject({ instances: 50, fired: ['n=40'] });
   });
 });
@@ -461,11 +484,11 @@ it.each([
 ])(
   'a preview of a window of %s at 10 seconds says whether its value is an estimate',
   async (window, expected) => {
-    const desk = deskWith();
-    for (let i = 0; i < 400; i++) desk.wait('10s').reading('a', i);
+    const scenario = scenarioWith();
+    for (let i = 0; i < 400; i++) scenario.wait('10s').reading('a', i);
     const sketch = { series: 'a', value: `percentile(series, 95, ${window})`, above: 1e9 };
 
-    const { warnings } = await previewOf(desk, put(expressionCheck(sketch)));
+    const { warnings } = await previewOf(scenario, put(expressionCheck(sketch)));
 
     expect(warnings.filter((each) => each.includes('estimate'))).toEqual(expected);
   },

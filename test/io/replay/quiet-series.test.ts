@@ -13,10 +13,10 @@ import { QuietSeriesFinder } from '../../../src/io/replay/what-if/quiet-series/q
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { define, put } from '../../support/scenario-definitions.ts';
-import { Desk, type Point } from '../../support/scenario.ts';
+import { Scenario, type Point } from '../../support/scenario.ts';
 import { SEED } from '../../support/seed.ts';
 import { thorough } from '../../support/thorough.ts';
-import { ask, configOf, deskWith, recorded } from './incident.ts';
+import { ask, configOf, scenarioWith, recorded } from './incident.ts';
 
 const METRICS = ['m0', 'm1', 'm2', 'counter'];
 const HOSTS = ['a', 'b', 'c', 'd'];
@@ -93,7 +93,7 @@ async function randomCase(random: SeededRandom): Promise<Case> {
     const edited = checks.map((each, i) => (random.next() < 0.3 ? randomCheck(random, i) : each));
     return fileOf(edited, maxAlerts, groupBy);
   };
-  const desk = new Desk({ config: null }).append(fileOf(checks, maxAlerts, groupBy));
+  const scenario = new Scenario({ config: null }).append(fileOf(checks, maxAlerts, groupBy));
   const spell = (chance: number): ((round: number) => boolean) => {
     const from = random.next() < chance ? random.next() * ROUNDS - 5 : Infinity;
     const to = from + 15 * random.next();
@@ -112,25 +112,25 @@ async function randomCase(random: SeededRandom): Promise<Case> {
   );
   let snapshot = { index: 0, at: 0 };
   for (let round = 0; round < ROUNDS; round++) {
-    desk.until(desk.now + 10_000 + pick(random, 0, 0, 1, -1, 300));
+    scenario.until(scenario.now + 10_000 + pick(random, 0, 0, 1, -1, 300));
     const points = series.flatMap((each): Point[] => {
       const level = (each.isOdd(round) ? each.odd : 25) + 4 * random.next();
       each.total = 10 * level + (random.next() < 0.01 ? 0 : each.total);
-      const time = desk.now - (random.next() < 0.01 ? 25_000 : pick(random, 0, 1_000));
+      const time = scenario.now - (random.next() < 0.01 ? 25_000 : pick(random, 0, 1_000));
       return each.isSilent(round)
         ? []
         : [[each.name, each.name.endsWith('counter') ? each.total : level, time]];
     });
-    desk.points(points);
-    if (round === 15) snapshot = { index: desk.log.length, at: desk.now };
-    if (random.next() < 0.02) desk.append(editedFile());
-    if (random.next() < 0.02) desk.forgets(pick(random, ...series).name);
-    if (random.next() < 0.01) desk.dies().wait('40s').leads('node-2');
+    scenario.points(points);
+    if (round === 15) snapshot = { index: scenario.log.length, at: scenario.now };
+    if (random.next() < 0.02) scenario.append(editedFile());
+    if (random.next() < 0.02) scenario.forgets(pick(random, ...series).name);
+    if (random.next() < 0.01) scenario.dies().wait('40s').leads('node-2');
     if (random.next() < 0.01) {
       const { checks: plain, expressionChecks = [] } = fileOf([
         randomCheck(random, METRICS.length),
       ]).config;
-      desk.append(define(...[...plain, ...expressionChecks].map((each) => put(each))));
+      scenario.append(define(...[...plain, ...expressionChecks].map((each) => put(each))));
     }
   }
   const from = pick(random, null, null, snapshot.at + 60_000);
@@ -138,7 +138,7 @@ async function randomCase(random: SeededRandom): Promise<Case> {
   if (!settings.ok) throw new Error(settings.message);
   const file = { kind: 'config', command: editedFile(), from, text: 'b.yml' } as const;
   return {
-    folder: await recorded(desk.wait('1m'), [snapshot.index, desk.log.length]),
+    folder: await recorded(scenario.wait('1m'), [snapshot.index, scenario.log.length]),
     start: pick(random, -Infinity, snapshot.at + 1),
     wanted: random.next() < 0.7 ? [file] : settings.value.map((each) => each.wanted),
   };
@@ -201,11 +201,11 @@ test(
 );
 
 test('over a million readings, the commands say what they left out, unless a flag asks for the proof', async () => {
-  const desk = deskWith().readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 95 });
+  const scenario = scenarioWith().readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 95 });
   const [ids, values] = [new Int32Array(50_000), new Float64Array(50_000)];
   for (let i = 0; i < 20; i++)
-    desk.wait('5s').append({ kind: 'observe', source: 'carbon', names: [], ids, values });
-  const folder = await recorded(desk, [desk.log.length]);
+    scenario.wait('5s').append({ kind: 'observe', source: 'carbon', names: [], ids, values });
+  const folder = await recorded(scenario, [scenario.log.length]);
   const whatIf = async (...flags: readonly string[]) => {
     const { code, talk, text } = await ask(
       replayCommand,

@@ -60,11 +60,11 @@ test('every read of a growing log ends where the first one did', async () => {
 });
 
 test('--against leaves out what a running node appended between the reads of both logs', async () => {
-  const desk = incident();
-  const earlier = await recorded(desk);
-  const later = await recorded(desk.push({ alertname: 'Disk' }).at('12:05'));
+  const scenario = incident();
+  const earlier = await recorded(scenario);
+  const later = await recorded(scenario.push({ alertname: 'Disk' }).at('12:05'));
   const stopped = await ask(replayCommand, earlier, '--against', later);
-  vi.useFakeTimers({ toFake: ['Date'], now: desk.now - 1 });
+  vi.useFakeTimers({ toFake: ['Date'], now: scenario.now - 1 });
   onTestFinished(() => void vi.useRealTimers());
 
   const running = await ask(replayCommand, earlier, '--against', later);

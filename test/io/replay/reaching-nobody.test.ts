@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, recorded } from './incident.ts';
 
 const fileWith = (severity: string): string => `
 global: {resolve_timeout: 1d}
@@ -26,17 +26,18 @@ subscriptions:
 const [RIGHT, TYPO] = [fileWith('critical'), fileWith('critcal')];
 const DOWN = { alertname: 'Down', severity: 'critical' };
 
-function reload(desk: Desk, source: string): Desk {
-  const applied = deskWith(source).state.config;
+function reload(scenario: Scenario, source: string): Scenario {
+  const applied = scenarioWith(source).state.config;
   if (applied === null) throw new Error('there is no configuration');
-  return desk.append({ kind: 'config', ...applied.command });
+  return scenario.append({ kind: 'config', ...applied.command });
 }
 
 /** Down fires at 0:10, and the typo is corrected at 1:23. */
-const slip = (): Desk => reload(deskWith(TYPO).at('0:10').push(DOWN).at('1:23'), RIGHT).at('3:00');
+const slip = (): Scenario =>
+  reload(scenarioWith(TYPO).at('0:10').push(DOWN).at('1:23'), RIGHT).at('3:00');
 
-async function reported(desk: Desk, ...flags: readonly string[]): Promise<string> {
-  const { text } = await ask(reportCommand, await recorded(desk), '-o', 'md', ...flags);
+async function reported(scenario: Scenario, ...flags: readonly string[]): Promise<string> {
+  const { text } = await ask(reportCommand, await recorded(scenario), '-o', 'md', ...flags);
   return text.replaceAll('\\', '');
 }
 
@@ -54,8 +55,10 @@ describe('a report', () => {
   });
 
   test('lists an alert that loses its subscription while it fires', async () => {
-    const desk = reload(deskWith(RIGHT).push(DOWN).at('1:00'), TYPO).at('9:00');
-    expect(await reported(desk)).toMatch(/from 00:01:00 on \| default \| Down \| reached nobody/);
+    const scenario = reload(scenarioWith(RIGHT).push(DOWN).at('1:00'), TYPO).at('9:00');
+    expect(await reported(scenario)).toMatch(
+      /from 00:01:00 on \| default \| Down \| reached nobody/,
+    );
   });
 
   test('lists an alert that reached nobody before its range', async () => {
@@ -64,33 +67,33 @@ describe('a report', () => {
   });
 
   test('does not list an alert that is paged for, or dropped on purpose', async () => {
-    const desk = deskWith(RIGHT).push(DOWN).push({ alertname: 'Watchdog' });
-    desk.push({ alertname: 'Trial', env: 'test' }).at('1:00');
-    expect(await reported(desk)).toContain('Nothing was held back, and nothing was lost.');
+    const scenario = scenarioWith(RIGHT).push(DOWN).push({ alertname: 'Watchdog' });
+    scenario.push({ alertname: 'Trial', env: 'test' }).at('1:00');
+    expect(await reported(scenario)).toContain('Nothing was held back, and nothing was lost.');
   });
 });
 
 describe('explain', () => {
-  const explained = async (desk: Desk, ...flags: readonly string[]): Promise<string> =>
-    (await ask(explainCommand, await recorded(desk), 'Down', ...flags)).text;
+  const explained = async (scenario: Scenario, ...flags: readonly string[]): Promise<string> =>
+    (await ask(explainCommand, await recorded(scenario), 'Down', ...flags)).text;
 
   test('mentions the receiver without a channel only while no subscription pages', async () => {
     const noise = 'nothing was sent';
-    expect(await explained(deskWith(RIGHT).push(DOWN).at('9:00'))).not.toContain(noise);
+    expect(await explained(scenarioWith(RIGHT).push(DOWN).at('9:00'))).not.toContain(noise);
     expect(await explained(slip())).toContain(noise);
   });
 
   test('still answers why that receiver was not notified', async () => {
-    const desk = deskWith(RIGHT).push(DOWN, { until: '1:00' }).at('9:00');
-    expect(await explained(desk, '--why-not', 'default')).toContain('default has no channels');
+    const scenario = scenarioWith(RIGHT).push(DOWN, { until: '1:00' }).at('9:00');
+    expect(await explained(scenario, '--why-not', 'default')).toContain('default has no channels');
   });
 
   test.each([
     ['warning', true],
     ['critical', false],
   ])('says whether the message for a %s alert was quiet', async (severity, isQuiet) => {
-    const desk = deskWith(RIGHT).push({ alertname: 'Down', severity }).at('1:00');
-    const text = await explained(desk, '--why-not', 'ana');
+    const scenario = scenarioWith(RIGHT).push({ alertname: 'Down', severity }).at('1:00');
+    const text = await explained(scenario, '--why-not', 'ana');
     expect(text).toContain('why not ana: the receiver was notified at');
     expect(text.includes('by a quiet message, which pages nobody')).toBe(isQuiet);
   });

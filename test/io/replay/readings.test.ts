@@ -13,7 +13,7 @@ import type { SeriesIdentity } from '../../../src/io/replay/readings/series-iden
 import { PlotBuckets } from '../../../src/io/replay/readings/buckets.ts';
 import { limitedTo, openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 type Reading = readonly [id: number, at: number, value: number];
 
@@ -117,31 +117,35 @@ describe('the files of rollups', () => {
 
 describe('recent readings', () => {
   it('leave out the readings of a series that had the same id a moment ago', async () => {
-    const desk = new Desk().reading('gone', 1).reading('gone', 2).at('1:00').forgets('gone');
-    desk.at('2:00').reading('new', 3).at('3:00').reading('new', 4);
+    const scenario = new Scenario()
+      .reading('gone', 1)
+      .reading('gone', 2)
+      .at('1:00')
+      .forgets('gone');
+    scenario.at('2:00').reading('new', 3).at('3:00').reading('new', 4);
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log });
+    await record(folder, { batches: scenario.log });
     const opened = await openRecording(folder);
     if (!opened.ok) throw new Error(opened.message);
     onTestFinished(() => opened.recording.close());
     const query = { series: [{ name: 'new', id: 0, generation: 1 }] };
-    const present = { appliedIndex: desk.log.length, now: desk.now };
+    const present = { appliedIndex: scenario.log.length, now: scenario.now };
     const found = await new RecentReader().read(opened.recording, query, present, () => undefined);
     expect(found[0]?.values).toEqual([3, 4]);
   });
 
   it('have the last hour and an older last value, over several segments and a second query', async () => {
-    const desk = new Desk()
+    const scenario = new Scenario()
       .reading('rare', 7)
       .reading('earlier', 1)
       .reading('earlier', 2)
       .at('1:30:00')
       .reading('busy', 1);
-    desk.at('1:40:00').reading('busy', 2).reading('busy', 3);
-    const first = { appliedIndex: desk.log.length, now: desk.now };
-    desk.at('2:35:00').reading('busy', 4);
+    scenario.at('1:40:00').reading('busy', 2).reading('busy', 3);
+    const first = { appliedIndex: scenario.log.length, now: scenario.now };
+    scenario.at('2:35:00').reading('busy', 4);
     const folder = await temporaryFolder();
-    await record(folder, { batches: desk.log, snapshotsAt: [2, 3, 4], segmentBytesMax: 128 });
+    await record(folder, { batches: scenario.log, snapshotsAt: [2, 3, 4], segmentBytesMax: 128 });
     const opened = await openRecording(folder);
     if (!opened.ok) throw new Error(opened.message);
     onTestFinished(() => opened.recording.close());
@@ -163,7 +167,7 @@ describe('recent readings', () => {
       [undefined, []],
       [3, [1, 3]],
     ]);
-    const later = await read({ appliedIndex: desk.log.length, now: desk.now });
+    const later = await read({ appliedIndex: scenario.log.length, now: scenario.now });
     expect(later).toEqual([
       [7, []],
       [undefined, []],

@@ -8,7 +8,7 @@ import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { redactedSettingsOf } from '../../../src/io/replay/export/redact/credentials.ts';
 import { Pseudonyms } from '../../../src/io/replay/export/redact/pseudonyms.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { ask, configOf } from './incident.ts';
 
 const URL = "'http://127.0.0.1:1/'";
@@ -26,7 +26,7 @@ const CHANNELS = [
 ] as const;
 
 /** Anabel and Bernd share a token that is refused and then replaced. Carlos has a token of his own. */
-function incident(type: string, settings: string): Desk {
+function incident(type: string, settings: string): Scenario {
   const person = (name: string, token: string) =>
     `{name: ${name}, ${type}_configs: [{${settings.replace('NUMBER', String(name.length)).replace('TOKEN', token)}}]}`;
   const load = (token: string) => {
@@ -37,7 +37,7 @@ receivers: [{name: chat}]
 delivery_failures: {severity: warning, after: 1m}
 people: [${person('anabel', token)}, ${person('bernd', token)}, ${person('carlotta', 'planted-own')}]
 escalations: [{name: ops, steps: [{notify: [anabel], wait: 30m}]}]`;
-    desk.append({
+    scenario.append({
       kind: 'config',
       origin: 'f',
       source,
@@ -45,13 +45,18 @@ escalations: [{name: ops, steps: [{notify: [anabel], wait: 30m}]}]`;
       config: configOf(source),
     });
   };
-  const desk = new Desk({ config: null, integrationTypes: [type] });
+  const scenario = new Scenario({ config: null, integrationTypes: [type] });
   const integration = `anabel/${type}[0]`;
   load('planted-old');
-  desk.append({ kind: 'obstacle', integration, obstacle: 'invalid-credentials', isGone: false });
-  desk.answers(integration, 401, 401).push({ alertname: 'Down' }).at('4:00');
+  scenario.append({
+    kind: 'obstacle',
+    integration,
+    obstacle: 'invalid-credentials',
+    isGone: false,
+  });
+  scenario.answers(integration, 401, 401).push({ alertname: 'Down' }).at('4:00');
   load('planted-new');
-  return desk.at('9:00');
+  return scenario.at('9:00');
 }
 
 test.for(CHANNELS.flatMap((each) => ['00:00', '03:00'].map((from) => [...each, from] as const)))(

@@ -6,8 +6,8 @@ import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
-import { acknowledge, checks, keyOf } from '../../projections/life-cycle/desk.ts';
-import { Desk } from '../../support/scenario.ts';
+import { acknowledge, checks, keyOf } from '../../projections/life-cycle/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
 const load = (team: string) => checks(`name: Load, series: a, above: 5, labels: {team: ${team}}`);
@@ -16,9 +16,9 @@ const [OLD, NEW] = [keyOf(labels('web')), keyOf(labels('db'))];
 
 /** It fires at 0:10, is acknowledged, is edited at 1:00, and recovers at 5:10. */
 function edited(): Promise<string> {
-  const desk = new Desk({ config: load('web') }).at('0:10').reading('a', 9).at('0:30');
-  acknowledge(desk, labels('web')).at('1:00').config(load('db'));
-  return recorded(desk.at('5:10').reading('a', 1).at('6:00'));
+  const scenario = new Scenario({ config: load('web') }).at('0:10').reading('a', 9).at('0:30');
+  acknowledge(scenario, labels('web')).at('1:00').config(load('db'));
+  return recorded(scenario.at('5:10').reading('a', 1).at('6:00'));
 }
 
 it('`explain` names the successor, and calls the edit no recovery', async () => {
@@ -39,13 +39,13 @@ it('`--why-not` names the successor of an alert that was replaced before its not
     ...load(team),
     route: { ...load(team).route, groupWaitMs: 30_000 },
   });
-  const desk = new Desk({ config: waiting('web') })
+  const scenario = new Scenario({ config: waiting('web') })
     .reading('a', 9)
     .at('0:10')
     .config(waiting('db'));
   const { text } = await ask(
     explainCommand,
-    await recorded(desk.at('2:00')),
+    await recorded(scenario.at('2:00')),
     OLD,
     '--why-not',
     'team',
@@ -76,8 +76,12 @@ it('an escalation that goes on after an edit is not said to have ended', async (
     route: { ...load(team).route, escalation: 'ops' },
     escalations: [{ name: 'ops', steps: [{ notify: ['own'], waitMs: 600_000 }] }],
   });
-  const desk = new Desk({ config: escalating('web') }).reading('a', 9).at('1:00');
-  const { text } = await ask(explainCommand, await recorded(desk.config(escalating('db'))), OLD);
+  const scenario = new Scenario({ config: escalating('web') }).reading('a', 9).at('1:00');
+  const { text } = await ask(
+    explainCommand,
+    await recorded(scenario.config(escalating('db'))),
+    OLD,
+  );
   expect(text).toContain('replaced by an edit · its problem goes on');
   expect(text).not.toMatch(/ended after|resolved/);
 });

@@ -9,7 +9,7 @@ import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { report, type ReportArgs } from '../../../src/io/cli/history/report.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { stagedIncident } from '../../support/staged-incident.ts';
 
@@ -18,9 +18,9 @@ const TITLE = 'Shop slow, databases paged the wrong team';
 const INCIDENT = stagedIncident();
 const at = (clock: string) => ({ kind: 'time', at: Date.parse(`2026-01-05T${clock}Z`) }) as const;
 
-async function stored(desk: Desk, snapshotsAt: readonly number[] = []): Promise<string> {
+async function stored(scenario: Scenario, snapshotsAt: readonly number[] = []): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log, snapshotsAt });
+  await record(folder, { batches: scenario.log, snapshotsAt });
   return folder;
 }
 
@@ -107,39 +107,46 @@ describe('a report of a staged incident', () => {
 });
 
 describe('a report', () => {
-  const notNotified = async (desk: Desk) =>
-    rowsOf((await written(await stored(desk), { output: 'md' })).text, 'Who was not notified,');
+  const notNotified = async (scenario: Scenario) =>
+    rowsOf((await written(await stored(scenario), { output: 'md' })).text, 'Who was not notified,');
 
   it('names an alert that resolved before its first notification, also among many other alerts', async () => {
-    const desk = new Desk();
+    const scenario = new Scenario();
     for (let i = 0; i < 120; i++)
-      desk.push({ alertname: 'Standing', host: `h${i}` }, { until: '1:00:00' });
+      scenario.push({ alertname: 'Standing', host: `h${i}` }, { until: '1:00:00' });
 
-    desk.at('2:00').push({ alertname: 'Blip' }, { until: '2:10' }).at('4:00');
+    scenario.at('2:00').push({ alertname: 'Blip' }, { until: '2:10' }).at('4:00');
 
-    expect(await notNotified(desk)).toEqual([
+    expect(await notNotified(scenario)).toEqual([
       '| 00:02:30 | team | Blip | resolved before this channel was told | 1 alert |',
     ]);
   });
 
   it('does not call a channel untold while another channel fails to take the resolution', async () => {
     const receivers = [receiver('team', true, true)];
-    const desk = new Desk({ config: config({ route: route({ interval: '1m' }), receivers }) });
-    desk.push({ alertname: 'Down' }, { until: '2:00' }).at('1:00');
+    const scenario = new Scenario({
+      config: config({ route: route({ interval: '1m' }), receivers }),
+    });
+    scenario.push({ alertname: 'Down' }, { until: '2:00' }).at('1:00');
 
-    desk.answers('team/webhook[1]', ...Array<number>(1_000).fill(503)).at('6:00');
+    scenario.answers('team/webhook[1]', ...Array<number>(1_000).fill(503)).at('6:00');
 
-    expect(desk.withheld().join()).toContain('resolved before anyone was told');
-    expect((await notNotified(desk)).join()).not.toContain('resolved before');
+    expect(scenario.withheld().join()).toContain('resolved before anyone was told');
+    expect((await notNotified(scenario)).join()).not.toContain('resolved before');
   });
 
   it('counts a leader change only when another node takes over', async () => {
-    const desk = new Desk().leads('node-1').at('1:00').leads('node-1').at('2:00').leads('node-1');
+    const scenario = new Scenario()
+      .leads('node-1')
+      .at('1:00')
+      .leads('node-1')
+      .at('2:00')
+      .leads('node-1');
     const textOf = async (args: Partial<ReportArgs> = {}) =>
-      (await written(await stored(desk), { output: 'md', ...args })).text;
+      (await written(await stored(scenario), { output: 'md', ...args })).text;
     expect(await textOf()).toContain('0 leader changes');
 
-    desk.at('3:00').push({ alertname: 'Down' }).at('4:00').leads('node-2');
+    scenario.at('3:00').push({ alertname: 'Down' }).at('4:00').leads('node-2');
 
     expect(await textOf()).toMatch(/\b1 leader change\b/);
     const range = { from: at('00:02:30'), to: null };
@@ -147,15 +154,15 @@ describe('a report', () => {
   });
 
   it('has one notification where an attempt begins between a decision and its entry', async () => {
-    const desk = new Desk().answers('team', ...Array.from({ length: 100 }, () => 500));
-    desk.push({ alertname: 'Down' }, { until: '1:00:00' }).at('1:00');
-    desk.decidesWhile(() => {
-      for (const [notification, { tries }] of entries(desk.state.notifications)) {
-        desk.commit({ kind: 'attempt', notification, try: tries + 1, node: 'node-1' });
+    const scenario = new Scenario().answers('team', ...Array.from({ length: 100 }, () => 500));
+    scenario.push({ alertname: 'Down' }, { until: '1:00:00' }).at('1:00');
+    scenario.decidesWhile(() => {
+      for (const [notification, { tries }] of entries(scenario.state.notifications)) {
+        scenario.commit({ kind: 'attempt', notification, try: tries + 1, node: 'node-1' });
       }
     });
-    desk.answersNow('team', 'ok');
-    const { text } = await written(await stored(desk), { output: 'json' });
+    scenario.answersNow('team', 'ok');
+    const { text } = await written(await stored(scenario), { output: 'json' });
     const { notifications } = reportSchema.parse(JSON.parse(text));
     expect(notifications.map(({ decidedAt, result }) => [decidedAt, result])).toEqual([
       ['2026-01-05T00:00:30.000Z', 'delivered'],
@@ -163,7 +170,7 @@ describe('a report', () => {
   });
 
   it('shows hostile, right-to-left and odd labels as text', async () => {
-    const desk = new Desk();
+    const scenario = new Scenario();
     const names = [
       '<script>alert(1)</script>',
       '"><img src=x onerror=1>',
@@ -171,8 +178,8 @@ describe('a report', () => {
       '🔥 down',
       '| a | `b` |',
     ];
-    for (const alertname of names) desk.push({ alertname, host: '</svg></style>' });
-    const folder = await stored(desk.at('2:00'));
+    for (const alertname of names) scenario.push({ alertname, host: '</svg></style>' });
+    const folder = await stored(scenario.at('2:00'));
     const title = '</title><script>alert(2)</script>';
     const { text } = await written(folder, { title });
     expect(text).not.toMatch(/<script|<img/);
@@ -186,25 +193,25 @@ describe('a report', () => {
   });
 
   it('of a thousand alerts in an hour stays below half a megabyte', async () => {
-    const desk = new Desk({ config: config({ route: route({ interval: '15m' }) }) });
+    const scenario = new Scenario({ config: config({ route: route({ interval: '15m' }) }) });
     for (let minute = 0; minute < 60; minute += 3) {
       const alerts = Array.from({ length: 50 }, (_, i) => ({
         labels: ['alertname', `Alert${i % 10}`, 'instance', `host-${minute}-${i}.example.com`],
         annotations: [],
-        startsAt: desk.now,
-        endsAt: desk.now + 100_000,
+        startsAt: scenario.now,
+        endsAt: scenario.now + 100_000,
         generatorUrl: '',
       }));
-      desk.append({ kind: 'alerts', source: 'Prometheus', alerts });
-      desk.at(`${minute + 2}:59`);
+      scenario.append({ kind: 'alerts', source: 'Prometheus', alerts });
+      scenario.at(`${minute + 2}:59`);
     }
-    const { text } = await written(await stored(desk));
+    const { text } = await written(await stored(scenario));
     expect(text).toContain('<dd>1,000</dd>');
     expect(text.length).toBeLessThan(500_000);
   });
 
   it('of nothing says so, and an unwritable file leaves nothing behind', async () => {
-    const folder = await stored(new Desk());
+    const folder = await stored(new Scenario());
     const at = Date.parse('2027-01-01T00:00:00Z');
     const { code, text } = await written(folder, {
       range: { from: { kind: 'time', at }, to: null },
@@ -218,7 +225,7 @@ describe('a report', () => {
     expect(await readFile(path.join(place, 'a.md'), 'utf8')).toMatch(/^# Incident\n/);
   });
   it('goes into a pipe and behind a link, and replaces neither', async () => {
-    const folder = await stored(new Desk());
+    const folder = await stored(new Scenario());
     const place = await temporaryFolder();
     const [pipe, link, file] = ['pipe', 'link.md', 'file.md'].map((name) => path.join(place, name));
     if (pipe === undefined || link === undefined || file === undefined) throw new Error('no names');
@@ -240,7 +247,7 @@ describe('a report', () => {
     });
   });
   it('shows the notes of people as text, in every format', async () => {
-    const folder = await stored(new Desk());
+    const folder = await stored(new Scenario());
     const place = await temporaryFolder();
     const incident = path.join(place, 'notes.md');
     await writeFile(
@@ -266,7 +273,7 @@ describe('a report', () => {
     ['a picture', Buffer.from([0x89, 0x50, 0xff]), /notes:1:1: is not UTF-8/],
     ['a missing one', null, /cannot be read: ENOENT: no such file or directory$/m],
   ])('refuses notes in %s', async (_, content, message) => {
-    const folder = await stored(new Desk());
+    const folder = await stored(new Scenario());
     const incident = path.join(await temporaryFolder(), 'notes');
     if (content !== null) await writeFile(incident, content);
     const { code, talk, text } = await written(folder, { incident });

@@ -14,7 +14,7 @@ import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { evaluationOf, type RuleResultSketch } from '../../support/rule-groups.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
 const FILE = `
@@ -56,18 +56,18 @@ const RESULTS: readonly RuleResultSketch[] = [
   ...Array.from({ length: 5 }, () => ({})),
 ];
 
-let desk: Desk;
+let scenario: Scenario;
 let folder = '';
 /** After the evaluation of minute 1, when both are pending. */
 let snapshotAt = 0;
 
 beforeEach(async () => {
-  desk = new Desk({ config: null }).append(await commandOf(RULES));
+  scenario = new Scenario({ config: null }).append(await commandOf(RULES));
   for (const [minute, result] of RESULTS.entries()) {
-    desk.at(`${minute}:00`).append(...evaluationOf(desk.state, desk.now, result));
-    if (minute === 1) snapshotAt = desk.log.length;
+    scenario.at(`${minute}:00`).append(...evaluationOf(scenario.state, scenario.now, result));
+    if (minute === 1) snapshotAt = scenario.log.length;
   }
-  folder = await recorded(desk, [snapshotAt]);
+  folder = await recorded(scenario, [snapshotAt]);
 });
 
 test('replay and explain show what was pending, and when the rule failed', async () => {
@@ -127,11 +127,11 @@ describe('a what-if', () => {
 
   test('gives a rule its whole result again after its alerts have expired only in B', async () => {
     for (const minute of [20, 30, 40, 41, 42, 43]) {
-      desk.at(`${minute}:00`).append(...evaluationOf(desk.state, desk.now, A));
+      scenario.at(`${minute}:00`).append(...evaluationOf(scenario.state, scenario.now, A));
     }
     const file = await configWith(RULES);
     await writeFile(file, `${FILE}series_expiry: 3m\n`);
-    const { lines } = await ask(replayCommand, await recorded(desk), '--what-if', file);
+    const { lines } = await ask(replayCommand, await recorded(scenario), '--what-if', file);
     expect(lines.join('\n')).toMatch(/30:00 \| later B .* 12m later/);
   });
 
@@ -148,7 +148,7 @@ describe('a what-if', () => {
 
 test('config log names changed params of a rule group without their values', async () => {
   const later = await recorded(
-    desk.append(await commandOf(`${RULES}  params: {token: [hunter2]}\n`)),
+    scenario.append(await commandOf(`${RULES}  params: {token: [hunter2]}\n`)),
   );
   const { text } = await ask(configCommand, 'log', later, '-o', 'json');
   expect(text).toContain('params');
@@ -157,7 +157,7 @@ test('config log names changed params of a rule group without their values', asy
 
 test('config log names the rules that changed, and snapshot show the label sets', async () => {
   const changed = `${RULES.replace('2m', '5m')}  - {alert: Slow, expr: slow}\n  interval: 30s\n`;
-  const later = await recorded(desk.append(await commandOf(changed)));
+  const later = await recorded(scenario.append(await commandOf(changed)));
   const { text } = await ask(configCommand, 'log', later, '-o', 'json');
   expect(text).toContain('rule HostDown: for 2m → 5m');
   expect(text).toContain('rule Slow is new');
@@ -182,7 +182,7 @@ test.for([[], ['--from', '2026-01-05T00:03:30Z']])('a redacted export %j', async
 test.for([0, 1])(
   'a redacted export has an edit and a failing replica, from snapshot %i',
   async (from) => {
-    const edited = new Desk({ config: null }).append(await commandOf(RULES));
+    const edited = new Scenario({ config: null }).append(await commandOf(RULES));
     for (const clock of ['0:00', '2:00'])
       edited.at(clock).append(...evaluationOf(edited.state, edited.now, A));
     const file = FILE.replace('[rules.yml]', '[rules.yml], external_labels: {env: private}');

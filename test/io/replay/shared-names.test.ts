@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import { ask, scenarioWith, recorded } from './incident.ts';
 
 const FILE = `
 route: {receiver: ok, group_by: [severity], group_wait: 2s}
@@ -16,7 +16,7 @@ checks:
 
 /** The warning is in breach from 1:00 on, the critical one from 1:05 on. */
 function rising() {
-  return deskWith(FILE).at('1:00').reading('s', 6).at('1:05').reading('s', 9);
+  return scenarioWith(FILE).at('1:00').reading('s', 6).at('1:05').reading('s', 9);
 }
 
 async function pagesOf(folder: string, ...flags: readonly string[]) {
@@ -47,10 +47,13 @@ test('tune measures each breach from its own beginning, and says which check it 
 });
 
 test('noise takes the `for` of the check whose alert flaps', async () => {
-  const desk = deskWith(FILE.replace('for: 30s', 'for: 1h'));
+  const scenario = scenarioWith(FILE.replace('for: 30s', 'for: 1h'));
   for (const minute of [1, 2]) {
-    desk.at(`${minute}:00`).reading('s', 9).at(`${minute}:15`).reading('s', 1);
+    scenario.at(`${minute}:00`).reading('s', 9).at(`${minute}:15`).reading('s', 1);
   }
-  const { lines } = await ask(noiseCommand, await recorded(desk.at('4:00').reading('other', 1)));
+  const { lines } = await ask(
+    noiseCommand,
+    await recorded(scenario.at('4:00').reading('other', 1)),
+  );
   expect(lines[1]).toMatch(/^Hi \| 2 \| 5s \| 1 \| 16s \|/);
 });

@@ -5,7 +5,7 @@ import { COMMANDS, Fold } from '../../../src/io/replay/recording/fold.ts';
 import { PageHashes, rootOf } from '../../../src/io/storage/snapshots/root.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
-import { deskWith, FILE } from './incident.ts';
+import { scenarioWith, FILE } from './incident.ts';
 
 const CHECKS = `
   - {name: Mean, series: '*.load', value: 'avg(series, 1m)', above: 50}
@@ -15,19 +15,19 @@ const CHECKS = `
 test('each state that is taken for a proof has the right root hash, and keeps it', () => {
   freezeStates(false);
   onTestFinished(() => freezeStates(true));
-  const desk = deskWith(FILE + CHECKS);
+  const scenario = scenarioWith(FILE + CHECKS);
   for (let i = 0; i < 60; i++) {
     const points = [
-      ['a.load', i % 30 > 20 ? 99 : i % 7, desk.wait('10s').now],
-      ['b.load', i / 3, desk.now],
+      ['a.load', i % 30 > 20 ? 99 : i % 7, scenario.wait('10s').now],
+      ['b.load', i / 3, scenario.now],
     ] as const;
-    desk.points(points);
-    if (i % 4 === 0) desk.points(points, { replaces: true });
+    scenario.points(points);
+    if (i % 4 === 0) scenario.points(points, { replaces: true });
   }
   const [usual, inPlace, hashes] = [new Fold(), new Fold({ isInPlace: true }), new PageHashes()];
   const taken: { readonly state: State; readonly root: string }[] = [];
 
-  for (const [i, data] of desk.log.entries()) {
+  for (const [i, data] of scenario.log.entries()) {
     for (const fold of [usual, inPlace])
       fold.entry({ index: i + 1, term: 1, type: COMMANDS, data });
     if (i % 7 !== 0) continue;

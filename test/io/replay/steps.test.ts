@@ -6,8 +6,8 @@ import { expect, test } from 'vitest';
 import { testCommand } from '../../../src/io/cli/check/test.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, recorded } from './incident.ts';
 
 const fileWith = (...checks: readonly string[]): string => `
 route: {receiver: team, group_wait: 0s, group_interval: 10s, repeat_interval: 10m}
@@ -17,12 +17,12 @@ checks: [${checks.join(', ')}]
 const at = (clock: string): string => `2026-01-05T${clock}Z`;
 
 /** Only the sum over the whole third minute is above the threshold. Its points come 5 s after each 10 s. */
-function burst(): Desk {
+function burst(): Scenario {
   const check = `{name: Errors, series: errors, value: 'sum(series, 1m)', step: 1m, above: 55}`;
-  const desk = deskWith(fileWith(check)).at('0:05');
+  const scenario = scenarioWith(fileWith(check)).at('0:05');
   for (let seconds = 15; seconds < 420; seconds += 10)
-    desk.wait('10s').reading('errors', seconds >= 120 && seconds < 180 ? 10 : 0, desk.now);
-  return desk;
+    scenario.wait('10s').reading('errors', seconds >= 120 && seconds < 180 ? 10 : 0, scenario.now);
+  return scenario;
 }
 
 test.for(['00:01:00', '00:01:03', '00:01:07'])(
@@ -53,14 +53,14 @@ test.for([
 ])('the warm-up of a what-if is long enough for a new check with $keys', async (given) => {
   // Given two series that go wrong at 1:30, and a snapshot at 2:30. The new check fires at about 4:00.
   const plain = `{name: Other, series: '*.a', above: 1000}`;
-  const desk = deskWith(fileWith(plain));
+  const scenario = scenarioWith(fileWith(plain));
   const snapshotsAt: number[] = [];
   for (let minutes = 5; minutes <= 270; minutes += 5) {
-    desk.wait('5m').reading('busy.a', minutes < 90 ? 1 : 9, desk.now);
-    if (minutes < 90) desk.reading('stops.a', 9, desk.now);
-    if (minutes === 150) snapshotsAt.push(desk.log.length);
+    scenario.wait('5m').reading('busy.a', minutes < 90 ? 1 : 9, scenario.now);
+    if (minutes < 90) scenario.reading('stops.a', 9, scenario.now);
+    if (minutes === 150) snapshotsAt.push(scenario.log.length);
   }
-  const folder = await recorded(desk, snapshotsAt);
+  const folder = await recorded(scenario, snapshotsAt);
   const file = path.join(folder, '..', 'new.yml');
   const check = `{name: Jobs, series: {x: '${given.series}'}, value: sum(x), ${given.keys}}`;
   await writeFile(file, fileWith(plain, check));

@@ -5,13 +5,13 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { storiesSchema, type Stories } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { check, config, inhibit, receiver, route } from '../../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 
-async function explained(desk: Desk, ...args: readonly string[]) {
+async function explained(scenario: Scenario, ...args: readonly string[]) {
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log });
+  await record(folder, { batches: scenario.log });
   return explainedIn(folder, ...args);
 }
 
@@ -41,33 +41,33 @@ const WEB = config({
 });
 
 /** The receiver is down, a reload moves the alert to another one, and a second reload back. */
-function outage(): Desk {
-  const desk = new Desk({ config: WEB });
-  desk.answers('web', ...Array.from({ length: 40 }, () => 503));
-  desk.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
-  desk.at('1:00').config({ ...WEB, route: route({ to: 'chat', wait: '1s' }) });
-  desk.at('2:00').answers('web', 'ok').config(WEB);
-  return desk.at('3:00').reading('servers.a.cpu', 5).at('4:00');
+function outage(): Scenario {
+  const scenario = new Scenario({ config: WEB });
+  scenario.answers('web', ...Array.from({ length: 40 }, () => 503));
+  scenario.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
+  scenario.at('1:00').config({ ...WEB, route: route({ to: 'chat', wait: '1s' }) });
+  scenario.at('2:00').answers('web', 'ok').config(WEB);
+  return scenario.at('3:00').reading('servers.a.cpu', 5).at('4:00');
 }
 
 describe('the story of an alert', () => {
   test('says when its end was no longer offered to a receiver that refused it', async () => {
-    const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }) });
-    desk.push({ alertname: 'Down' }).at('1:00').answers('team', 404, 404).wait('2d');
-    const { text } = await explained(desk, 'Down');
+    const scenario = new Scenario({ config: config({ route: route({ interval: '12h' }) }) });
+    scenario.push({ alertname: 'Down' }).at('1:00').answers('team', 404, 404).wait('2d');
+    const { text } = await explained(scenario, 'Down');
     expect(text).toContain('its resolution is no longer sent to team');
     expect(text).not.toContain('has not been yet');
   });
 
   test('does not blame the recipient for a rejected message, and names the obstacle', async () => {
-    const desk = new Desk().answers('team', 401);
+    const scenario = new Scenario().answers('team', 401);
     const about = { integration: 'team/webhook[0]', obstacle: 'invalid-credentials' } as const;
-    desk.commit({ kind: 'obstacle', ...about, isGone: false });
-    const { text } = await explained(desk.push({ alertname: 'Down' }).at('1:00'), 'Down');
+    scenario.commit({ kind: 'obstacle', ...about, isGone: false });
+    const { text } = await explained(scenario.push({ alertname: 'Down' }).at('1:00'), 'Down');
     expect(text).toContain(
       'team was not reached by webhook: the service refuses the credentials as wrong or revoked (401)',
     );
-    const other = new Desk().answers('team', 404).push({ alertname: 'Down' }).at('1:00');
+    const other = new Scenario().answers('team', 404).push({ alertname: 'Down' }).at('1:00');
     expect((await explained(other, 'Down')).text).toContain(
       'team was not reached by webhook: the message was rejected (404)',
     );
@@ -77,24 +77,24 @@ describe('the story of an alert', () => {
     const team = receiver('team');
     const integrations = team.integrations.flatMap((each) => [each, { ...each, position: 1 }]);
     const receivers = [{ ...team, integrations }];
-    const desk = new Desk({
+    const scenario = new Scenario({
       config: config({
         checks: [check({ for: '2m' })],
         route: route({ interval: '1m' }),
         receivers,
       }),
     });
-    desk.reading('servers.a.cpu', 99).at('3:00');
-    desk.answers('team/webhook[1]', ...Array<number>(1_000).fill(503));
+    scenario.reading('servers.a.cpu', 99).at('3:00');
+    scenario.answers('team/webhook[1]', ...Array<number>(1_000).fill(503));
     // The second breach is pending from 5:00, while one integration still fails to take the resolution.
-    desk.reading('servers.a.cpu', 5).at('5:00').reading('servers.a.cpu', 99).at('6:50');
-    expect(desk.withheld().join()).toContain('resolved before anyone was told');
-    const { text } = await explained(desk, 'HighCpu');
+    scenario.reading('servers.a.cpu', 5).at('5:00').reading('servers.a.cpu', 99).at('6:50');
+    expect(scenario.withheld().join()).toContain('resolved before anyone was told');
+    const { text } = await explained(scenario, 'HighCpu');
     expect(text).toContain('team was told by webhook that it resolved');
     expect(text).not.toContain('resolved before');
 
-    desk.at('7:05').reading('servers.a.cpu', 5).at('9:00');
-    expect((await explained(desk, 'HighCpu')).text).toContain(
+    scenario.at('7:05').reading('servers.a.cpu', 5).at('9:00');
+    expect((await explained(scenario, 'HighCpu')).text).toContain(
       'nothing was sent to team by webhook: resolved before this channel was told',
     );
   });
@@ -121,12 +121,12 @@ describe('the story of an alert', () => {
   });
 
   test('names causes: the silence with its author, the alert that inhibits', async () => {
-    const desk = new Desk({ config: WEB });
-    desk.push({ alertname: 'DatacenterDown' });
-    desk.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
-    desk.at('1:00').silence('5e1f1234-aa', ['team=web'], { until: '2:00' });
-    desk.push({ alertname: 'DatacenterDown' }, { until: '1:00' }).at('3:00');
-    const { lines } = await explained(desk, 'HighCpu');
+    const scenario = new Scenario({ config: WEB });
+    scenario.push({ alertname: 'DatacenterDown' });
+    scenario.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
+    scenario.at('1:00').silence('5e1f1234-aa', ['team=web'], { until: '2:00' });
+    scenario.push({ alertname: 'DatacenterDown' }, { until: '1:00' }).at('3:00');
+    const { lines } = await explained(scenario, 'HighCpu');
     expect(lines).toMatchInlineSnapshot(`
       [
         "HighCpu{series="servers.a.cpu", team="web"}  fired 2026-01-05T00:00:15.000Z, still fires  [5b7e528e099d90c5]",
@@ -143,36 +143,36 @@ describe('the story of an alert', () => {
   });
 
   test('shows when readings were missing', async () => {
-    const desk = new Desk({ config: WEB });
-    desk.reading('servers.a.cpu', 99).at('0:30');
+    const scenario = new Scenario({ config: WEB });
+    scenario.reading('servers.a.cpu', 99).at('0:30');
     const losses = [{ reason: 'queue-full', count: 1200 }];
-    desk.append({ kind: 'lost', node: 'n2', withinMs: 60_000, losses });
-    const { lines } = await explained(desk, 'HighCpu');
+    scenario.append({ kind: 'lost', node: 'n2', withinMs: 60_000, losses });
+    const { lines } = await explained(scenario, 'HighCpu');
     expect(lines.at(-1)).toMatch(
       /#\d+ +the node n2: 1200 readings lost within 1m \(1200 queue-full\)$/,
     );
   });
 
   test('says that an alert was deferred, also as the reason why nobody was notified', async () => {
-    const desk = new Desk({ config: WEB }).append({ kind: 'room', rows: 0 });
-    desk.reading('servers.a.cpu', 99).at('5:00');
-    const { text } = await explained(desk, 'HighCpu', '--why-not', 'web');
+    const scenario = new Scenario({ config: WEB }).append({ kind: 'room', rows: 0 });
+    scenario.reading('servers.a.cpu', 99).at('5:00');
+    const { text } = await explained(scenario, 'HighCpu', '--why-not', 'web');
     expect(text.match(/deferred: memory leaves no capacity for its alert/g)).toHaveLength(3);
   });
 
   test('says that `recover` has sustained the breach of an alert that fires within its threshold', async () => {
     const checks = [check({ above: 90, recover: 70, for: '1m' })];
-    const desk = new Desk({ config: config({ checks }) });
-    desk.reading('servers.a.cpu', 91).at('0:30').reading('servers.a.cpu', 75).at('2:00');
-    const { text } = await explained(desk, 'HighCpu');
+    const scenario = new Scenario({ config: config({ checks }) });
+    scenario.reading('servers.a.cpu', 91).at('0:30').reading('servers.a.cpu', 75).at('2:00');
+    const { text } = await explained(scenario, 'HighCpu');
     expect(text).toMatch(/it fired, although 75 is not above 90[^]*`recover`/);
   });
 
-  const breached = (): Desk => new Desk({ config: WEB }).reading('servers.a.cpu', 99);
+  const breached = (): Scenario => new Scenario({ config: WEB }).reading('servers.a.cpu', 99);
   const PENDING = (time: string): string =>
     `pending, fires at 2026-01-05T00:${time}.000Z if the breach lasts`;
 
-  test.each<readonly [string, () => Desk, readonly string[], string]>([
+  test.each<readonly [string, () => Scenario, readonly string[], string]>([
     ['is pending', () => breached(), [], PENDING('00:10')],
     [
       'was pending at the end of the range',
@@ -204,46 +204,46 @@ describe('the story of an alert', () => {
       [],
       'did not fire: its check was changed or removed',
     ],
-  ])('says of a breach that %s what became of it', async (_, desk, flags, words) => {
-    const { exit, lines } = await explained(desk(), 'HighCpu', '--why-not', 'web', ...flags);
+  ])('says of a breach that %s what became of it', async (_, scenario, flags, words) => {
+    const { exit, lines } = await explained(scenario(), 'HighCpu', '--why-not', 'web', ...flags);
     expect(lines[0]).toContain(`}  ${words}  [`);
     expect(lines.at(-1)).toBe(`why not web: ${words}`);
     expect(exit).toBe(0);
   });
 
   test('finds an alert that fired throughout the range and ended with the next entry', async () => {
-    const desk = breached().at('0:15').reading('servers.a.cpu', 1);
+    const scenario = breached().at('0:15').reading('servers.a.cpu', 1);
     const range = ['--from', '2026-01-05T00:00:13Z', '--to', '2026-01-05T00:00:14Z'];
-    const { lines } = await explained(desk, 'HighCpu', ...range);
+    const { lines } = await explained(scenario, 'HighCpu', ...range);
     expect(lines[0]).toContain('fired before the range, still fires');
   });
 
   test('has the newest reading in its summary, also once the alert is forgotten', async () => {
-    const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 92);
-    desk.at('1:00').reading('servers.a.cpu', 100);
-    expect((await explained(desk, 'HighCpu')).lines[1]).toBe(
+    const scenario = new Scenario({ config: WEB }).reading('servers.a.cpu', 92);
+    scenario.at('1:00').reading('servers.a.cpu', 100);
+    expect((await explained(scenario, 'HighCpu')).lines[1]).toBe(
       '  HighCpu on servers.a.cpu: CPU at 100 %',
     );
-    desk.at('2:00').reading('servers.a.cpu', 1).at('1:00:00');
-    expect((await explained(desk, 'HighCpu')).lines[1]).toBe(
+    scenario.at('2:00').reading('servers.a.cpu', 1).at('1:00:00');
+    expect((await explained(scenario, 'HighCpu')).lines[1]).toBe(
       '  HighCpu on servers.a.cpu: CPU at 100 %',
     );
   });
 
   test('says that a resolved alert is pending again', async () => {
-    const desk = breached().at('1:00').reading('servers.a.cpu', 1);
-    const { lines } = await explained(desk.at('2:00').reading('servers.a.cpu', 99), 'HighCpu');
+    const scenario = breached().at('1:00').reading('servers.a.cpu', 1);
+    const { lines } = await explained(scenario.at('2:00').reading('servers.a.cpu', 99), 'HighCpu');
     expect(lines[0]).toContain(`; in breach again: ${PENDING('02:10')}`);
   });
 
   test('folds what flaps into one line', async () => {
-    const desk = new Desk({ config: WEB });
-    desk.reading('servers.a.cpu', 10);
+    const scenario = new Scenario({ config: WEB });
+    scenario.reading('servers.a.cpu', 10);
     for (let minute = 1; minute < 40; minute++) {
-      desk.at(`${minute}:00`).reading('servers.a.cpu', 99);
-      desk.at(`${minute}:05`).reading('servers.a.cpu', 5);
+      scenario.at(`${minute}:00`).reading('servers.a.cpu', 99);
+      scenario.at(`${minute}:05`).reading('servers.a.cpu', 5);
     }
-    const { lines } = await explained(desk, 'HighCpu');
+    const { lines } = await explained(scenario, 'HighCpu');
     expect(lines).toMatchInlineSnapshot(`
       [
         "HighCpu{series="servers.a.cpu", team="web"}  did not fire: the breach ended at 2026-01-05T00:39:05.000Z, before \`for\` had elapsed  [5b7e528e099d90c5]",
@@ -253,10 +253,10 @@ describe('the story of an alert', () => {
   });
 
   test('splits the latency of an alert that is in breach again before its end was notified', async () => {
-    const desk = new Desk({ config: WEB });
-    desk.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5);
-    desk.at('1:01').reading('servers.a.cpu', 99).at('2:00');
-    const { lines } = await explained(desk, 'HighCpu');
+    const scenario = new Scenario({ config: WEB });
+    scenario.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5);
+    scenario.at('1:01').reading('servers.a.cpu', 99).at('2:00');
+    const { lines } = await explained(scenario, 'HighCpu');
     const notified = lines.filter((line) => / web was (notified|told)/.test(line));
     const split = / 12s after it began = 10s for \+ 2s group wait$/;
     expect(notified).toEqual([
@@ -267,11 +267,11 @@ describe('the story of an alert', () => {
   });
 
   test('does not count the time without a leader as part of a breach, also of the second one', async () => {
-    const desk = new Desk({ config: WEB });
-    desk.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5).at('2:00');
-    desk.reading('servers.a.cpu', 99).dies().at('2:30').leads('n2').at('2:35');
-    desk.reading('servers.a.cpu', 5).at('3:00');
-    const { lines } = await explained(desk, 'HighCpu');
+    const scenario = new Scenario({ config: WEB });
+    scenario.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5).at('2:00');
+    scenario.reading('servers.a.cpu', 99).dies().at('2:30').leads('n2').at('2:35');
+    scenario.reading('servers.a.cpu', 5).at('3:00');
+    const { lines } = await explained(scenario, 'HighCpu');
     expect(lines.slice(-3)).toEqual([
       expect.stringMatching(/ 99 is above 90$/),
       expect.stringMatching(
@@ -285,9 +285,9 @@ describe('the story of an alert', () => {
     ['chat', 'no route leads there: the alert goes to web'],
     ['web', 'the receiver was notified at 2026-01-05T00:00:12.000Z, with entry '],
   ])('why not %s: %s', async (name, answer) => {
-    const desk = new Desk({ config: WEB });
-    desk.reading('servers.a.cpu', 99).at('1:00');
-    const { lines } = await explained(desk, 'HighCpu', '--why-not', name);
+    const scenario = new Scenario({ config: WEB });
+    scenario.reading('servers.a.cpu', 99).at('1:00');
+    const { lines } = await explained(scenario, 'HighCpu', '--why-not', name);
     expect(lines.at(-1)).toContain(`why not ${name}: ${answer}`);
   });
 
@@ -340,30 +340,30 @@ describe('the story of an alert', () => {
   });
 
   test('several alerts are a list', async () => {
-    const desk = new Desk({ config: WEB });
-    for (const host of ['a', 'b', 'c', 'd']) desk.reading(`servers.${host}.cpu`, 99);
-    const { exit, lines } = await explained(desk.at('1:00'), 'HighCpu');
+    const scenario = new Scenario({ config: WEB });
+    for (const host of ['a', 'b', 'c', 'd']) scenario.reading(`servers.${host}.cpu`, 99);
+    const { exit, lines } = await explained(scenario.at('1:00'), 'HighCpu');
     expect(lines).toHaveLength(5);
     expect(lines[1]).toMatch(/HighCpu\{.*\} +firing +1 +.* +web$/);
     expect(exit).toBe(0);
-    const { lines: answers } = await explained(desk, 'HighCpu', '--why-not', 'chat');
+    const { lines: answers } = await explained(scenario, 'HighCpu', '--why-not', 'chat');
     expect(answers[1]).toMatch(/ no route leads there: the alert goes to web$/);
   });
 });
 
 describe('why not', () => {
   test('goes by the routes under which the alert fired, not by a later roll-back', async () => {
-    const desk = new Desk({ config: { ...WEB, route: route({ to: 'chat', wait: '1s' }) } });
-    desk.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5);
-    desk.at('2:00').config(WEB).at('3:00');
-    const { lines } = await explained(desk, 'HighCpu', '--why-not', 'web');
+    const scenario = new Scenario({ config: { ...WEB, route: route({ to: 'chat', wait: '1s' }) } });
+    scenario.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5);
+    scenario.at('2:00').config(WEB).at('3:00');
+    const { lines } = await explained(scenario, 'HighCpu', '--why-not', 'web');
     expect(lines.at(-1)).toBe('why not web: no route leads there: the alert goes to chat');
   });
 
   test('knows of a notification before the range', async () => {
-    const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
+    const scenario = new Scenario({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
     const { lines } = await explained(
-      desk,
+      scenario,
       'HighCpu',
       '--why-not',
       'web',
@@ -377,9 +377,9 @@ describe('why not', () => {
 });
 
 test('an alert that fires throughout a range without events has a story', async () => {
-  const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
+  const scenario = new Scenario({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
   const range = ['--from', '2026-01-05T00:01:03Z', '--to', '2026-01-05T00:01:09Z'];
-  const { exit, lines } = await explained(desk, 'HighCpu', ...range);
+  const { exit, lines } = await explained(scenario, 'HighCpu', ...range);
   expect(lines[0]).toContain('fired before the range, still fires');
   expect(exit).toBe(0);
 });
@@ -389,17 +389,17 @@ test.for([
   { hasSnapshot: true, value: 99, heading: '15.000Z, still fires' },
   { hasSnapshot: false, value: 5, heading: '15.000Z, whether it still fires is not known' },
 ])('an alert after missing entries: $heading', async ({ hasSnapshot, heading, value }) => {
-  const desk = new Desk({ config: WEB }).at('0:05').reading('servers.a.cpu', 99).at('0:30');
+  const scenario = new Scenario({ config: WEB }).at('0:05').reading('servers.a.cpu', 99).at('0:30');
   const fill = (): void => {
-    for (let i = 0; i < 30; i++) desk.reading(`other.${i}`, i);
+    for (let i = 0; i < 30; i++) scenario.reading(`other.${i}`, i);
   };
   fill();
-  desk.reading('servers.a.cpu', value);
-  const changedAt = desk.log.length;
+  scenario.reading('servers.a.cpu', value);
+  const changedAt = scenario.log.length;
   fill();
   const folder = await temporaryFolder();
-  const snapshotsAt = hasSnapshot ? [desk.log.length] : [];
-  await record(folder, { batches: desk.log, snapshotsAt, segmentBytesMax: 1_000 });
+  const snapshotsAt = hasSnapshot ? [scenario.log.length] : [];
+  await record(folder, { batches: scenario.log, snapshotsAt, segmentBytesMax: 1_000 });
   const segments = (await readdir(path.join(folder, 'log'))).filter((name) =>
     name.endsWith('.log'),
   );
@@ -413,8 +413,8 @@ test.for([
 });
 
 test('the only integration of a receiver can be named', async () => {
-  const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
-  const asked = (...flags: readonly string[]) => explained(desk, 'HighCpu', ...flags);
+  const scenario = new Scenario({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
+  const asked = (...flags: readonly string[]) => explained(scenario, 'HighCpu', ...flags);
   expect((await asked('--why-not', 'web/webhook[0]')).text).toContain(
     '[0]: the receiver was notified',
   );

@@ -8,7 +8,7 @@ import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { override } from '../../support/schedules.ts';
-import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
+import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';
 
 const withoutIndex = (lines: readonly string[]) =>
   lines.map((line) => line.replace(/^\d+ \| /, ''));
@@ -79,12 +79,14 @@ test('a notification without an outcome in the range keeps the line of its decis
 });
 
 test('failures are counted before the delivery that ends them, and silences end in order of time', async () => {
-  const desk = deskWith().answers('chat', 503, 503, 503, 503, 'ok');
-  desk.push({ alertname: 'Down' });
-  desk.silence('late', ['a="1"'], { until: '0:50' }).silence('early', ['a="2"'], { until: '0:40' });
-  desk.at('2:00');
+  const scenario = scenarioWith().answers('chat', 503, 503, 503, 503, 'ok');
+  scenario.push({ alertname: 'Down' });
+  scenario
+    .silence('late', ['a="1"'], { until: '0:50' })
+    .silence('early', ['a="2"'], { until: '0:40' });
+  scenario.at('2:00');
 
-  const { lines } = await ask(replayCommand, await recorded(desk), '--what', 'outcome,expired');
+  const { lines } = await ask(replayCommand, await recorded(scenario), '--what', 'outcome,expired');
 
   expect(lines.slice(1).map((line) => line.split(' | ').at(-1))).toEqual([
     expect.stringMatching(/^chat was not reached by webhook: 503 \(×4, last at /),
@@ -96,20 +98,23 @@ test('failures are counted before the delivery that ends them, and silences end 
 
 test('the table of one alert leaves out other schedules, and reloads that change nothing', async () => {
   const rotations = '[{people: [ana], start: 2026-01-05T00:00, shift: 1d}]';
-  const desk = deskWith(`
+  const scenario = scenarioWith(`
 route: {receiver: chat, escalation: web}
 receivers: [{name: chat, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
 people: [{name: ana, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
 schedules: [{name: web-primary, rotations: ${rotations}}, {name: db-primary, rotations: ${rotations}}]
 escalations: [{name: web, steps: [{notify: [web-primary]}]}]
 `);
-  desk
+  scenario
     .push({ alertname: 'Down' })
     .at('1:00')
-    .append({ kind: 'config', ...configOf(desk.state).command });
+    .append({ kind: 'config', ...configOf(scenario.state).command });
   for (const schedule of ['web-primary', 'db-primary'])
-    desk.append({ ...override(schedule, 'ana', desk.now, desk.now + 60_000), schedule });
-  const folder = await recorded(desk);
+    scenario.append({
+      ...override(schedule, 'ana', scenario.now, scenario.now + 60_000),
+      schedule,
+    });
+  const folder = await recorded(scenario);
 
   const { text } = await ask(replayCommand, folder, 'Down');
   const full = await ask(replayCommand, folder, 'Down', '--full');
@@ -123,7 +128,7 @@ escalations: [{name: web, steps: [{notify: [web-primary]}]}]
 
 test('the table of one alert shows a change of a person who is on call only by an override', async () => {
   const hook = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
-  const desk = deskWith(`
+  const scenario = scenarioWith(`
 route: {receiver: chat, escalation: web}
 receivers: [{name: chat}]
 people: [${JSON.stringify({ name: 'ana', ...hook })}]
@@ -131,31 +136,34 @@ schedules: [{name: primary, rotations: [{people: [ana], start: 2026-01-05T00:00,
 escalations: [{name: web, steps: [{notify: [primary]}]}]
 `);
   const saveBen = (url: string) => {
-    const context = { applied: configOf(desk.state).command, classicNames: false };
+    const context = { applied: configOf(scenario.state).command, classicNames: false };
     const { definition } = readDefinition(
       'people',
       'ben',
       JSON.stringify({ webhook_configs: [{ url }] }),
       context,
     );
-    desk.append(define({ kind: 'people', name: 'ben', expected: null, definition }));
+    scenario.append(define({ kind: 'people', name: 'ben', expected: null, definition }));
   };
   saveBen('http://127.0.0.1:1/');
-  desk.append({ ...override('swap', 'ben', desk.now, desk.now + 600_000), schedule: 'primary' });
-  desk.push({ alertname: 'Down' }).at('1:00');
+  scenario.append({
+    ...override('swap', 'ben', scenario.now, scenario.now + 600_000),
+    schedule: 'primary',
+  });
+  scenario.push({ alertname: 'Down' }).at('1:00');
   saveBen('http://127.0.0.1:2/');
 
-  const { lines } = await ask(replayCommand, await recorded(desk), 'Down');
+  const { lines } = await ask(replayCommand, await recorded(scenario), 'Down');
 
   expect(lines.join('\n')).toContain('01:00 | definition | people/ben');
 });
 
 test('a storm has one line for its page, which names the alert that --alert selects', async () => {
-  const desk = deskWith();
-  desk.readings(
+  const scenario = scenarioWith();
+  scenario.readings(
     Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`servers.s${i}.cpu`, 99])),
   );
-  const folder = await recorded(desk.at('5:00'));
+  const folder = await recorded(scenario.at('5:00'));
 
   const all = await ask(replayCommand, folder);
   const one = await ask(replayCommand, folder, '--alert', 'series=servers.s77.cpu');
@@ -170,8 +178,8 @@ test('a storm has one line for its page, which names the alert that --alert sele
 test.each([40, 80, 120])(
   'a node wraps the table to %i columns, and loses no text',
   async (columns) => {
-    const desk = incident();
-    const node = { directory: await recorded(desk), lastIndex: desk.log.length };
+    const scenario = incident();
+    const node = { directory: await recorded(scenario), lastIndex: scenario.log.length };
     const printed = async (width?: number) => {
       const answer = await runTool(['replay'], { ...node, columns: width }).text();
       const lines = answer
@@ -192,10 +200,10 @@ test.each([40, 80, 120])(
 );
 
 test('a storm takes a few lines, and hides no other alert', async () => {
-  const desk = deskWith().at('1:00');
-  for (let i = 0; i < 40; i++) desk.push({ alertname: 'Down', instance: `h${i}` });
-  desk.push({ alertname: 'Corrupt' }).at('3:00').push({ alertname: 'Down', instance: 'late' });
-  const folder = await recorded(desk);
+  const scenario = scenarioWith().at('1:00');
+  for (let i = 0; i < 40; i++) scenario.push({ alertname: 'Down', instance: `h${i}` });
+  scenario.push({ alertname: 'Corrupt' }).at('3:00').push({ alertname: 'Down', instance: 'late' });
+  const folder = await recorded(scenario);
   const fired = async (...flags: string[]) =>
     (await ask(replayCommand, folder, ...flags)).lines
       .filter((line) => line.includes('| firing |'))
@@ -212,11 +220,11 @@ test('a storm takes a few lines, and hides no other alert', async () => {
 });
 
 test('healthy pings are counted, until the heartbeat is overdue', async () => {
-  const desk = deskWith(`${FILE}heartbeats: [{name: sync, interval: 1m, grace: 1m}]`);
+  const scenario = scenarioWith(`${FILE}heartbeats: [{name: sync, interval: 1m, grace: 1m}]`);
   const ping = { kind: 'ping', heartbeat: 'sync', signal: 'success', exitStatus: null, output: '' };
-  for (const time of ['1:00', '2:00', '3:00', '9:00']) desk.at(time).append(ping);
+  for (const time of ['1:00', '2:00', '3:00', '9:00']) scenario.at(time).append(ping);
 
-  const { lines } = await ask(replayCommand, await recorded(desk));
+  const { lines } = await ask(replayCommand, await recorded(scenario));
 
   expect(withoutIndex(lines).filter((line) => line.includes('| ping |'))).toEqual([
     '01:00 | ping | sync | success (×3, last at 03:00)',

@@ -8,7 +8,7 @@ import {
   recordedEvents,
 } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 test('no kind of event is defined twice', () => {
   expect(EVENT_SCHEMAS.map(({ shape }) => shape.what.value).toSorted()).toEqual(
@@ -18,7 +18,7 @@ test('no kind of event is defined twice', () => {
 
 describe('where the state is not known', () => {
   test('a gap comes before the leader that ends it, and both are certain', () => {
-    const { log } = new Desk().at('0:05').dies().at('30:00').leads('n2');
+    const { log } = new Scenario().at('0:05').dies().at('30:00').leads('n2');
     const events = log
       .flatMap((entry, i) => recordedEvents(i + 1, 2, decodeBatch(entry)))
       .slice(-2);

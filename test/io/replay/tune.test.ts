@@ -5,7 +5,7 @@ import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
-import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
+import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';
 
 let folder = '';
 
@@ -104,7 +104,7 @@ test('bisect prints no secret of the edit that it finds', async () => {
 
 describe('a wait that is open at the end of the log', () => {
   beforeEach(async () => {
-    folder = await recorded(deskWith().reading('servers.a.cpu', 95).at('3:00'));
+    folder = await recorded(scenarioWith().reading('servers.a.cpu', 95).at('3:00'));
   });
 
   test.for(['--for', '--group-wait'])('tune %s names the value', async (flag) => {

@@ -8,7 +8,7 @@ import { simulate } from '../../support/simulator/simulation.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import { freezeStates, notificationId } from '../../../src/projections/state/transaction.ts';
 import { check, config } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CONFIG } from '../../system/sim/runs.ts';
 import { nullWhatIf } from './null-what-if.ts';
@@ -43,16 +43,16 @@ test.for(SEEDS)('the log of seed %i', async (seed) => {
 
 longIt('an entry that ends with an attempt, and has more deadlines than it may fold', () => {
   const checks = [check({ series: '*', for: '40s' })];
-  const desk = new Desk({ config: config({ checks }) }).dies();
-  desk.push({ alertname: 'Down' });
-  desk.readings(Object.fromEntries(Array.from({ length: 36_000 }, (_, i) => [`s${i}`, 99])));
-  const flushes = desk.at('0:30').decisions();
-  const notification = notificationId(desk.log.length + 1, 0);
-  desk.at('0:40').commit(...flushes, { kind: 'attempt', notification, try: 1, node: 'n1' });
-  const log = desk.log.map((data, i) =>
+  const scenario = new Scenario({ config: config({ checks }) }).dies();
+  scenario.push({ alertname: 'Down' });
+  scenario.readings(Object.fromEntries(Array.from({ length: 36_000 }, (_, i) => [`s${i}`, 99])));
+  const flushes = scenario.at('0:30').decisions();
+  const notification = notificationId(scenario.log.length + 1, 0);
+  scenario.at('0:40').commit(...flushes, { kind: 'attempt', notification, try: 1, node: 'n1' });
+  const log = scenario.log.map((data, i) =>
     toLogEntry({ index: i + 1, term: 1, type: 'command', data }),
   );
 
-  expect(desk.state.alerts.size).toBeLessThan(36_000);
+  expect(scenario.state.alerts.size).toBeLessThan(36_000);
   expect(nullWhatIf(log, new Set(['webhook'])).differences).toEqual([]);
 });

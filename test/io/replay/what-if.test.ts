@@ -6,7 +6,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { Captured } from '../cli/recording.ts';
-import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
+import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';
 
 let folder = '';
 
@@ -300,7 +300,7 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
     });
 
     test.for([[], ['--fail-if-lost']])('one that still fires gives no answer %s', async (flags) => {
-      const firing = await recorded(deskWith().reading('servers.a.cpu', 95).at('3:00'));
+      const firing = await recorded(scenarioWith().reading('servers.a.cpu', 95).at('3:00'));
 
       const { code, lines } = await ask(replayCommand, firing, '--set', set, ...flags);
 
@@ -313,18 +313,18 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
 );
 
 test('an alert is lost also where the rest of its group is notified', async () => {
-  const desk = deskWith().readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 92 });
+  const scenario = scenarioWith().readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 92 });
   const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost'];
 
-  const { code, lines } = await ask(replayCommand, await recorded(desk.at('3:00')), ...flags);
+  const { code, lines } = await ask(replayCommand, await recorded(scenario.at('3:00')), ...flags);
 
   expect(lines.at(-1)).toContain('1 notification of A is about alerts of which B notifies nobody');
   expect(code).toBe(1);
 });
 
 test('a what-if that changes only the outcomes has its proof', async () => {
-  const desk = incident();
-  const whole = await recorded(desk, [desk.log.length]);
+  const scenario = incident();
+  const whole = await recorded(scenario, [scenario.log.length]);
 
   for (const model of ['ideal', 'down:web-pager@2026-01-05T00:01:00Z..2026-01-05T00:04:00Z']) {
     const { talk } = await ask(replayCommand, whole, '--outcomes', model);
@@ -333,12 +333,12 @@ test('a what-if that changes only the outcomes has its proof', async () => {
 });
 
 test('the warm-up covers a `for` that --set makes longer', async () => {
-  const desk = deskWith(FILE.replace('repeat_interval: 1h', 'repeat_interval: 2m'));
-  const firing = desk.at('1:00').reading('servers.a.cpu', 95).at('2:00').log.length;
-  desk.at('15:00').reading('servers.a.cpu', 5).at('17:00');
+  const scenario = scenarioWith(FILE.replace('repeat_interval: 1h', 'repeat_interval: 2m'));
+  const firing = scenario.at('1:00').reading('servers.a.cpu', 95).at('2:00').log.length;
+  scenario.at('15:00').reading('servers.a.cpu', 5).at('17:00');
   const flags = ['--set', 'checks.HighCpu.for=20m', '--from', '2026-01-05T00:10:00Z'];
 
-  const { code, lines } = await ask(replayCommand, await recorded(desk, [firing]), ...flags);
+  const { code, lines } = await ask(replayCommand, await recorded(scenario, [firing]), ...flags);
 
   expect(lines.at(-1)).toContain(' 0 in B');
   expect(code).toBe(1);
@@ -347,13 +347,13 @@ test('the warm-up covers a `for` that --set makes longer', async () => {
 test.for([1, 40])(
   'a second firing is lost beside %i alerts that fire throughout',
   async (count) => {
-    const desk = deskWith();
-    for (let i = 0; i < count; i++) desk.reading(`servers.long-${i}.cpu`, 99);
-    desk.at('1:00').reading('servers.b.cpu', 99).at('3:00').reading('servers.b.cpu', 5);
-    desk.at('5:00').reading('servers.b.cpu', 92).at('7:00').reading('servers.b.cpu', 5);
+    const scenario = scenarioWith();
+    for (let i = 0; i < count; i++) scenario.reading(`servers.long-${i}.cpu`, 99);
+    scenario.at('1:00').reading('servers.b.cpu', 99).at('3:00').reading('servers.b.cpu', 5);
+    scenario.at('5:00').reading('servers.b.cpu', 92).at('7:00').reading('servers.b.cpu', 5);
     const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost'];
 
-    const { code, lines } = await ask(replayCommand, await recorded(desk.at('9:00')), ...flags);
+    const { code, lines } = await ask(replayCommand, await recorded(scenario.at('9:00')), ...flags);
 
     expect(lines.at(-1)).toContain(
       '1 notification of A is about alerts of which B notifies nobody',
@@ -368,10 +368,12 @@ describe('filters of a what-if', () => {
     ['series=servers.b.cpu', 1],
     ['Nobody', 2],
   ] as const)('--alert %s', async ([alert, expected]) => {
-    const desk = deskWith().readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 92 }).at('3:00');
+    const scenario = scenarioWith()
+      .readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 92 })
+      .at('3:00');
     const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost', '--alert', alert];
 
-    expect((await ask(replayCommand, await recorded(desk), ...flags)).code).toBe(expected);
+    expect((await ask(replayCommand, await recorded(scenario), ...flags)).code).toBe(expected);
   });
 
   test.for([
@@ -411,10 +413,10 @@ test.for([
 });
 
 test('a notification that is never sent has a reason', async () => {
-  const desk = deskWith().reading('servers.a.cpu', 95).at('3:00');
+  const scenario = scenarioWith().reading('servers.a.cpu', 95).at('3:00');
   const down = 'down:web-pager@2026-01-05T00:00:00Z..2026-01-05T01:00:00Z';
 
-  const { lines } = await ask(replayCommand, await recorded(desk), '--outcomes', down);
+  const { lines } = await ask(replayCommand, await recorded(scenario), '--outcomes', down);
 
   expect(lines[4]).toMatch(/never sent B .*B: not delivered by the end, after \d+ attempts$/);
 });

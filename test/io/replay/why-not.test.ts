@@ -5,7 +5,7 @@ import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import {
   blockerText,
@@ -13,16 +13,17 @@ import {
   waitsUntil,
 } from '../../../src/io/service/queries/why-not/blocker.ts';
 import { firstBlocker } from '../../../src/io/service/queries/why-not/first-blocker.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith, FILE, recorded } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, FILE, recorded } from './incident.ts';
 
 const SERIES = 'servers.a.cpu';
 const labels = labelsFrom(Object.entries({ alertname: 'HighCpu', series: SERIES, team: 'web' }));
-const breached = (desk = deskWith()): Desk => desk.reading(SERIES, 99);
-const edited = (from: string, to: string): Desk => breached(deskWith(FILE.replace(from, to)));
+const breached = (scenario = scenarioWith()): Scenario => scenario.reading(SERIES, 99);
+const edited = (from: string, to: string): Scenario =>
+  breached(scenarioWith(FILE.replace(from, to)));
 
-test.each<readonly [string, () => Desk, string, boolean]>([
-  ['check', () => deskWith().reading(SERIES, 1), 'the alert does not fire', false],
+test.each<readonly [string, () => Scenario, string, boolean]>([
+  ['check', () => scenarioWith().reading(SERIES, 1), 'the alert does not fire', false],
   ['check', () => breached(), 'pending, fires at 0:10 if the breach lasts', true],
   [
     'check',
@@ -67,38 +68,38 @@ test.each<readonly [string, () => Desk, string, boolean]>([
     false,
   ],
   ['group', () => breached().at('0:20'), 'the receiver was notified at 0:15', false],
-])('at the stage %s: %$', (stage, deskOf, text, waits) => {
-  const desk = deskOf();
+])('at the stage %s: %$', (stage, scenarioOf, text, waits) => {
+  const scenario = scenarioOf();
   const alerts = [{ fingerprint: fingerprint(labels), labels, resolved: false }];
   const query = { alerts, receiver: 'web-pager', integration: null };
-  const { blocker } = firstBlocker({ state: desk.state, seriesId: () => 0 }, query);
-  expect(blockerText(blocker, { time: (at) => desk.clock(at) })).toBe(text);
+  const { blocker } = firstBlocker({ state: scenario.state, seriesId: () => 0 }, query);
+  expect(blockerText(blocker, { time: (at) => scenario.clock(at) })).toBe(text);
   expect(STAGES[blocker.kind].whatIf).toBe(stage);
   expect(waitsUntil(blocker) !== undefined).toBe(waits);
 });
 
 describe('`explain` and the API', () => {
   const PAGER = "{name: web-pager, webhook_configs: [{url: 'http://127.0.0.1:1/web'}]}";
-  const withPager = (keys: string): Desk => edited(PAGER, `{name: web-pager${keys}}`);
-  const failing = (desk = breached()): Desk =>
-    desk.answers('web-pager', ...Array.from({ length: 100 }, () => 503));
-  const silenced = (until: string): Desk => breached().silence('s-1', ['team=web'], { until });
+  const withPager = (keys: string): Scenario => edited(PAGER, `{name: web-pager${keys}}`);
+  const failing = (scenario = breached()): Scenario =>
+    scenario.answers('web-pager', ...Array.from({ length: 100 }, () => 503));
+  const silenced = (until: string): Scenario => breached().silence('s-1', ['team=web'], { until });
 
-  async function whyNot(desk: Desk) {
-    const folder = await recorded(desk.append({ kind: 'clock' }));
+  async function whyNot(scenario: Scenario) {
+    const folder = await recorded(scenario.append({ kind: 'clock' }));
     const flags = [folder, 'HighCpu', '--why-not', 'web-pager'];
     const json = await ask(explainCommand, ...flags, '-o', 'json');
     const line = (await ask(explainCommand, ...flags)).text.trimEnd().split('\n').at(-1);
     return { ...storiesSchema.parse(JSON.parse(json.text)).stories[0]?.whyNot, line };
   }
 
-  function blockerOfApi({ now, state }: Desk) {
+  function blockerOfApi({ now, state }: Scenario) {
     const selector = { fingerprint: fingerprint(labels) };
     const { alerts } = runToCompletion(explain({ state, now, localTimeIn }, selector, 'data'));
     return alerts[0]?.groups[0]?.blocker;
   }
 
-  test.each<readonly [string, string, () => Desk]>([
+  test.each<readonly [string, string, () => Scenario]>([
     ['no integrations', 'receiver', () => withPager('').at('0:11')],
     ['no integrations', 'receiver', () => withPager('').at('2:00')],
     ['group wait', 'waiting', () => breached().at('0:11')],
@@ -109,9 +110,9 @@ describe('`explain` and the API', () => {
     ['queued', 'waiting', () => breached().answers('web-pager', 'hangs').at('0:20')],
     ['refused', 'receiver', () => breached().answers('web-pager', 400).at('0:20')],
     ['notified', 'notified', () => breached().at('0:20')],
-  ])('agree on %s (%$)', async (kind, stage, deskOf) => {
-    const desk = deskOf();
-    const [told, served] = [await whyNot(desk), blockerOfApi(desk)];
+  ])('agree on %s (%$)', async (kind, stage, scenarioOf) => {
+    const scenario = scenarioOf();
+    const [told, served] = [await whyNot(scenario), blockerOfApi(scenario)];
     expect([told, served]).toMatchObject([
       { kind, stage },
       { kind, stage },
@@ -130,12 +131,12 @@ describe('`explain` and the API', () => {
     });
   });
 
-  test.each<readonly [string, () => Desk]>([
+  test.each<readonly [string, () => Scenario]>([
     ['web-pager has no channels', () => withPager('').at('2:00')],
     ['not sent: resolved before this channel was told', () => breached().at('0:11')],
     ['attempts failed', () => failing(silenced('0:20')).at('2:00')],
-  ])('`explain` says of a resolved alert: %s', async (words, deskOf) => {
-    const { line, stage } = await whyNot(deskOf().reading(SERIES, 1).wait('2m'));
+  ])('`explain` says of a resolved alert: %s', async (words, scenarioOf) => {
+    const { line, stage } = await whyNot(scenarioOf().reading(SERIES, 1).wait('2m'));
     expect(line).toContain(words);
     expect(`${stage} ${line}`).not.toContain('muted');
   });

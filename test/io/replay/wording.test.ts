@@ -7,8 +7,8 @@ import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { evaluationLines, numberText } from '../../../src/io/base/lib/text/evaluation-text.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, recorded } from './incident.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:1/'}]";
 const FILE = `
@@ -34,20 +34,22 @@ checks:
   - {name: Ratio, series: {errors: web.errors, all: web.all}, value: errors / all, above: 0.333333}
 `;
 
-function incident(): Desk {
-  const desk = deskWith(FILE).answers('broken', 503, 503, 503, 400);
-  desk.push({ alertname: 'DatacenterDown' }).push({ alertname: 'InstanceDown', host: 'x' });
-  for (const alertname of ['Disk', 'Backup', 'Swap']) desk.push({ alertname });
-  desk.at('1:00').readings({ 'servers.a.load': 8.031666666666668, 'servers.b.load': 8.00000012 });
-  desk.readings({ 'web.errors': 1, 'web.all': 3 });
-  desk.at('2:00').silence('s-1', ['host="x"'], { until: '6:00' });
+function incident(): Scenario {
+  const scenario = scenarioWith(FILE).answers('broken', 503, 503, 503, 400);
+  scenario.push({ alertname: 'DatacenterDown' }).push({ alertname: 'InstanceDown', host: 'x' });
+  for (const alertname of ['Disk', 'Backup', 'Swap']) scenario.push({ alertname });
+  scenario
+    .at('1:00')
+    .readings({ 'servers.a.load': 8.031666666666668, 'servers.b.load': 8.00000012 });
+  scenario.readings({ 'web.errors': 1, 'web.all': 3 });
+  scenario.at('2:00').silence('s-1', ['host="x"'], { until: '6:00' });
   const alerts = [fingerprint(labelsFrom([['alertname', 'Disk']]))];
   const ack = { alerts, author: 'anabel', comment: '', durationMs: null };
-  desk.at('3:00').append({ kind: 'ack', ...ack, before: desk.log.length + 1 });
-  desk.readings({ 'servers.a.load': 1 });
-  desk.at('3:30').readings({ 'servers.a.load': 9 });
-  desk.at('4:00').readings({ 'servers.a.load': 1 });
-  return desk.at('8:00');
+  scenario.at('3:00').append({ kind: 'ack', ...ack, before: scenario.log.length + 1 });
+  scenario.readings({ 'servers.a.load': 1 });
+  scenario.at('3:30').readings({ 'servers.a.load': 9 });
+  scenario.at('4:00').readings({ 'servers.a.load': 1 });
+  return scenario.at('8:00');
 }
 
 const INCIDENT = incident();

@@ -2,7 +2,7 @@
 
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openDesk } from '../daemon/http/harness.ts';
+import { openHarness } from '../daemon/http/harness.ts';
 import { CHROMIUM, hashOf, openBrowser, openPage, visit } from './browser.ts';
 import { expectUsableOnScreens } from './expectations.ts';
 
@@ -14,8 +14,8 @@ describe.skipIf(CHROMIUM === '')('the manual in the web interface', { timeout: 1
   afterAll(() => browser.close());
 
   it('opens at the section of a form, which keeps what was typed and has fetched no manual', async () => {
-    const desk = await openDesk({ prefix: '/alerting' });
-    const { page } = await openPage(browser, `${desk.url}/alerting/#/silences/new`);
+    const harness = await openHarness({ prefix: '/alerting' });
+    const { page } = await openPage(browser, `${harness.url}/alerting/#/silences/new`);
     await page.getByLabel('Reason').fill('load test');
 
     const opened = page.waitForEvent('popup');
@@ -31,8 +31,8 @@ describe.skipIf(CHROMIUM === '')('the manual in the web interface', { timeout: 1
   });
 
   it('leads from a search to a section, on to another page, and back to the same spot', async () => {
-    const desk = await openDesk({ prefix: '/alerting' });
-    const { page, complaints } = await openPage(browser, `${desk.url}/alerting/ui/#/manual`);
+    const harness = await openHarness({ prefix: '/alerting' });
+    const { page, complaints } = await openPage(browser, `${harness.url}/alerting/ui/#/manual`);
     await page.getByRole('heading', { name: 'Start here' }).waitFor();
 
     await page.getByLabel('Search the manual').pressSequentially('ack_hold');
@@ -49,7 +49,7 @@ describe.skipIf(CHROMIUM === '')('the manual in the web interface', { timeout: 1
     await page.goBack();
     await expect.poll(() => page.evaluate('scrollY')).toBe(spot);
 
-    await visit(page, `${desk.url}/alerting/ui/#/manual/first-hour`);
+    await visit(page, `${harness.url}/alerting/ui/#/manual/first-hour`);
     await page.locator('article img').first().scrollIntoViewIfNeeded();
     await expect
       .poll(() => page.evaluate('document.querySelector("article img").naturalWidth'))
@@ -59,15 +59,15 @@ describe.skipIf(CHROMIUM === '')('the manual in the web interface', { timeout: 1
   });
 
   it('shows a query and the name of an unknown page as text', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const markup = '<qqz zzq>';
     const { page } = await openPage(
       browser,
-      `${desk.url}/#/manual?q=${encodeURIComponent(markup)}`,
+      `${harness.url}/#/manual?q=${encodeURIComponent(markup)}`,
     );
     await page.getByText(`No section of the manual mentions “${markup}”`).waitFor();
 
-    await visit(page, `${desk.url}/#/manual/${encodeURIComponent(markup)}`);
+    await visit(page, `${harness.url}/#/manual/${encodeURIComponent(markup)}`);
     await page.getByRole('link', { name: `Search for “${markup}”` }).waitFor();
     expect(await page.locator('qqz').count()).toBe(0);
   });

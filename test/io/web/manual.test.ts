@@ -4,7 +4,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import type { Block, Page, Piece, Section, Topic } from '../../../src/io/web/views/manual/data.ts';
+import type {
+  Block,
+  ManualPage,
+  Piece,
+  Section,
+  Topic,
+} from '../../../src/io/web/views/manual/data.ts';
 import { indexSections } from '../../../src/io/web/views/manual/search.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
@@ -33,7 +39,7 @@ const guides = sources.map((file) => path.basename(file, '.md'));
 const pages = new Map(
   files
     .flatMap((name) => /(?<=^page-).*(?=\.json\.gz$)/.exec(name) ?? [])
-    .map((name) => [name.replaceAll('--', '/'), blocksIn(built<Page>(`page-${name}`).body)]),
+    .map((name) => [name.replaceAll('--', '/'), blocksIn(built<ManualPage>(`page-${name}`).body)]),
 );
 
 function exists(page: string, section: string | undefined): boolean {

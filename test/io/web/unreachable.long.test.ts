@@ -10,7 +10,7 @@ import {
   until,
 } from '../../system/blackbox/program.ts';
 import { startCompany } from '../daemon/answers/phone/company.ts';
-import { ANA, BEN } from '../daemon/answers/phone/phone-desk.ts';
+import { ANA, BEN } from '../daemon/answers/phone/phone-harness.ts';
 import { TwilioMock } from '../daemon/answers/phone/twilio-mock.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
 import { expectUsableOnScreens, textOf } from './expectations.ts';

@@ -5,18 +5,18 @@
 
 import { describe, expect, it } from 'vitest';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 /** group_wait 30 s, group_interval 5 m, repeat_interval 4 h, grouped by alertname. */
-function desk(...sendResolved: readonly boolean[]): Desk {
-  return new Desk({ config: config({ receivers: [receiver('team', ...sendResolved)] }) });
+function scenario(...sendResolved: readonly boolean[]): Scenario {
+  return new Scenario({ config: config({ receivers: [receiver('team', ...sendResolved)] }) });
 }
 
 const web = (host: string) => ({ alertname: 'Down', host });
 
 describe('the first flush', () => {
   it('waits for group_wait, so that one cause leads to one notification', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a')).at('0:10').push(web('b')).at('0:29').push(web('c')).at('1:00');
     expect(d.notified()).toEqual([
       '0:30 team | first notification | firing Down(a) Down(b) Down(c)',
@@ -24,19 +24,19 @@ describe('the first flush', () => {
   });
 
   it('is at once if the alert began longer than group_wait ago', () => {
-    const d = desk();
+    const d = scenario();
     d.at('1:00').push(web('a'), { from: '0:29', until: '1:00:00' });
     expect(d.notified()).toEqual(['1:00 team | first notification | firing Down(a)']);
   });
 
   it('is earlier when an old alert joins a group that still waits', () => {
-    const d = desk();
+    const d = scenario();
     d.at('1:00').push(web('a')).at('1:10').push(web('b'), { from: '0:20', until: '1:00:00' });
     expect(d.notified()).toEqual(['1:10 team | first notification | firing Down(a) Down(b)']);
   });
 
   it('different alertnames are different groups, each with its own wait', () => {
-    const d = desk();
+    const d = scenario();
     d.push({ alertname: 'A' }).at('0:20').push({ alertname: 'B' }).at('2:00');
     expect(d.notified()).toEqual([
       '0:30 team | first notification | firing A',
@@ -45,7 +45,7 @@ describe('the first flush', () => {
   });
 
   it('of many groups at one instant creates a notification for each', () => {
-    const d = desk();
+    const d = scenario();
     d.push({ alertname: 'A' }).push({ alertname: 'B' }).push({ alertname: 'C' }).at('1:00');
     expect(d.notified()).toEqual([
       '0:30 team | first notification | firing A',
@@ -58,7 +58,7 @@ describe('the first flush', () => {
 
 describe('later ticks, every group_interval', () => {
   it('a new alert in a known group waits for the next tick', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '9:00:00' }).at('1:00').push(web('b'), { until: '9:00:00' });
     d.at('6:00');
     expect(d.notified()).toEqual([
@@ -68,7 +68,7 @@ describe('later ticks, every group_interval', () => {
   });
 
   it('so does one that began long ago: only the first flush can be earlier', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '9:00:00' }).at('3:00');
     d.push(web('b'), { from: '0:00', until: '9:00:00' }).at('6:00');
     expect(d.notified()).toEqual([
@@ -78,7 +78,7 @@ describe('later ticks, every group_interval', () => {
   });
 
   it('some resolved, then all resolved', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '9:00:00' }).push(web('b'), { until: '9:00:00' });
     d.at('1:00').push(web('a'), { from: '0:00', until: '1:00' });
     d.at('6:00').push(web('b'), { from: '0:00', until: '6:00' });
@@ -92,7 +92,7 @@ describe('later ticks, every group_interval', () => {
   });
 
   it('nothing new: nothing is notified until repeat_interval has passed', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '23:00:00' }).at('8:10:00');
     expect(d.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
@@ -103,7 +103,7 @@ describe('later ticks, every group_interval', () => {
   });
 
   it('resolved before the first flush: no notification', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a')).at('0:20').push(web('a'), { until: '0:20' }).at('10:00');
     expect(d.notified()).toEqual([]);
     expect(d.withheld()).toEqual(['0:30 team | resolved before anyone was told']);
@@ -111,7 +111,7 @@ describe('later ticks, every group_interval', () => {
   });
 
   it('a new alert that resolves between two ticks is not notified, the rest continues', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '9:00:00' }).at('1:00').push(web('b')).at('2:00');
     d.push(web('b'), { until: '2:00' }).at('20:00');
     expect(d.notified()).toEqual([
@@ -121,14 +121,14 @@ describe('later ticks, every group_interval', () => {
   });
 
   it('resolved and firing again between two ticks: no notification about the pause', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '9:00:00' }).at('1:00').push(web('a'), { until: '1:00' });
     d.at('2:00').push(web('a'), { until: '9:00:00' }).at('20:00');
     expect(d.notified()).toEqual(['0:30 team | first notification | firing Down(a)']);
   });
 
   it('resolved, notified, firing again: notified again', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '9:00:00' }).push(web('b'), { until: '9:00:00' });
     d.at('1:00').push(web('a'), { from: '0:00', until: '1:00' });
     d.at('6:00').push(web('a'), { until: '9:00:00' }).at('20:00');
@@ -139,7 +139,7 @@ describe('later ticks, every group_interval', () => {
   });
 
   it('after a time without a leader missed ticks are not repeated, and the times of later ones do not shift', () => {
-    const d = desk();
+    const d = scenario();
     d.push(web('a'), { until: '9:00:00' }).at('1:00').dies().at('22:00').leads('node-2');
     d.push(web('b'), { until: '9:00:00' }).at('30:00');
     expect(d.notified()).toEqual([
@@ -151,7 +151,7 @@ describe('later ticks, every group_interval', () => {
 
 describe('send_resolved: false', () => {
   it('sends no notification about the end, and records it: the next firing is notified again', () => {
-    const d = desk(false);
+    const d = scenario(false);
     d.push(web('a'), { until: '9:00:00' }).at('1:00').push(web('a'), { until: '1:00' });
     d.at('6:00').push(web('a'), { until: '9:00:00' }).at('20:00');
     expect(d.notified()).toEqual([
@@ -162,7 +162,7 @@ describe('send_resolved: false', () => {
   });
 
   it('next to an integration with `true`: each gets its own', () => {
-    const d = desk(true, false);
+    const d = scenario(true, false);
     d.push(web('a'), { until: '9:00:00' }).push(web('b'), { until: '9:00:00' });
     d.at('1:00').push(web('a'), { from: '0:00', until: '1:00' });
     d.at('6:00').push(web('b'), { from: '0:00', until: '6:00' }).at('20:00');
@@ -175,7 +175,7 @@ describe('send_resolved: false', () => {
   });
 
   it('an alert that resolved, was removed and fires again next to others is notified again', () => {
-    const d = desk(false);
+    const d = scenario(false);
     d.push(web('a'), { until: '9:00:00' }).push(web('b'), { until: '9:00:00' });
     d.at('1:00').push(web('a'), { from: '0:00', until: '1:00' });
     d.at('7:00').push(web('a'), { until: '9:00:00' }).at('20:00');
@@ -188,14 +188,14 @@ describe('send_resolved: false', () => {
 
 describe('group_by', () => {
   it('no labels: one group for all', () => {
-    const d = new Desk({ config: config({ route: route({ by: [] }) }) });
+    const d = new Scenario({ config: config({ route: route({ by: [] }) }) });
     d.push({ alertname: 'A' }).push({ alertname: 'B', host: 'b' }).at('1:00');
     expect(d.notified()).toEqual(['0:30 team | first notification | firing A B(b)']);
     expect(d.notifications[0]?.group).toBe('0 {}:{}');
   });
 
   it("['...']: every label set is a group of its own", () => {
-    const d = new Desk({ config: config({ route: route({ by: 'all' }) }) });
+    const d = new Scenario({ config: config({ route: route({ by: 'all' }) }) });
     d.push(web('a')).push(web('b')).at('1:00');
     expect(d.notified()).toHaveLength(2);
     expect(d.notifications.map(({ group }) => group).sort()).toEqual([
@@ -205,7 +205,7 @@ describe('group_by', () => {
   });
 
   it('a label that an alert lacks is simply not in its group', () => {
-    const d = new Desk({ config: config({ route: route({ by: ['cluster', 'alertname'] }) }) });
+    const d = new Scenario({ config: config({ route: route({ by: ['cluster', 'alertname'] }) }) });
     d.push(web('a')).push({ alertname: 'Down', cluster: 'eu' }).at('1:00');
     expect(d.notifications.map(({ group }) => group).sort()).toEqual([
       '0 {}:{alertname="Down", cluster="eu"}',

@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';
-import { ack, end, MINUTE } from '../on-call/desk.ts';
-import { channel, problem, storm, stormConfig, stormDesk } from './storm-desk.ts';
+import { ack, end, MINUTE } from '../on-call/scenario.ts';
+import { channel, problem, storm, stormConfig, stormScenario } from './storm-scenario.ts';
 
 const id = fc.integer({ min: 0, max: 29 });
 const event = fc.oneof(
@@ -25,35 +25,35 @@ it('tells the person of every alert that stays open, and lets no page wait for o
     let order = 0;
     const model = () => stormConfig({ integrations: orders[order] });
     const key = () => `ana/ntfy[${order}]`;
-    const desk = stormDesk(model());
+    const scenario = stormScenario(model());
     for (const [kind, first, count] of events) {
-      if (kind === 'storm') storm(desk, first, first + count);
-      if (kind === 'wait') desk.wait(`${first}s`);
-      if (kind === 'ack') ack(desk, problem(first));
-      if (kind === 'end') end(desk, problem(first));
-      if (kind === 'answer') desk.answers(key(), first);
+      if (kind === 'storm') storm(scenario, first, first + count);
+      if (kind === 'wait') scenario.wait(`${first}s`);
+      if (kind === 'ack') ack(scenario, problem(first));
+      if (kind === 'end') end(scenario, problem(first));
+      if (kind === 'answer') scenario.answers(key(), first);
       if (kind === 'rename') order = 1 - order;
-      if (kind === 'reload' || kind === 'rename') desk.config(model());
-      if (kind === 'failover') desk.dies().restarts();
-      desk.leads('node-2');
+      if (kind === 'reload' || kind === 'rename') scenario.config(model());
+      if (kind === 'failover') scenario.dies().restarts();
+      scenario.leads('node-2');
     }
-    desk.answers('ana/ntfy[0]').answers('ana/ntfy[1]').wait('11m');
-    for (const [, row] of entries(desk.state.notifications))
+    scenario.answers('ana/ntfy[0]').answers('ana/ntfy[1]').wait('11m');
+    for (const [, row] of entries(scenario.state.notifications))
       expect((row.waitsUntil ?? 0) - row.decidedAt).toBeLessThanOrEqual(5 * MINUTE);
     const told = new Set(
-      desk.notifications.flatMap(({ alerts, id: sent, integration, reason }) => {
+      scenario.notifications.flatMap(({ alerts, id: sent, integration, reason }) => {
         if (!integration.startsWith('ana/')) return [];
         if (reason !== 'bundle') return alerts.map(({ fingerprint }) => fingerprint);
         bundles++;
-        const { firing, unnamed } = get(desk.state.notifications, sent);
+        const { firing, unnamed } = get(scenario.state.notifications, sent);
         return [...firing, ...unnamed];
       }),
     );
-    const untold = [...entries(desk.state.alerts)].filter(
-      ([each, { resolved }]) => !resolved && !get(desk.state.acks, each) && !told.has(each),
+    const untold = [...entries(scenario.state.alerts)].filter(
+      ([each, { resolved }]) => !resolved && !get(scenario.state.acks, each) && !told.has(each),
     );
     expect(untold).toEqual([]);
-    expect(pageBytes(fold(desk.log).state)).toEqual(pageBytes(desk.state));
+    expect(pageBytes(fold(scenario.log).state)).toEqual(pageBytes(scenario.state));
   });
   fc.assert(property, { numRuns: thorough(500, 15) });
   expect(bundles).toBeGreaterThan(0);

@@ -8,7 +8,7 @@ import { LIMITS } from '../../../src/commands/limits.ts';
 import type { SetSilence } from '../../../src/commands/notifications/silences.ts';
 import { auditEvents, oldestAudited } from '../../../src/projections/state/audit.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { readableCommands, without } from '../../../src/projections/decisions/readable-commands.ts';
 import { pagesOf, stateFrom } from '../../../src/projections/state/tables/snapshot-pages.ts';

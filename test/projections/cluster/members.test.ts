@@ -19,7 +19,7 @@ import {
 } from '../../../src/projections/state/tables/snapshot-pages.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const member = (node: string, changed: Partial<Extract<Command, { kind: 'member' }>> = {}) =>
   ({
@@ -38,8 +38,8 @@ const forget = (node: string): Command => ({ kind: 'forgetMember', node });
 
 describe('a member', () => {
   it('is listed with its announcement, and since when', () => {
-    const desk = new Desk({ config: null }).at('1:00').append(member('a'));
-    expect(membersOf(desk.state)).toEqual([
+    const scenario = new Scenario({ config: null }).at('1:00').append(member('a'));
+    expect(membersOf(scenario.state)).toEqual([
       {
         node: 'a',
         name: 'name-of-a',
@@ -48,7 +48,7 @@ describe('a member', () => {
         version: '0.1.0',
         reducersMax: 1,
         configHash: 'c0ffee',
-        since: desk.now,
+        since: scenario.now,
         removed: false,
         removedAt: 0,
       },
@@ -56,68 +56,78 @@ describe('a member', () => {
   });
 
   it('that moved or was upgraded announces it, and keeps its identity and its time', () => {
-    const desk = new Desk({ config: null }).append(member('a'));
-    const { now } = desk;
-    desk.at('2:00').append(member('a', { peer: 'elsewhere:9095', version: '0.2.0' }));
-    expect(membersOf(desk.state)).toMatchObject([
+    const scenario = new Scenario({ config: null }).append(member('a'));
+    const { now } = scenario;
+    scenario.at('2:00').append(member('a', { peer: 'elsewhere:9095', version: '0.2.0' }));
+    expect(membersOf(scenario.state)).toMatchObject([
       { node: 'a', peer: 'elsewhere:9095', version: '0.2.0', since: now },
     ]);
   });
 
   it('is listed by name, and by id where two have the same name', () => {
-    const desk = new Desk({ config: null });
-    desk.append(member('c', { name: 'x' }), member('b', { name: 'z' }), member('a', { name: 'z' }));
-    expect(membersOf(desk.state).map(({ node }) => node)).toEqual(['c', 'a', 'b']);
+    const scenario = new Scenario({ config: null });
+    scenario.append(
+      member('c', { name: 'x' }),
+      member('b', { name: 'z' }),
+      member('a', { name: 'z' }),
+    );
+    expect(membersOf(scenario.state).map(({ node }) => node)).toEqual(['c', 'a', 'b']);
   });
 });
 
 describe('a member that is removed', () => {
   it('is no longer listed, is recognised, and cannot rejoin under its id', () => {
-    const desk = new Desk({ config: null }).append(member('a'), member('b')).at('1:00');
-    desk.append(forget('a')).append(member('a', { name: 'back again' }));
-    expect(membersOf(desk.state).map(({ node }) => node)).toEqual(['b']);
-    expect([isRemoved(desk.state, 'a'), isRemoved(desk.state, 'b')]).toEqual([true, false]);
-    expect(get(desk.state.members, 'a')).toMatchObject({ name: 'name-of-a', removedAt: desk.now });
-    expect(desk.timeline('ignored')).toEqual(['1:00 ignored member: a was removed for good']);
+    const scenario = new Scenario({ config: null }).append(member('a'), member('b')).at('1:00');
+    scenario.append(forget('a')).append(member('a', { name: 'back again' }));
+    expect(membersOf(scenario.state).map(({ node }) => node)).toEqual(['b']);
+    expect([isRemoved(scenario.state, 'a'), isRemoved(scenario.state, 'b')]).toEqual([true, false]);
+    expect(get(scenario.state.members, 'a')).toMatchObject({
+      name: 'name-of-a',
+      removedAt: scenario.now,
+    });
+    expect(scenario.timeline('ignored')).toEqual(['1:00 ignored member: a was removed for good']);
   });
 
   it('twice, or without having been a member: nothing changes', () => {
-    const desk = new Desk({ config: null }).append(member('a')).append(forget('a')).at('1:00');
-    const before = desk.state;
-    desk.append(forget('a'), forget('nobody'));
-    expect(desk.state).toBe(before);
-    expect(desk.timeline('ignored')).toEqual([
+    const scenario = new Scenario({ config: null })
+      .append(member('a'))
+      .append(forget('a'))
+      .at('1:00');
+    const before = scenario.state;
+    scenario.append(forget('a'), forget('nobody'));
+    expect(scenario.state).toBe(before);
+    expect(scenario.timeline('ignored')).toEqual([
       '1:00 ignored forgetMember: a was removed before',
       '1:00 ignored forgetMember: there is no nobody',
     ]);
   });
 
   it('is remembered as one of a limited number', () => {
-    const desk = new Desk({ config: null });
+    const scenario = new Scenario({ config: null });
     const nodes = Array.from({ length: LIMITS.removedMembers + 2 }, (_, i) => `node-${i}`);
-    for (const node of nodes) desk.append(member(node)).wait('1s').append(forget(node));
-    desk.append(member('stays'));
-    expect(nodes.filter((node) => !isRemoved(desk.state, node))).toEqual(['node-0', 'node-1']);
-    expect(desk.state.members.size).toBe(LIMITS.removedMembers + 1);
+    for (const node of nodes) scenario.append(member(node)).wait('1s').append(forget(node));
+    scenario.append(member('stays'));
+    expect(nodes.filter((node) => !isRemoved(scenario.state, node))).toEqual(['node-0', 'node-1']);
+    expect(scenario.state.members.size).toBe(LIMITS.removedMembers + 1);
   });
 });
 
 describe('many members that are removed in one entry', () => {
   it('are dropped by their ids, whatever their order', () => {
-    const desk = new Desk({ config: null });
+    const scenario = new Scenario({ config: null });
     const nodes = Array.from({ length: LIMITS.removedMembers + 1 }, (_, i) => `node-${100 + i}`);
-    desk.append(...nodes.map((node) => member(node))).append(...nodes.toReversed().map(forget));
-    expect(nodes.filter((node) => !isRemoved(desk.state, node))).toEqual([nodes.at(-1)]);
+    scenario.append(...nodes.map((node) => member(node))).append(...nodes.toReversed().map(forget));
+    expect(nodes.filter((node) => !isRemoved(scenario.state, node))).toEqual([nodes.at(-1)]);
   });
 });
 
 describe('the reducer version', () => {
   it('is 1 until the log switches it', () => {
     expect(reducerVersionOf(INITIAL_STATE)).toBe(1);
-    const desk = new Desk({ config: null, reducers: 1 });
-    const before = desk.state;
-    desk.append({ kind: 'reducers', version: 1 });
-    expect(desk.state).toBe(before);
+    const scenario = new Scenario({ config: null, reducers: 1 });
+    const before = scenario.state;
+    scenario.append({ kind: 'reducers', version: 1 });
+    expect(scenario.state).toBe(before);
   });
 
   it('that this build does not have stops the fold at the entry that switches to it, and changes nothing', () => {
@@ -151,10 +161,10 @@ describe('the reducer version', () => {
 
 describe('a snapshot', () => {
   it('restores members, requests and the version', () => {
-    const desk = new Desk({ config: null }).append(member('a'), member('b'));
-    desk.append({ kind: 'request', node: 'b', incarnation: 3, sequence: 9, settledBelow: 4 });
-    desk.append(forget('a'));
-    const state = { ...desk.state, reducers: { version: 2 } };
+    const scenario = new Scenario({ config: null }).append(member('a'), member('b'));
+    scenario.append({ kind: 'request', node: 'b', incarnation: 3, sequence: 9, settledBelow: 4 });
+    scenario.append(forget('a'));
+    const state = { ...scenario.state, reducers: { version: 2 } };
     const again = reloaded(state);
     expect(again).toEqual(state);
     expect(pageBytes(again)).toEqual(pageBytes(state));
@@ -162,10 +172,10 @@ describe('a snapshot', () => {
   });
 
   it('of a build without these tables is loaded with empty ones, and has the same pages', () => {
-    const desk = new Desk({ reducers: 1 })
+    const scenario = new Scenario({ reducers: 1 })
       .push({ alertname: 'Down' }, { until: '23:00:00' })
       .at('1:00');
-    const pages = [...pagesOf(desk.state)];
+    const pages = [...pagesOf(scenario.state)];
     expect(pages.filter(({ path }) => /^(?:members|requests|reducers)/.test(path))).toEqual([]);
     const again = stateFrom(pages);
     expect([...entries(again.members), ...entries(again.requests)]).toEqual([]);

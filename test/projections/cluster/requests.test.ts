@@ -8,12 +8,12 @@ import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { isDone } from '../../../src/projections/admin/cluster/requests.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { NEW_CLUSTER } from '../../support/scenario-fold.ts';
 
 const NOON = 1_900_000_000_000;
@@ -49,105 +49,111 @@ const member: Command = {
 };
 
 /** The inputs that took effect. */
-function taken(desk: Desk): readonly string[] {
-  return Array.from(rowsOf(desk.state.series), ([, name]) => name);
+function taken(scenario: Scenario): readonly string[] {
+  return Array.from(rowsOf(scenario.state.series), ([, name]) => name);
 }
 
-function rowOf(desk: Desk, node = 'b') {
-  return get(desk.state.requests, node);
+function rowOf(scenario: Scenario, node = 'b') {
+  return get(scenario.state.requests, node);
 }
 
 describe('a request', () => {
   it('that comes twice, in one entry or in two, takes effect once', () => {
-    const desk = new Desk({ config: null });
-    desk.append(request(1), input('x'), request(1), input('y'));
-    desk.append(request(1), input('z'));
-    expect(taken(desk)).toEqual(['x']);
+    const scenario = new Scenario({ config: null });
+    scenario.append(request(1), input('x'), request(1), input('y'));
+    scenario.append(request(1), input('z'));
+    expect(taken(scenario)).toEqual(['x']);
   });
 
   it('that comes twice affects nothing else: inputs before it and after the next one take effect', () => {
-    const desk = new Desk({ config: null }).append(request(1), input('x'));
-    desk.append(input('own'), request(1), input('x2'), input('x3'), request(2), input('y'));
-    expect(taken(desk)).toEqual(['x', 'own', 'y']);
+    const scenario = new Scenario({ config: null }).append(request(1), input('x'));
+    scenario.append(input('own'), request(1), input('x2'), input('x3'), request(2), input('y'));
+    expect(taken(scenario)).toEqual(['x', 'own', 'y']);
   });
 
   it('overtaken by a later one takes effect, and then never again', () => {
-    const desk = new Desk({ config: null });
-    desk.append(request(5, 3), input('five')).append(request(3, 3), input('three'));
-    desk.append(request(5, 3), input('again')).append(request(3, 3), input('again'));
-    desk.append(request(4, 4), input('four'));
-    expect(taken(desk)).toEqual(['five', 'three', 'four']);
-    expect(rowOf(desk)).toEqual({ incarnation: 1, settledBelow: 6, applied: [] });
+    const scenario = new Scenario({ config: null });
+    scenario.append(request(5, 3), input('five')).append(request(3, 3), input('three'));
+    scenario.append(request(5, 3), input('again')).append(request(3, 3), input('again'));
+    scenario.append(request(4, 4), input('four'));
+    expect(taken(scenario)).toEqual(['five', 'three', 'four']);
+    expect(rowOf(scenario)).toEqual({ incarnation: 1, settledBelow: 6, applied: [] });
   });
 
   it('for which no client waits any more is ignored', () => {
-    const desk = new Desk({ config: null }).append(request(9, 8), input('nine'));
-    desk.append(request(7, 5), input('seven'));
-    expect(taken(desk)).toEqual(['nine']);
-    expect(rowOf(desk)).toEqual({ incarnation: 1, settledBelow: 8, applied: [9] });
+    const scenario = new Scenario({ config: null }).append(request(9, 8), input('nine'));
+    scenario.append(request(7, 5), input('seven'));
+    expect(taken(scenario)).toEqual(['nine']);
+    expect(rowOf(scenario)).toEqual({ incarnation: 1, settledBelow: 8, applied: [9] });
   });
 
   it('of an earlier incarnation of its node is ignored; a new incarnation counts from the beginning', () => {
-    const desk = new Desk({ config: null }).append(request(1, 1), input('first life'));
-    desk.append(request(1, 1, 2), input('second life'));
-    desk.append(request(2, 1, 1), input('late'));
-    expect(taken(desk)).toEqual(['first life', 'second life']);
-    expect(rowOf(desk)).toEqual({ incarnation: 2, settledBelow: 2, applied: [] });
+    const scenario = new Scenario({ config: null }).append(request(1, 1), input('first life'));
+    scenario.append(request(1, 1, 2), input('second life'));
+    scenario.append(request(2, 1, 1), input('late'));
+    expect(taken(scenario)).toEqual(['first life', 'second life']);
+    expect(rowOf(scenario)).toEqual({ incarnation: 2, settledBelow: 2, applied: [] });
   });
 
   it('for which no client waits still shows a new incarnation, and that the earlier one has ended', () => {
-    const desk = new Desk({ config: null }).append(request(1, 1), input('first life'));
-    desk.append(request(4, 5, 2), input('given up')).append(request(2, 1, 1), input('late'));
-    expect(taken(desk)).toEqual(['first life']);
-    expect(rowOf(desk)).toEqual({ incarnation: 2, settledBelow: 5, applied: [] });
+    const scenario = new Scenario({ config: null }).append(request(1, 1), input('first life'));
+    scenario.append(request(4, 5, 2), input('given up')).append(request(2, 1, 1), input('late'));
+    expect(taken(scenario)).toEqual(['first life']);
+    expect(rowOf(scenario)).toEqual({ incarnation: 2, settledBelow: 5, applied: [] });
   });
 
   it('of one node is independent of the same number of another one', () => {
-    const desk = new Desk({ config: null });
-    desk.append(request(1, 1, 1, 'b'), input('of b'), request(1, 1, 1, 'c'), input('of c'));
-    expect(taken(desk)).toEqual(['of b', 'of c']);
+    const scenario = new Scenario({ config: null });
+    scenario.append(request(1, 1, 1, 'b'), input('of b'), request(1, 1, 1, 'c'), input('of c'));
+    expect(taken(scenario)).toEqual(['of b', 'of c']);
   });
 
   it('is done once it is folded, or once no client waits for it', () => {
-    const desk = new Desk({ config: null }).append(request(9, 8, 2), input('nine'));
+    const scenario = new Scenario({ config: null }).append(request(9, 8, 2), input('nine'));
     const done = (sequence: number, incarnation: number) =>
-      isDone(rowOf(desk), { sequence, incarnation });
+      isDone(rowOf(scenario), { sequence, incarnation });
     expect([done(7, 2), done(8, 2), done(9, 2), done(10, 2)]).toEqual([true, false, true, false]);
     expect([done(99, 1), done(1, 3)]).toEqual([true, false]);
     expect(isDone(undefined, { sequence: 1, incarnation: 1 })).toBe(false);
   });
 
   it('that is a repetition changes nothing at all', () => {
-    const desk = new Desk({ config: null }).append(request(4, 2), input('x'));
-    const before = desk.state;
-    desk.append(request(4, 2), input('y'));
-    desk.append(request(4, 1), input('y'));
-    expect(desk.state).toBe(before);
+    const scenario = new Scenario({ config: null }).append(request(4, 2), input('x'));
+    const before = scenario.state;
+    scenario.append(request(4, 2), input('y'));
+    scenario.append(request(4, 1), input('y'));
+    expect(scenario.state).toBe(before);
   });
 });
 
 describe('a node with many requests at once', () => {
   it('has a limited number of remembered requests; beyond it the oldest counts as done', () => {
-    const desk = new Desk({ config: null });
+    const scenario = new Scenario({ config: null });
     // Number 1 is in progress all the time.
     const last = LIMITS.requestsRemembered + 1;
-    for (let sequence = 2; sequence <= last; sequence++) desk.append(request(sequence, 1));
-    expect(rowOf(desk)?.settledBelow).toBe(1);
-    expect(rowOf(desk)?.applied).toHaveLength(LIMITS.requestsRemembered);
+    for (let sequence = 2; sequence <= last; sequence++) scenario.append(request(sequence, 1));
+    expect(rowOf(scenario)?.settledBelow).toBe(1);
+    expect(rowOf(scenario)?.applied).toHaveLength(LIMITS.requestsRemembered);
 
-    desk.append(request(last + 2, 1));
-    expect(rowOf(desk)).toEqual({ incarnation: 1, settledBelow: last + 1, applied: [last + 2] });
-    desk.append(request(1, 1), input('too late')).append(request(last + 1, 1), input('in time'));
-    expect(taken(desk)).toEqual(['in time']);
+    scenario.append(request(last + 2, 1));
+    expect(rowOf(scenario)).toEqual({
+      incarnation: 1,
+      settledBelow: last + 1,
+      applied: [last + 2],
+    });
+    scenario
+      .append(request(1, 1), input('too late'))
+      .append(request(last + 1, 1), input('in time'));
+    expect(taken(scenario)).toEqual(['in time']);
   });
 });
 
 describe('a node that is removed', () => {
   it('loses its remembered requests; what it still forwards takes effect and is not remembered', () => {
-    const desk = new Desk({ config: null }).append(member).append(request(1), input('x'));
-    desk.append(forget).append(request(2), input('y'));
-    expect(taken(desk)).toEqual(['x', 'y']);
-    expect([...entries(desk.state.requests)]).toEqual([]);
+    const scenario = new Scenario({ config: null }).append(member).append(request(1), input('x'));
+    scenario.append(forget).append(request(2), input('y'));
+    expect(taken(scenario)).toEqual(['x', 'y']);
+    expect([...entries(scenario.state.requests)]).toEqual([]);
   });
 });
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { EXPRESSION_LENGTH_MAX } from '../../../src/commands/config/expression-checks.ts';
 import { compileFormula } from '../../../src/projections/sources/conditions/formula.ts';
 import { config, expressionCheck } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 import { sketches } from './arbitraries.ts';
 
@@ -77,8 +77,8 @@ describe('the compiler', () => {
     const terms = EXPRESSION_LENGTH_MAX / 2;
     const value = Array.from({ length: terms }, () => 'a').join('+');
     const long = expressionCheck({ series: { a: 'a' }, value, above: terms });
-    const desk = new Desk({ config: config({ expressionChecks: [long] }) });
-    desk.at('0:01').reading('a', 1).at('0:02').reading('a', 2);
-    expect(desk.timeline('firing')).toEqual(['0:02 firing HighCpu']);
+    const scenario = new Scenario({ config: config({ expressionChecks: [long] }) });
+    scenario.at('0:01').reading('a', 1).at('0:02').reading('a', 2);
+    expect(scenario.timeline('firing')).toEqual(['0:02 firing HighCpu']);
   });
 });

@@ -14,7 +14,7 @@ import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { listeningTime } from '../../../src/projections/state/time/gaps.ts';
 import { seriesGenerationOf } from '../../../src/projections/sources/series/series-ids.ts';
 import { valueOf } from '../../../src/projections/alerting/alerts/values.ts';
-import { rowAt } from '../../../src/projections/state/store/pages.ts';
+import { rowAt } from '../../../src/projections/state/store/paged-table.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { nextTimer } from '../../../src/projections/state/store/timers.ts';
 import { STEP } from '../../../src/projections/sources/legacy/header.ts';

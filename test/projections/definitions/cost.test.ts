@@ -32,7 +32,7 @@ import { BreachCount } from '../../../src/projections/views/memory/breach-bytes.
 import type { State } from '../../../src/projections/state/state.ts';
 import { listChanges } from '../../../src/projections/state/store/list-changes.ts';
 import { summarizeFullPages } from '../../../src/projections/sources/series/name-summaries.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
 import { inhibitionRulesOf } from '../../../src/projections/decisions/suppressors/inhibition-rules.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';

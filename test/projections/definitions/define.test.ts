@@ -15,7 +15,7 @@ import {
   route,
 } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const FILE = config({
   receivers: [receiver('team'), receiver('web'), receiver('db')],
@@ -24,10 +24,10 @@ const FILE = config({
 const LOAD = check({ name: 'Load', series: 'servers.*.load' });
 const WEB = ownRoute({ receiver: 'web', groupWaitMs: 0 });
 
-const desk = () => new Desk({ config: FILE });
+const scenario = () => new Scenario({ config: FILE });
 
 it('a deleted check resolves its alerts at the receiver of its own route', () => {
-  const at = desk()
+  const at = scenario()
     .append(define(put(LOAD, WEB)))
     .reading('servers.a.load', 95)
     .at('1:00');
@@ -43,7 +43,7 @@ it('a deleted check resolves its alerts at the receiver of its own route', () =>
 });
 
 it('a changed check keeps its alerts, and no group restarts', () => {
-  const at = desk().append(define(put(LOAD, WEB)));
+  const at = scenario().append(define(put(LOAD, WEB)));
   at.readings({ 'servers.a.load': 95, 'servers.a.disk': 95 }).at('1:00');
   const groups = [...entries(at.state.groups)];
   at.append(define(put({ ...LOAD, forMs: 1_000 }, { ...WEB, repeatIntervalMs: 3_600_000 })));
@@ -58,7 +58,7 @@ it('a changed check keeps its alerts, and no group restarts', () => {
 });
 
 it('a firing alert follows the new routes of its check', () => {
-  const at = desk()
+  const at = scenario()
     .append(define(put(LOAD)))
     .reading('servers.a.load', 95)
     .at('1:00');
@@ -74,7 +74,7 @@ it('a firing alert follows the new routes of its check', () => {
 });
 
 it('a missing check watches the series that exist, and only while its pattern matches', () => {
-  const at = desk().readings({ 'servers.a.load': 1, 'servers.b.load': 1 });
+  const at = scenario().readings({ 'servers.a.load': 1, 'servers.b.load': 1 });
   const quiet = (series: string) => check({ name: 'Quiet', series, missing: '1m' });
   at.append(define(put(quiet('servers.*.load')))).at('0:30');
   at.append(define(put(quiet('servers.b.load')))).at('5:00');
@@ -82,7 +82,7 @@ it('a missing check watches the series that exist, and only while its pattern ma
 });
 
 it('a reload keeps the definitions, whose routes inherit from the new root', () => {
-  const at = desk().append(define(put(LOAD, ownRoute({ groupWaitMs: 0 }))));
+  const at = scenario().append(define(put(LOAD, ownRoute({ groupWaitMs: 0 }))));
   const next = { ...FILE, route: route({ to: 'db' }) };
   at.config(next).reading('servers.a.load', 95).at('1:00');
   expect(at.notified()).toEqual(['0:00 db | first notification | firing Load(servers.a.load)']);
@@ -90,7 +90,7 @@ it('a reload keeps the definitions, whose routes inherit from the new root', () 
 });
 
 it('a reload takes a name over without a notification', () => {
-  const at = desk()
+  const at = scenario()
     .append(define(put(LOAD)))
     .reading('servers.a.load', 95)
     .at('1:00');
@@ -101,7 +101,7 @@ it('a reload takes a name over without a notification', () => {
 });
 
 it('a refused command changes nothing, and names the other side', () => {
-  const at = desk().append(
+  const at = scenario().append(
     define(put(receiver('pager')), put(LOAD, ownRoute({ receiver: 'pager' }), WEB)),
   );
   const { config: before, definitions } = at.state;
@@ -118,9 +118,9 @@ it('a refused command changes nothing, and names the other side', () => {
   expect(at.state.definitions).toBe(definitions);
 });
 
-const told = (at: Desk) => at.notified().map((line) => line.split(' | ').slice(0, 2).join(' '));
+const told = (at: Scenario) => at.notified().map((line) => line.split(' | ').slice(0, 2).join(' '));
 const firingAt = (...routes: readonly WrittenRoute[]) =>
-  desk()
+  scenario()
     .append(define(put(LOAD, ...routes)))
     .reading('servers.a.load', 95)
     .at('1:00');
@@ -143,7 +143,7 @@ it('an alert that fires again leaves the group of a removed route', () => {
 });
 
 it('a decision that a change of routes has overtaken tells nobody of an alert that has left', () => {
-  const at = desk().append(define(put(LOAD, ownRoute({ receiver: 'web' }))));
+  const at = scenario().append(define(put(LOAD, ownRoute({ receiver: 'web' }))));
   at.readings({ 'servers.a.load': 95, 'servers.b.load': 95 });
   const ofB = ownRoute({ receiver: 'db', matchers: matchers('series=servers.b.load') });
   at.decidesWhile(() => at.commit(define(put(LOAD, ofB, ownRoute({ receiver: 'web' })))));
@@ -155,7 +155,7 @@ it('a decision that a change of routes has overtaken tells nobody of an alert th
 
 it('a route that loses its escalation keeps its group, and takes no further step', () => {
   const escalations = [{ name: 'ops', steps: [{ notify: ['db'], waitMs: 120_000 }] }];
-  const at = desk()
+  const at = scenario()
     .config({ ...FILE, escalations })
     .append(define(put(LOAD, { ...WEB, escalation: 'ops' })));
   const before = at.reading('servers.a.load', 95).at('1:00').notified();
@@ -182,7 +182,7 @@ it('a shorter wait or interval applies to the groups that exist', () => {
 it('two changes that race make no cycle of fallbacks', () => {
   const falling = (name: string, to: string) =>
     define(put({ ...receiver(name), fallback: { receiver: to, afterMs: 1_000 } }));
-  const at = desk().append(define(put(receiver('x')), put(receiver('y'))));
+  const at = scenario().append(define(put(receiver('x')), put(receiver('y'))));
   at.append(falling('x', 'y'), falling('y', 'x'));
   expect(at.timeline('ignored')).toEqual([
     '0:00 ignored define: fallback: the fallbacks form a cycle: "y" to "x" to "y"; remove one of them',
@@ -192,7 +192,7 @@ it('two changes that race make no cycle of fallbacks', () => {
 it('a receiver of the API and a schedule of the file never have one name', () => {
   const schedules = [{ name: 'pager', zone: 'UTC', rotations: [] }];
   const pager = define(put(receiver('pager')));
-  const at = desk()
+  const at = scenario()
     .append(pager)
     .config({ ...FILE, schedules });
   at.append(define(remove('receivers', 'pager')))

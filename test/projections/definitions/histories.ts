@@ -8,7 +8,7 @@ import type {
   DefinitionKind,
   WrittenRoute,
 } from '../../../src/commands/config/definitions.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import {
   check,
@@ -21,7 +21,7 @@ import {
   route,
 } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
-import type { Answer, Desk } from '../../support/scenario.ts';
+import type { Answer, Scenario } from '../../support/scenario.ts';
 
 const CHECKS = ['A', 'B', 'C'];
 const RECEIVERS = ['x', 'y'];
@@ -144,10 +144,10 @@ export function reload(model: Config): Command {
 }
 
 /** A command as it is for the state before its entry. */
-type Drawn = (desk: Desk) => Command;
+type Drawn = (scenario: Scenario) => Command;
 
-function known(desk: Desk, name: string): readonly number[] {
-  return [...rowsOf(desk.state.series)].flatMap(([id, each]) => (each === name ? [id] : []));
+function known(scenario: Scenario, name: string): readonly number[] {
+  return [...rowsOf(scenario.state.series)].flatMap(([id, each]) => (each === name ? [id] : []));
 }
 
 function readings(names: readonly string[], value: number): Command {
@@ -191,10 +191,10 @@ const commands: fc.Arbitrary<Drawn> = fc.oneof(
       { kind: 'room', rows: 1_000 },
     ),
   ),
-  one(...SERIES).map((name): Drawn => (desk) => ({
+  one(...SERIES).map((name): Drawn => (scenario) => ({
     kind: 'forgetSeries',
-    ids: Int32Array.from(known(desk, name)),
-    knownUntil: desk.now,
+    ids: Int32Array.from(known(scenario, name)),
+    knownUntil: scenario.now,
   })),
 );
 
@@ -220,25 +220,27 @@ export const histories: fc.Arbitrary<readonly Step[]> = fc.array(
   { minLength: 10, maxLength: 40, size: 'max' },
 );
 
-export function play(desk: Desk, steps: readonly Step[]): Desk {
-  desk.append(define(...RECEIVERS.map((name) => put(receiver(name))), put(PAST)));
+export function play(scenario: Scenario, steps: readonly Step[]): Scenario {
+  scenario.append(define(...RECEIVERS.map((name) => put(receiver(name))), put(PAST)));
   for (const step of steps) {
-    if ('entry' in step) desk.append(...step.entry.map((drawn) => drawn(desk)));
-    else if ('overtakes' in step) desk.decidesWhile(() => desk.commit(step.overtakes));
-    else if ('wait' in step) desk.wait(step.wait);
-    else if ('gap' in step) desk.dies().wait(step.gap).leads('node-2');
-    else desk.answers(step.fails, ...step.answers);
+    if ('entry' in step) scenario.append(...step.entry.map((drawn) => drawn(scenario)));
+    else if ('overtakes' in step) scenario.decidesWhile(() => scenario.commit(step.overtakes));
+    else if ('wait' in step) scenario.wait(step.wait);
+    else if ('gap' in step) scenario.dies().wait(step.gap).leads('node-2');
+    else scenario.answers(step.fails, ...step.answers);
   }
-  return desk;
+  return scenario;
 }
 
 /** Ends all faults. */
-export function calmed(desk: Desk): Desk {
-  for (const name of ['sure', 'paced', 'flaky', ...RECEIVERS]) desk.answers(name);
-  return desk.dies().leads('node-1').append({ kind: 'room', rows: 1_000 });
+export function calmed(scenario: Scenario): Scenario {
+  for (const name of ['sure', 'paced', 'flaky', ...RECEIVERS]) scenario.answers(name);
+  return scenario.dies().leads('node-1').append({ kind: 'room', rows: 1_000 });
 }
 
-export function deleteAll(desk: Desk, ...kinds: readonly DefinitionKind[]): Desk {
-  const all = [...entries(desk.state.definitions)].filter(([, { kind }]) => kinds.includes(kind));
-  return desk.append(define(...all.map(([, { kind, name }]) => remove(kind, name))));
+export function deleteAll(scenario: Scenario, ...kinds: readonly DefinitionKind[]): Scenario {
+  const all = [...entries(scenario.state.definitions)].filter(([, { kind }]) =>
+    kinds.includes(kind),
+  );
+  return scenario.append(define(...all.map(([, { kind, name }]) => remove(kind, name))));
 }

@@ -7,9 +7,9 @@ import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { planSuccession } from '../../../src/io/daemon/http/tocsin/renaming.ts';
 import type { WantedChange } from '../../../src/io/base/ports/definitions.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { define } from '../../support/scenario-definitions.ts';
-import { keyOf } from '../life-cycle/desk.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, hook, Site } from '../reload/site.ts';
 
 const FILE = `

@@ -8,7 +8,7 @@ import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { configOf as appliedIn } from '../../../src/projections/state/match/routing.ts';
 import { define } from '../../support/scenario-definitions.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:1/'}]";
 
@@ -26,15 +26,15 @@ function file(kind?: DefinitionKind, item = ''): Command {
   return { kind: 'config', ...read.command };
 }
 
-function put(desk: Desk, kind: DefinitionKind, item: string): Desk {
-  const context = { applied: appliedIn(desk.state).command, classicNames: false };
+function put(scenario: Scenario, kind: DefinitionKind, item: string): Scenario {
+  const context = { applied: appliedIn(scenario.state).command, classicNames: false };
   const read = readDefinition(kind, 'X', JSON.stringify(parse(`{${item}}`)), context);
   if (!read.ok) throw new Error(read.message);
-  return desk.append(define({ kind, name: 'X', expected: 0, definition: read.definition }));
+  return scenario.append(define({ kind, name: 'X', expected: 0, definition: read.definition }));
 }
 
-function defined(kind: DefinitionKind, item: string): Desk {
-  return put(new Desk({ config: null }).append(file()), kind, item);
+function defined(kind: DefinitionKind, item: string): Scenario {
+  return put(new Scenario({ config: null }).append(file()), kind, item);
 }
 
 const ROUTES =
@@ -100,9 +100,9 @@ describe('a reload that takes a name over', () => {
 
   it('keeps that record until another file is applied', () => {
     const other = file('receivers', HOOK.replace(':1', ':2'));
-    const desk = defined('receivers', HOOK).append(other).append(other);
-    expect(desk.state.facts.replaced?.count).toBe(1);
-    expect(desk.append(file()).state.facts.replaced).toBeUndefined();
+    const scenario = defined('receivers', HOOK).append(other).append(other);
+    expect(scenario.state.facts.replaced?.count).toBe(1);
+    expect(scenario.append(file()).state.facts.replaced).toBeUndefined();
   });
 });
 
@@ -112,28 +112,35 @@ const SOURCES = [
   ['heartbeats', 'interval: 30m, grace: 1m'],
 ] as const;
 
-function send(desk: Desk, kind: DefinitionKind, isWell: boolean): Desk {
+function send(scenario: Scenario, kind: DefinitionKind, isWell: boolean): Scenario {
   return kind === 'checks'
-    ? desk.reading('a.b', isWell ? 0 : 9)
-    : desk.ping('X', isWell ? 'success' : 'fail');
+    ? scenario.reading('a.b', isWell ? 0 : 9)
+    : scenario.ping('X', isWell ? 'success' : 'fail');
 }
 
-const reasons = (desk: Desk): readonly string[] =>
-  desk.notifications.map(({ integration, reason }) => `${integration} ${reason}`);
+const reasons = (scenario: Scenario): readonly string[] =>
+  scenario.notifications.map(({ integration, reason }) => `${integration} ${reason}`);
 
 it.each(SOURCES)('an acknowledged alert moves into the file unnoticed: %s %s', (kind, keys) => {
   const item = `${keys}, ${ROUTES}`;
   const history = (moves: boolean): readonly unknown[] => {
-    const desk = send(defined(kind, item), kind, false).at('1:00');
-    const alerts = desk.firing().map(({ fingerprint }) => fingerprint);
-    desk.append({ kind: 'ack', alerts, author: 'ana', comment: '', durationMs: null, before: 1e6 });
-    desk
+    const scenario = send(defined(kind, item), kind, false).at('1:00');
+    const alerts = scenario.firing().map(({ fingerprint }) => fingerprint);
+    scenario.append({
+      kind: 'ack',
+      alerts,
+      author: 'ana',
+      comment: '',
+      durationMs: null,
+      before: 1e6,
+    });
+    scenario
       .at('2:00')
       .append(moves ? file(kind, item) : file())
       .at('20:00');
-    const acknowledged = desk.state.acks.size;
-    send(desk, kind, true).at('40:00');
-    return [reasons(desk), acknowledged, desk.notified().at(-1)];
+    const acknowledged = scenario.state.acks.size;
+    send(scenario, kind, true).at('40:00');
+    return [reasons(scenario), acknowledged, scenario.notified().at(-1)];
   };
   const told = ['web/webhook[0] first notification', 'web/webhook[0] all alerts resolved'];
   expect(history(true)).toEqual(history(false));
@@ -144,17 +151,19 @@ it.each(SOURCES)(
   'a silenced alert moves out of the file without a resolution: %s %s',
   (kind, keys) => {
     const item = `${keys}, ${ROUTES}`;
-    const desk = send(new Desk({ config: null }).append(file(kind, item)), kind, false).at('1:00');
-    desk
+    const scenario = send(new Scenario({ config: null }).append(file(kind, item)), kind, false).at(
+      '1:00',
+    );
+    scenario
       .silence('s', ['alertname="X"'], { until: '1:00:00' })
       .at('7:00')
       .append(file())
       .at('10:00');
-    send(put(desk, kind, item), kind, false)
+    send(put(scenario, kind, item), kind, false)
       .at('11:00')
       .unsilence('s')
       .at('30:00');
-    expect(desk.notified().filter((line) => line.includes('resolved'))).toEqual([]);
-    expect(desk.firing()).not.toEqual([]);
+    expect(scenario.notified().filter((line) => line.includes('resolved'))).toEqual([]);
+    expect(scenario.firing()).not.toEqual([]);
   },
 );

@@ -8,7 +8,7 @@ import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
 import { planRename } from '../../../src/io/daemon/http/tocsin/renaming.ts';
 import { fileConfigOf } from '../../../src/projections/state/config/lists.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { edited, FILE, hook, modelOf, PAGING_ROUTE, Site } from '../reload/site.ts';

@@ -1,4 +1,4 @@
-/** Laws of definitions, for random histories. The desk also checks the invariants of the state after each entry. */
+/** Laws of definitions, for random histories. The scenario also checks the invariants of the state after each entry. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -24,12 +24,12 @@ import {
 import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { entries, existing, get } from '../../../src/projections/state/store/table.ts';
 import { dueTimers } from '../../../src/projections/state/store/timers.ts';
 import type { DefinedRoute } from '../../../src/projections/state/tables/config.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 import { calmed, deleteAll, FILE, histories, play, reload, type Step } from './histories.ts';
 
@@ -37,19 +37,19 @@ interface Entry {
   readonly before: State;
   readonly after: State;
   readonly commands: readonly Command[];
-  readonly desk: Desk;
+  readonly scenario: Scenario;
 }
 
 /** Calls `look` after each entry. */
-function watched(look: (entry: Entry) => void): Desk {
-  const desk = new Desk({ config: FILE });
-  const commit = desk.commit.bind(desk);
-  desk.commit = (...commands) => {
-    const before = desk.state;
+function watched(look: (entry: Entry) => void): Scenario {
+  const scenario = new Scenario({ config: FILE });
+  const commit = scenario.commit.bind(scenario);
+  scenario.commit = (...commands) => {
+    const before = scenario.state;
     commit(...commands);
-    look({ before, after: desk.state, commands, desk });
+    look({ before, after: scenario.state, commands, scenario });
   };
-  return desk;
+  return scenario;
 }
 
 /** The file that has the export of all definitions. */
@@ -64,9 +64,9 @@ function exported(state: State): Config {
   return { ...file, route: { ...file.route, routes: [...routes, ...file.route.routes] } };
 }
 
-function folded(state: State, { desk }: Entry, ...commands: readonly Command[]): State {
+function folded(state: State, { scenario }: Entry, ...commands: readonly Command[]): State {
   const projection = new Projection(state);
-  projection.apply(desk.log.length, { at: desk.now, commands });
+  projection.apply(scenario.log.length, { at: scenario.now, commands });
   return projection.state;
 }
 
@@ -108,7 +108,7 @@ function timersOf({ foldTimers }: State, prefix: string): ReadonlyMap<string, nu
 }
 
 function expectAsReload(entry: Entry): void {
-  const { after, before, desk } = entry;
+  const { after, before, scenario } = entry;
   const applied = configOf(before);
   const { defined: _, ...config } = applied.command.config;
   const { definitions } = INITIAL_STATE;
@@ -127,7 +127,7 @@ function expectAsReload(entry: Entry): void {
   const timers = timersOf(after, 'missing:');
   for (const [key, at] of timersOf(twin, 'missing:')) {
     // A reload also sets timers of series that are in breach. A tenth of the period is the resolution.
-    if (at > desk.now && !timersOf(before, key).has(key))
+    if (at > scenario.now && !timersOf(before, key).has(key))
       expect(timers.get(key) ?? Infinity).toBeLessThanOrEqual(at + 18_000);
   }
 }
@@ -209,7 +209,7 @@ class Ends {
   }>();
 
   look(entry: Entry): void {
-    const { after, before, desk } = entry;
+    const { after, before, scenario } = entry;
     const isTold = (integration: string): boolean =>
       recipientOf(configOf(after).command.config, integration)?.integration.sendResolved === true;
     const isReload = configOf(after).index !== configOf(before).index;
@@ -228,23 +228,23 @@ class Ends {
         const isOwn =
           row?.resolved === false && deleted.some(({ name }) => name === row.origin?.check);
         if (!isOwn || !alerts.includes(alert) || !isTold(integration)) continue;
-        const from = desk.notifications.length;
+        const from = scenario.notifications.length;
         this.#owed.add({ integration, alert, isOfFile: route < FIRST_DEFINED_ROUTE, from });
       }
     }
   }
 
   /** The integrations and alerts whose last word is not an end. */
-  untold(desk: Desk): readonly string[] {
+  untold(scenario: Scenario): readonly string[] {
     const lastWords = (from: number) =>
       new Map<string, boolean>(
-        desk.notifications
+        scenario.notifications
           .slice(from)
           .flatMap(({ alerts, integration }) =>
             alerts.map((each) => [`${integration} ${each.fingerprint}`, each.resolved] as const),
           ),
       );
-    const firing = desk.firing().map(({ fingerprint }) => `sure/webhook[0] ${fingerprint}`);
+    const firing = scenario.firing().map(({ fingerprint }) => `sure/webhook[0] ${fingerprint}`);
     const promised = [...lastWords(0)].flatMap(([key, isEnd]) =>
       isEnd || !key.startsWith('sure/') || firing.includes(key) ? [] : key,
     );
@@ -252,7 +252,7 @@ class Ends {
       lastWords(from).get(`${integration} ${alert}`) === true ? [] : `${integration} ${alert}`,
     );
     // The resolution of a replaced alert is not due while a successor fires, as for a check that the file has taken over.
-    const alertAt = (key: string) => get(desk.state.alerts, key);
+    const alertAt = (key: string) => get(scenario.state.alerts, key);
     return [...promised, ...ofDeleted].filter(
       (each) => firingSuccessors(alertAt, alertAt(each.split(' ')[1] ?? '') ?? {}).size === 0,
     );
@@ -266,14 +266,14 @@ function census(state: State) {
 }
 
 /** The pages are the same if each change is first interrupted, and folded on a state that was just loaded. */
-function expectSamePages({ log, state }: Desk): void {
+function expectSamePages({ log, state }: Scenario): void {
   let projection = new Projection(INITIAL_STATE);
   for (const [i, bytes] of log.entries()) {
     const batch = decodeBatch(bytes);
     if (batch.commands.some(({ kind }) => kind === 'define' || kind === 'config')) {
       const stored = reloaded(projection.state);
-      const steps = new Projection(stored).foldInSteps(i + 1, batch);
-      for (let left = i % 30; left > 0; left--) steps.next();
+      const task = new Projection(stored).foldInterruptibly(i + 1, batch);
+      for (let left = i % 30; left > 0; left--) task.next();
       projection = new Projection(stored);
     }
     projection.apply(i + 1, batch);
@@ -284,37 +284,37 @@ function expectSamePages({ log, state }: Desk): void {
 it('a change acts as a reload of its part, ends are told, and members agree', () => {
   const law = (steps: readonly Step[]): void => {
     const ends = new Ends();
-    const desk = watched((entry) => {
+    const scenario = watched((entry) => {
       expectDefined(entry);
       expectRouted(entry);
       ends.look(entry);
       census(entry.after);
     });
-    play(desk, steps);
-    expect(census(desk.state)).toEqual(census(reloaded(desk.state)));
-    expectSamePages(desk);
+    play(scenario, steps);
+    expect(census(scenario.state)).toEqual(census(reloaded(scenario.state)));
+    expectSamePages(scenario);
     // A paused escalation keeps its group, and so its route, for half an hour.
-    deleteAll(calmed(desk), 'checks', 'heartbeats').wait('45m');
-    expect(ends.untold(desk)).toEqual([]);
-    const isTakenOver = desk.firing().some(({ labels }) => labels['alertname'] === 'C');
-    deleteAll(desk, 'receivers', 'time_intervals').append(reload(FILE));
+    deleteAll(calmed(scenario), 'checks', 'heartbeats').wait('45m');
+    expect(ends.untold(scenario)).toEqual([]);
+    const isTakenOver = scenario.firing().some(({ labels }) => labels['alertname'] === 'C');
+    deleteAll(scenario, 'receivers', 'time_intervals').append(reload(FILE));
     // The reload ends the alerts of a check that the file had taken over. The route of the deleted definition stays
     // until it has sent their resolutions, and the next reload removes it.
-    if (isTakenOver) desk.wait('45m').append(reload(FILE));
-    expect(configOf(desk.state).command.config).toEqual(FILE);
+    if (isTakenOver) scenario.wait('45m').append(reload(FILE));
+    expect(configOf(scenario.state).command.config).toEqual(FILE);
   };
   fc.assert(fc.property(histories, law), { numRuns: thorough(200, 6) });
 });
 
 it('a file that takes over the export sends nothing', () => {
   const law = (steps: readonly Step[]): void => {
-    const desk = calmed(play(new Desk({ config: FILE }), steps)).wait('20m');
-    const [count, firing] = [desk.notifications.length, desk.firing().length];
-    desk.append(reload(exported(desk.state))).wait('5m');
-    expect(desk.state.definitions.size).toBe(0);
-    expect(desk.firing()).toHaveLength(firing);
+    const scenario = calmed(play(new Scenario({ config: FILE }), steps)).wait('20m');
+    const [count, firing] = [scenario.notifications.length, scenario.firing().length];
+    scenario.append(reload(exported(scenario.state))).wait('5m');
+    expect(scenario.state.definitions.size).toBe(0);
+    expect(scenario.firing()).toHaveLength(firing);
     // Escalations go on.
-    const sent = desk.notifications.slice(count).map(({ reason }) => reason);
+    const sent = scenario.notifications.slice(count).map(({ reason }) => reason);
     expect(sent.filter((reason) => reason !== 'escalation step')).toEqual([]);
   };
   fc.assert(fc.property(histories, law), { numRuns: thorough(100, 3) });

@@ -9,7 +9,7 @@ import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { thorough } from '../../support/thorough.ts';
-import { keyOf } from '../life-cycle/desk.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, FILE, PAGING_ROUTE, Site } from '../reload/site.ts';
 
 /** The tree of this file sends everything to the chat, and pages nobody. */

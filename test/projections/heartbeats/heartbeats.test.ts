@@ -5,32 +5,33 @@ import { heartbeatStatus } from '../../../src/io/service/queries/sources/heartbe
 import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
 import { owesSignOfLife } from '../../../src/projections/decisions/next-commands.ts';
 import { config, heartbeat, span, type HeartbeatSketch } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const configWith = (...sketches: readonly HeartbeatSketch[]) =>
   config(sketches.length === 0 ? {} : { heartbeats: sketches.map(heartbeat) });
 
-const deskWith = (...sketches: readonly HeartbeatSketch[]) =>
-  new Desk({ config: configWith(...sketches) });
+const scenarioWith = (...sketches: readonly HeartbeatSketch[]) =>
+  new Scenario({ config: configWith(...sketches) });
 
-const eventsOf = (desk: Desk) => desk.timeline('overdue', 'resolved');
-const annotationsOf = (desk: Desk) => desk.firing().map(({ texts }) => ({ ...alertTexts(texts) }));
-const statusOf = ({ state }: Desk) => heartbeatStatus(state, 'backup');
+const eventsOf = (scenario: Scenario) => scenario.timeline('overdue', 'resolved');
+const annotationsOf = (scenario: Scenario) =>
+  scenario.firing().map(({ texts }) => ({ ...alertTexts(texts) }));
+const statusOf = ({ state }: Scenario) => heartbeatStatus(state, 'backup');
 
 describe('an interval', () => {
   it('counts from the definition, then from each ping, and only a success resolves', () => {
-    const desk = deskWith({});
-    expect(statusOf(desk)).toMatchObject({
+    const scenario = scenarioWith({});
+    expect(statusOf(scenario)).toMatchObject({
       state: 'new',
       lastPingAt: null,
       dueAt: '2026-01-05T00:10:00.000Z',
     });
-    desk.at('13:00').ping('backup', 'log').ping('backup', 'start');
-    expect(annotationsOf(desk)).toEqual([{ reason: 'late' }]);
-    desk.at('14:00').ping('backup');
-    expect(statusOf(desk)).toMatchObject({ state: 'up', dueAt: '2026-01-05T00:24:00.000Z' });
-    desk.at('25:00').ping('backup', 'log').at('59:00');
-    expect(eventsOf(desk)).toEqual([
+    scenario.at('13:00').ping('backup', 'log').ping('backup', 'start');
+    expect(annotationsOf(scenario)).toEqual([{ reason: 'late' }]);
+    scenario.at('14:00').ping('backup');
+    expect(statusOf(scenario)).toMatchObject({ state: 'up', dueAt: '2026-01-05T00:24:00.000Z' });
+    scenario.at('25:00').ping('backup', 'log').at('59:00');
+    expect(eventsOf(scenario)).toEqual([
       '12:00 overdue backup: late',
       '14:00 resolved backup: recovered',
       '26:00 overdue backup: late',
@@ -38,13 +39,13 @@ describe('an interval', () => {
   });
 
   it('does not postpone an overrun, which counts from the newest start', () => {
-    const desk = deskWith({})
+    const scenario = scenarioWith({})
       .ping('backup', 'start')
       .at('1:00')
       .ping('backup', 'start')
       .at('20:00');
-    expect(eventsOf(desk)).toEqual(['3:00 overdue backup: overrun']);
-    expect(annotationsOf(desk)).toEqual([{ reason: 'overrun' }]);
+    expect(eventsOf(scenario)).toEqual(['3:00 overdue backup: overrun']);
+    expect(annotationsOf(scenario)).toEqual([{ reason: 'overrun' }]);
   });
 });
 
@@ -52,19 +53,23 @@ describe('a failure', () => {
   it.each(['{{ $value }} {{ .Labels.x', '{{{{{ "a" }}}\n\\', '{{- $value -}} ', '{{'.repeat(500)])(
     'has its output as text beside the templates of the file: %#',
     (output) => {
-      const desk = deskWith({ annotations: { summary: '{{ $labels.alertname }} is down' } });
-      desk.ping('backup', 'fail', output);
-      expect(annotationsOf(desk)).toEqual([
+      const scenario = scenarioWith({
+        annotations: { summary: '{{ $labels.alertname }} is down' },
+      });
+      scenario.ping('backup', 'fail', output);
+      expect(annotationsOf(scenario)).toEqual([
         { summary: 'backup is down', reason: 'failed', output },
       ]);
     },
   );
 
   it('replaces the reason of a firing alert, and counts as a ping', () => {
-    const desk = deskWith({}).at('15:00').ping('backup', 'fail', 'disk full');
-    expect(desk.timeline('firing')).toEqual(['12:00 firing backup']);
-    expect(statusOf(desk)).toMatchObject({ state: 'down', dueAt: '2026-01-05T00:25:00.000Z' });
-    expect(annotationsOf(desk.at('59:00'))).toEqual([{ reason: 'failed', output: 'disk full' }]);
+    const scenario = scenarioWith({}).at('15:00').ping('backup', 'fail', 'disk full');
+    expect(scenario.timeline('firing')).toEqual(['12:00 firing backup']);
+    expect(statusOf(scenario)).toMatchObject({ state: 'down', dueAt: '2026-01-05T00:25:00.000Z' });
+    expect(annotationsOf(scenario.at('59:00'))).toEqual([
+      { reason: 'failed', output: 'disk full' },
+    ]);
   });
 });
 
@@ -72,13 +77,13 @@ describe('cron', () => {
   const cron = '*/20 * * * *';
 
   it('is due at its next time after the definition, and after each ping', () => {
-    const desk = deskWith({ cron })
+    const scenario = scenarioWith({ cron })
       .at('25:00')
       .ping('backup')
       .at('30:00')
       .ping('backup')
       .at('59:00');
-    expect(eventsOf(desk)).toEqual([
+    expect(eventsOf(scenario)).toEqual([
       '22:00 overdue backup: late',
       '25:00 resolved backup: recovered',
       '42:00 overdue backup: late',
@@ -86,33 +91,33 @@ describe('cron', () => {
   });
 
   it('is recorded by the next leader if one dies after a ping', () => {
-    const desk = deskWith({ cron }).at('21:00').dies().ping('backup');
-    expect(statusOf(desk)?.dueAt).toBe('2026-01-05T00:40:00.000Z');
-    expect(eventsOf(desk.at('22:00').leads('node-2').at('59:00'))).toEqual([
+    const scenario = scenarioWith({ cron }).at('21:00').dies().ping('backup');
+    expect(statusOf(scenario)?.dueAt).toBe('2026-01-05T00:40:00.000Z');
+    expect(eventsOf(scenario.at('22:00').leads('node-2').at('59:00'))).toEqual([
       '42:00 overdue backup: late',
     ]);
   });
 
   it('ignores a time that a reload has overtaken', () => {
-    const desk = deskWith({ cron })
+    const scenario = scenarioWith({ cron })
       .dies()
       .config(configWith({ cron: '30 * * * *' }));
     const outdated = { expression: cron, zone: 'UTC' };
-    desk.append({
+    scenario.append({
       kind: 'schedule',
       heartbeat: 'backup',
       cron: outdated,
-      after: desk.now,
+      after: scenario.now,
       dueAt: 1,
     });
-    expect(eventsOf(desk.leads('node-2').at('59:00'))).toEqual(['32:00 overdue backup: late']);
+    expect(eventsOf(scenario.leads('node-2').at('59:00'))).toEqual(['32:00 overdue backup: late']);
   });
 
   it('follows the clock after log time was set forward', () => {
-    const desk = deskWith({ cron }).at('1:00').dies();
-    const previousAt = desk.now;
-    desk.at('31:00').commit({ kind: 'lead', node: 'node-1', previousAt, stepMs: span('30m') });
-    expect(eventsOf(desk.leads('node-1').at('59:00'))).toEqual(['42:00 overdue backup: late']);
+    const scenario = scenarioWith({ cron }).at('1:00').dies();
+    const previousAt = scenario.now;
+    scenario.at('31:00').commit({ kind: 'lead', node: 'node-1', previousAt, stepMs: span('30m') });
+    expect(eventsOf(scenario.leads('node-1').at('59:00'))).toEqual(['42:00 overdue backup: late']);
   });
 });
 
@@ -124,48 +129,56 @@ describe('a gap', () => {
     // A minute was left, and the job gets two to return.
     [{ cron: '10 * * * *' }, '11:00', '25:00', '27:00'],
   ])('is left out of %j from %s to %s', (sketch, from, to, firesAt) => {
-    const desk = deskWith(sketch).at(from).dies().at(to).leads('node-2').at('59:00');
-    expect(eventsOf(desk)).toEqual([`${firesAt} overdue backup: late`]);
+    const scenario = scenarioWith(sketch).at(from).dies().at(to).leads('node-2').at('59:00');
+    expect(eventsOf(scenario)).toEqual([`${firesAt} overdue backup: late`]);
   });
 
   it('is left out of the grace of a start, which then lasts two minutes', () => {
-    const desk = deskWith({}).ping('backup', 'start').at('1:00').dies().at('6:00').leads('node-2');
-    expect(eventsOf(desk.at('9:00'))).toEqual(['8:00 overdue backup: overrun']);
+    const scenario = scenarioWith({})
+      .ping('backup', 'start')
+      .at('1:00')
+      .dies()
+      .at('6:00')
+      .leads('node-2');
+    expect(eventsOf(scenario.at('9:00'))).toEqual(['8:00 overdue backup: overrun']);
   });
 
   it('begins at most ten seconds early after a crash', () => {
-    const { now, state } = deskWith({});
+    const { now, state } = scenarioWith({});
     expect(owesSignOfLife(state, now + span('10s'), now)).toBe(true);
   });
 });
 
 describe('a reload', () => {
   it('keeps the time of an unchanged heartbeat, and applies a schedule from the last ping', () => {
-    const desk = deskWith({}, { name: 'sync', interval: '1h' }).at('1:00').ping('sync').at('5:00');
-    desk.config(configWith({}, { name: 'sync', cron: '3 * * * *', grace: '4m' })).at('20:00');
-    expect(eventsOf(desk)).toEqual(['7:00 overdue sync: late', '12:00 overdue backup: late']);
+    const scenario = scenarioWith({}, { name: 'sync', interval: '1h' })
+      .at('1:00')
+      .ping('sync')
+      .at('5:00');
+    scenario.config(configWith({}, { name: 'sync', cron: '3 * * * *', grace: '4m' })).at('20:00');
+    expect(eventsOf(scenario)).toEqual(['7:00 overdue sync: late', '12:00 overdue backup: late']);
   });
 
   it('keeps a heartbeat down under new annotations, labels and schedule', () => {
-    const desk = deskWith({}).at('15:00');
-    desk.config(configWith({ interval: '1d', annotations: { team: 'db' } }));
-    expect(annotationsOf(desk)).toEqual([{ reason: 'late', team: 'db' }]);
-    desk.config(configWith({ labels: { severity: 'page' } }));
-    expect(desk.firing().map(({ labels }) => labels['severity'])).toEqual(['page']);
+    const scenario = scenarioWith({}).at('15:00');
+    scenario.config(configWith({ interval: '1d', annotations: { team: 'db' } }));
+    expect(annotationsOf(scenario)).toEqual([{ reason: 'late', team: 'db' }]);
+    scenario.config(configWith({ labels: { severity: 'page' } }));
+    expect(scenario.firing().map(({ labels }) => labels['severity'])).toEqual(['page']);
   });
 
   it('keeps the alert and the group of each former name until the job succeeds', () => {
-    const desk = deskWith({}).at('15:00');
-    const sizes = () => [desk.state.alerts.size, desk.state.groups.size];
-    for (const name of ['dump', 'export']) desk.config(configWith({ name })).wait('1h');
+    const scenario = scenarioWith({}).at('15:00');
+    const sizes = () => [scenario.state.alerts.size, scenario.state.groups.size];
+    for (const name of ['dump', 'export']) scenario.config(configWith({ name })).wait('1h');
     expect(sizes()).toEqual([3, 3]);
-    for (let i = 0; i < 6; i++) desk.ping('export').wait('10m');
+    for (let i = 0; i < 6; i++) scenario.ping('export').wait('10m');
     expect(sizes()).toEqual([0, 0]);
   });
 
   it('resolves a removed heartbeat, and ignores its pings', () => {
-    const desk = deskWith({}).at('15:00').config(configWith()).ping('backup');
-    expect(desk.timeline('resolved', 'ignored')).toEqual([
+    const scenario = scenarioWith({}).at('15:00').config(configWith()).ping('backup');
+    expect(scenario.timeline('resolved', 'ignored')).toEqual([
       '15:00 resolved backup: check changed',
       '15:00 ignored ping: no such heartbeat',
     ]);
@@ -173,11 +186,13 @@ describe('a reload', () => {
 });
 
 it('tries an alert again until there is capacity', () => {
-  const desk = deskWith({}).append({ kind: 'room', rows: 0 }).ping('backup', 'fail', 'lost?');
-  desk.at('1:05').append({ kind: 'room', rows: 100 }).at('2:00');
-  expect(desk.timeline('alertDeferred', 'firing')).toEqual([
+  const scenario = scenarioWith({})
+    .append({ kind: 'room', rows: 0 })
+    .ping('backup', 'fail', 'lost?');
+  scenario.at('1:05').append({ kind: 'room', rows: 100 }).at('2:00');
+  expect(scenario.timeline('alertDeferred', 'firing')).toEqual([
     '0:00 alertDeferred backup',
     '1:10 firing backup',
   ]);
-  expect(annotationsOf(desk)).toEqual([{ reason: 'failed', output: 'lost?' }]);
+  expect(annotationsOf(scenario)).toEqual([{ reason: 'failed', output: 'lost?' }]);
 });

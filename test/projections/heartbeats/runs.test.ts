@@ -13,7 +13,7 @@ import { OPEN_RUNS_MAX } from '../../../src/projections/sources/heartbeats/runs.
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import type { RecentPing } from '../../../src/projections/state/tables/heartbeats.ts';
 import { config, heartbeat, type HeartbeatSketch } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 /** The grace is two minutes. */
 const configWith = (sketch: HeartbeatSketch = {}) =>
@@ -28,14 +28,15 @@ function pingOf(step: string, body = ''): Ping {
 }
 
 /** One step every ten seconds, the first at 0:10. */
-function played(steps: string): Desk {
-  const desk = new Desk({ config: configWith() });
-  for (const [i, step] of steps.split(', ').entries()) desk.at(`0:${i + 1}0`).append(pingOf(step));
-  return desk;
+function played(steps: string): Scenario {
+  const scenario = new Scenario({ config: configWith() });
+  for (const [i, step] of steps.split(', ').entries())
+    scenario.at(`0:${i + 1}0`).append(pingOf(step));
+  return scenario;
 }
 
-const eventsOf = (desk: Desk) => desk.timeline('overdue', 'resolved');
-const lastDurationOf = ({ state }: Desk) => recentPingsOf(state, 'backup')[0]?.durationMs;
+const eventsOf = (scenario: Scenario) => scenario.timeline('overdue', 'resolved');
+const lastDurationOf = ({ state }: Scenario) => recentPingsOf(state, 'backup')[0]?.durationMs;
 
 describe('overlapping runs', () => {
   it.each([
@@ -55,18 +56,18 @@ describe('overlapping runs', () => {
   ])(
     '%s: the last ping has the duration %s, and an overrun fires at %s',
     (steps, ms, overrunAt) => {
-      const desk = played(steps);
-      expect(lastDurationOf(desk)).toBe(ms);
-      expect(desk.restarts().at('30:00').timeline('overdue')).toEqual(
+      const scenario = played(steps);
+      expect(lastDurationOf(scenario)).toBe(ms);
+      expect(scenario.restarts().at('30:00').timeline('overdue')).toEqual(
         overrunAt === null ? [] : [`${overrunAt} overdue backup: overrun`],
       );
     },
   );
 
   it('do not resolve an overrun by the success of an earlier run', () => {
-    const desk = played('start a, start b').at('5:00').append(pingOf('success a'));
-    desk.at('6:00').append(pingOf('success b'));
-    expect(eventsOf(desk)).toEqual([
+    const scenario = played('start a, start b').at('5:00').append(pingOf('success a'));
+    scenario.at('6:00').append(pingOf('success b'));
+    expect(eventsOf(scenario)).toEqual([
       '2:20 overdue backup: overrun',
       '6:00 resolved backup: recovered',
     ]);
@@ -74,47 +75,47 @@ describe('overlapping runs', () => {
 
   it('have a reading each when they end in one entry', () => {
     const ends = ['success a', 'success b', 'success c'].map((step) => pingOf(step));
-    const desk = played('start a, start b').at('0:50');
-    const index = desk.log.length + 1;
-    desk.append(...ends);
-    const values = ends.map((end) => durationReading(desk.state, end, index)?.value);
+    const scenario = played('start a, start b').at('0:50');
+    const index = scenario.log.length + 1;
+    scenario.append(...ends);
+    const values = ends.map((end) => durationReading(scenario.state, end, index)?.value);
     expect(values).toEqual([40_000, 30_000, undefined]);
   });
 
   it('lose the duration of the oldest run beyond the limit', () => {
     const starts = Array.from({ length: OPEN_RUNS_MAX + 1 }, (_, i) => pingOf(`start ${i}`));
-    const desk = new Desk({ config: configWith() }).append(...starts).at('0:10');
-    expect(lastDurationOf(desk.append(pingOf('success 0')))).toBeNull();
-    expect(lastDurationOf(desk.append(pingOf('success 1')))).toBe(10_000);
+    const scenario = new Scenario({ config: configWith() }).append(...starts).at('0:10');
+    expect(lastDurationOf(scenario.append(pingOf('success 0')))).toBeNull();
+    expect(lastDurationOf(scenario.append(pingOf('success 1')))).toBe(10_000);
   });
 
   it('end a run that started before the upgrade was finalized', () => {
-    const desk = new Desk({ reducers: 8, config: configWith() });
-    const readable = readableCommands(desk.state, [pingOf('start a', 'output')]);
+    const scenario = new Scenario({ reducers: 8, config: configWith() });
+    const readable = readableCommands(scenario.state, [pingOf('start a', 'output')]);
     expect(readable).toEqual([pingOf('start')]);
-    expect(recentPingsOf(desk.append(...readable).state, 'backup')).toEqual([]);
-    desk.at('0:10').append({ kind: 'reducers', version: 9 }).append(pingOf('success a'));
-    expect(lastDurationOf(desk)).toBe(10_000);
-    expect(eventsOf(desk.at('30:00'))).toEqual([]);
+    expect(recentPingsOf(scenario.append(...readable).state, 'backup')).toEqual([]);
+    scenario.at('0:10').append({ kind: 'reducers', version: 9 }).append(pingOf('success a'));
+    expect(lastDurationOf(scenario)).toBe(10_000);
+    expect(eventsOf(scenario.at('30:00'))).toEqual([]);
   });
 });
 
 describe('the last pings', () => {
   it('are 20, and stay with the open runs through a restart and a rename', () => {
-    const desk = new Desk({ config: configWith() });
-    for (let i = 0; i < 25; i++) desk.append(pingOf('log', `line ${i}`));
-    desk.append(pingOf('start a')).append(pingOf('start b')).restarts();
-    desk
+    const scenario = new Scenario({ config: configWith() });
+    for (let i = 0; i < 25; i++) scenario.append(pingOf('log', `line ${i}`));
+    scenario.append(pingOf('start a')).append(pingOf('start b')).restarts();
+    scenario
       .config(configWith({ name: 'dump' }))
       .at('0:30')
       .ping('dump', 'success', '', 'a');
-    const pings = recentPingsOf(desk.state, 'dump');
+    const pings = recentPingsOf(scenario.state, 'dump');
     expect([pings.length, pings[0]?.durationMs, pings.at(-1)?.output]).toEqual([
       20,
       30_000,
       'line 8',
     ]);
-    expect(heartbeatStatus(desk.state, 'dump')?.startedAt).not.toBeNull();
+    expect(heartbeatStatus(scenario.state, 'dump')?.startedAt).not.toBeNull();
   });
 
   it.each([
@@ -134,16 +135,17 @@ describe('the last pings', () => {
 
 describe('the annotation output_end', () => {
   const body = `${'x'.repeat(1_000)}{{ end`;
-  const endsOf = (desk: Desk) => desk.firing().map(({ texts }) => alertTexts(texts)['output_end']);
+  const endsOf = (scenario: Scenario) =>
+    scenario.firing().map(({ texts }) => alertTexts(texts)['output_end']);
 
   it('is plain text, and goes with the next failure that is short', () => {
-    const desk = new Desk({ config: configWith() }).append(pingOf('fail', body));
-    expect(endsOf(desk)).toEqual([body.slice(-1_000)]);
-    expect(endsOf(desk.append(pingOf('fail', 'short')))).toEqual([undefined]);
+    const scenario = new Scenario({ config: configWith() }).append(pingOf('fail', body));
+    expect(endsOf(scenario)).toEqual([body.slice(-1_000)]);
+    expect(endsOf(scenario.append(pingOf('fail', 'short')))).toEqual([undefined]);
   });
 
   it('does not replace an annotation of the heartbeat', () => {
-    const desk = new Desk({ config: configWith({ annotations: { output_end: 'own' } }) });
-    expect(endsOf(desk.append(pingOf('fail', body)))).toEqual(['own']);
+    const scenario = new Scenario({ config: configWith({ annotations: { output_end: 'own' } }) });
+    expect(endsOf(scenario.append(pingOf('fail', body)))).toEqual(['own']);
   });
 });

@@ -10,13 +10,13 @@ import { labelsFrom } from '../../../src/commands/labels.ts';
 import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { DEFERRED_RETRY_MS } from '../../../src/projections/alerting/life-cycle/life-cycle.ts';
-import { nextCommandsInSteps } from '../../../src/projections/decisions/next-commands.ts';
+import { nextCommandsInterruptibly } from '../../../src/projections/decisions/next-commands.ts';
 import { AttemptQueue } from '../../../src/projections/alerting/notifications/attempt-queue.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { deferredAlerts, waitingCounts } from '../../../src/projections/views/sources/registry.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import type { Steps } from '../../../src/projections/state/store/steps.ts';
+import type { Interruptible } from '../../../src/projections/state/store/interruptible.ts';
 import { nextTimer } from '../../../src/projections/state/store/timers.ts';
 import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
@@ -59,7 +59,7 @@ class CountedFold {
     return fork;
   }
 
-  count<Result>(what: string, work: Steps<Result>): Result {
+  count<Result>(what: string, work: Interruptible<Result>): Result {
     for (;;) {
       const before = rowsVisited();
       const step = work.next();
@@ -69,7 +69,10 @@ class CountedFold {
   }
 
   fold(what: string, ...commands: readonly Command[]): void {
-    this.count(what, this.#projection.foldInSteps(++this.#index, { at: ++this.at, commands }));
+    this.count(
+      what,
+      this.#projection.foldInterruptibly(++this.#index, { at: ++this.at, commands }),
+    );
   }
 
   /** Folds what the leader appends next. */
@@ -77,7 +80,7 @@ class CountedFold {
     const zones = { localTimeIn, nextCronTime };
     const node = { node: 'n1', integrationTypes: new Set(['webhook']), underWay: [] };
     const options = { ...zones, ...node, queue: this.#queue, appliedAt: this.at, holdUntil: 0 };
-    const commands = this.count(what, nextCommandsInSteps(this.state, this.at, options));
+    const commands = this.count(what, nextCommandsInterruptibly(this.state, this.at, options));
     this.fold(`the fold of ${what}`, ...commands);
   }
 

@@ -16,9 +16,9 @@ import { overridesOf } from '../../../src/projections/alerting/on-call/schedules
 import { evaluationCommands } from '../../../src/projections/views/prometheus/changes.ts';
 import { ruleIndexOf } from '../../../src/projections/sources/prometheus/definitions.ts';
 import type { SourceKind } from '../../../src/projections/views/sources/source.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { span } from '../../support/scenario-config.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { override } from '../../support/schedules.ts';
 
 export const HOSTS = ['alpha', 'beta'] as const;
@@ -59,11 +59,11 @@ export interface Driver {
   readonly silenceMs: number;
   write(definition: Definition): Written;
   /** Sends the data of one moment, at which the hosts in `broken` have the problem. */
-  send(desk: Desk, broken: readonly Host[], definition: Definition): void;
+  send(scenario: Scenario, broken: readonly Host[], definition: Definition): void;
   /** One moment at which no data arrives. */
-  starve?(desk: Desk): void;
+  starve?(scenario: Scenario): void;
   /** The hosts that the queries show as healthy. Null for a source that has no status. */
-  readonly shownOk: ((desk: Desk, definition: Definition) => readonly Host[]) | null;
+  readonly shownOk: ((scenario: Scenario, definition: Definition) => readonly Host[]) | null;
 }
 
 const [HIGH, LOW] = [9, 0];
@@ -77,7 +77,7 @@ function check({ labels, name, routes, summary }: Definition, condition: Fields)
 }
 
 /** An instance that names no host stands for both. */
-function okInstances({ now, state }: Desk, { name }: Definition): readonly Host[] {
+function okInstances({ now, state }: Scenario, { name }: Definition): readonly Host[] {
   const query = { text: '', offset: 0, countMax: 10 };
   const ok = checksNamed(state, name)
     .flatMap((each) => runToCompletion(instancesOfCheck(state, each, query, now)).items)
@@ -119,12 +119,12 @@ function thresholdDriver(own: Conditions, others: Conditions): Driver {
       const above = definition.isLenient ? 50 : 5;
       return check(definition, formOf([...own(above), ...others(above)], definition));
     },
-    send(desk, broken) {
+    send(scenario, broken) {
       const readings = HOSTS.flatMap((host) => [
         [`${host}.load`, broken.includes(host) ? HIGH : LOW] as const,
         [`${host}.limit`, 1] as const,
       ]);
-      desk.readings(Object.fromEntries(readings));
+      scenario.readings(Object.fromEntries(readings));
     },
     shownOk: okInstances,
   };
@@ -146,8 +146,8 @@ const MISSING: Driver = {
     ];
     return check(definition, formOf(forms, definition));
   },
-  send(desk, broken) {
-    for (const host of healthy(broken)) desk.reading(`${host}.load`, LOW);
+  send(scenario, broken) {
+    for (const host of healthy(broken)) scenario.reading(`${host}.load`, LOW);
   },
   shownOk: okInstances,
 };
@@ -170,16 +170,16 @@ const HEARTBEAT: Driver = {
     }));
     return { heartbeats };
   },
-  send(desk, broken, { name }) {
-    for (const host of healthy(broken)) desk.ping(`${name}-${host}`);
+  send(scenario, broken, { name }) {
+    for (const host of healthy(broken)) scenario.ping(`${name}-${host}`);
   },
   shownOk: ({ state }, { name }) =>
     HOSTS.filter((host) => heartbeatStatus(state, `${name}-${host}`)?.state === 'up'),
 };
 
 /** Appends what a monitor appends for each group; `broken` is null if the queries fail. */
-function evaluate(desk: Desk, broken: readonly Host[] | null): void {
-  for (const group of ruleIndexOf(desk.state).groups.values()) {
+function evaluate(scenario: Scenario, broken: readonly Host[] | null): void {
+  for (const group of ruleIndexOf(scenario.state).groups.values()) {
     const rules = group.rules.map(({ expr, id, labels: own, name }) => {
       const isReached = HIGH > Number(/> ?(\d+)/.exec(expr)?.[1]);
       const alerts = (isReached ? (broken ?? []) : []).map((host) => {
@@ -189,8 +189,8 @@ function evaluate(desk: Desk, broken: readonly Host[] | null): void {
       const error = broken === null ? 'connection refused' : null;
       return { rule: id, error, tookMs: 1, generatorUrl: null, alerts: new Map(alerts) };
     });
-    const outcome = { group: group.id, at: desk.now, isAnswered: broken !== null, rules };
-    desk.append(...runToCompletion(evaluationCommands(desk.state, outcome)));
+    const outcome = { group: group.id, at: scenario.now, isAnswered: broken !== null, rules };
+    scenario.append(...runToCompletion(evaluationCommands(scenario.state, outcome)));
   }
 }
 
@@ -212,7 +212,7 @@ const RULE: Driver = {
     return { ruleGroups: [{ name: group, rules: [rule, other] }] };
   },
   send: evaluate,
-  starve: (desk) => evaluate(desk, null),
+  starve: (scenario) => evaluate(scenario, null),
   shownOk({ now, state }, { name }) {
     const all = { groups: new Set<string>(), files: new Set<string>() };
     const query = { ...all, names: new Set([name]), wantsAlertingRules: true, wantsAlerts: true };
@@ -227,11 +227,11 @@ const SENDER: Driver = {
   ownForms: 1,
   silenceMs: 36_000,
   write: () => ({}),
-  send(desk, broken) {
+  send(scenario, broken) {
     const times = { periodMs: 10_000, refreshMs: 120_000, settleMs: 300_000 };
     const terms = { cluster: 'shards', shards: HOSTS, ...times };
     for (const sender of healthy(broken)) {
-      desk.append({ kind: 'sender', sender, signal: 'alive', terms });
+      scenario.append({ kind: 'sender', sender, signal: 'alive', terms });
     }
   },
   shownOk: ({ state }) =>
@@ -259,14 +259,14 @@ const SCHEDULE: Driver = {
       })),
     };
   },
-  send(desk, broken, { name }) {
+  send(scenario, broken, { name }) {
     for (const host of HOSTS) {
       const schedule = `${name}-${host}`;
-      const isFilled = overridesOf(desk.state, schedule).length > 0;
-      const filling = override(host, `keeper-of-${host}`, desk.now, desk.now + span('30d'));
-      if (!broken.includes(host) && !isFilled) desk.append({ ...filling, schedule });
+      const isFilled = overridesOf(scenario.state, schedule).length > 0;
+      const filling = override(host, `keeper-of-${host}`, scenario.now, scenario.now + span('30d'));
+      if (!broken.includes(host) && !isFilled) scenario.append({ ...filling, schedule });
       if (broken.includes(host) && isFilled)
-        desk.append({ kind: 'cancelOverride', schedule, id: host });
+        scenario.append({ kind: 'cancelOverride', schedule, id: host });
     }
   },
   shownOk: null,
@@ -282,7 +282,7 @@ const INTAKE: Driver = {
     const lasting = { close_after: formOf(['30d', '1d'], definition) };
     return { intakes: [{ name, ...own, ...lasting, ...(routes.length > 0 && { routes }) }] };
   },
-  send(desk, broken, { labels: own, name, summary }) {
+  send(scenario, broken, { labels: own, name, summary }) {
     const events = HOSTS.map((host): IntakeEvent => {
       const event = { id: host, labels: [], annotations: [], url: '', senderAt: 0, user: '' };
       if (!broken.includes(host)) return { ...event, action: 'close' };
@@ -290,7 +290,7 @@ const INTAKE: Driver = {
       const labels = labelsFrom(Object.entries(all));
       return { ...event, action: 'trigger', labels, annotations: ['summary', summary] };
     });
-    desk.append({ kind: 'intake', intake: name, format: 'pagerduty', events });
+    scenario.append({ kind: 'intake', intake: name, format: 'pagerduty', events });
   },
   shownOk: null,
 };
@@ -298,8 +298,12 @@ const INTAKE: Driver = {
 export const PUSHED_NAME = 'Pushed';
 
 /** Pushes an alert that is valid for longer than any history, or its end. */
-export function push(desk: Desk, labels: Readonly<Record<string, string>>, fires: boolean): void {
-  desk.push(labels, { from: 'unset', until: fires ? '99:00:00' : desk.clock() });
+export function push(
+  scenario: Scenario,
+  labels: Readonly<Record<string, string>>,
+  fires: boolean,
+): void {
+  scenario.push(labels, { from: 'unset', until: fires ? '99:00:00' : scenario.clock() });
 }
 
 const PUSHED: Driver = {
@@ -316,11 +320,11 @@ const PUSHED: Driver = {
       },
     ],
   }),
-  send(desk, broken) {
+  send(scenario, broken) {
     for (const host of HOSTS) {
       const fires = broken.includes(host);
-      const isOpen = desk.firing().some(({ labels }) => labels['host'] === host);
-      if (fires || isOpen) push(desk, { alertname: PUSHED_NAME, host }, fires);
+      const isOpen = scenario.firing().some(({ labels }) => labels['host'] === host);
+      if (fires || isOpen) push(scenario, { alertname: PUSHED_NAME, host }, fires);
     }
   },
   shownOk: null,

@@ -104,14 +104,14 @@ export function play(world: World, { beginsInRelease, steps: all }: History): Wo
   };
   for (const step of all) {
     if ('edit' in step) {
-      if (step.isDuringDecision) world.desk.decidesWhile(() => edit(step.edit));
+      if (step.isDuringDecision) world.scenario.decidesWhile(() => edit(step.edit));
       else edit(step.edit);
     } else if ('takeBack' in step) edit(previous);
     else if ('ticks' in step)
       world.run(step.ticks, step.isBetaBroken ? ['alpha', 'beta'] : ['alpha']);
     else if ('starveMs' in step) world.starve(step.starveMs);
     else if ('gapMs' in step) world.failover(step.gapMs);
-    else if ('restart' in step) world.desk.restarts();
+    else if ('restart' in step) world.scenario.restarts();
     else world.share('alpha', step.isShared);
   }
   world.share('alpha', false);

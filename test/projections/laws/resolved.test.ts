@@ -18,7 +18,7 @@ describe('the drivers', () => {
     'make the source "%s" fire, and no other',
     (kind, driver) => {
       const property = fc.property(setups(driver), (setup) => {
-        const { state } = new World(driver, setup).run(1).run(SETTLE_TICKS, ['alpha']).desk;
+        const { state } = new World(driver, setup).run(1).run(SETTLE_TICKS, ['alpha']).scenario;
         const firing = Object.entries(ALERT_SOURCES).filter(([, source]) =>
           [...source.firing(state)].some((labels) => labels !== undefined),
         );
@@ -45,11 +45,11 @@ describe.each(DRIVERS)('a problem that "%s" reports', (_, driver) => {
       expect(calm.open()).not.toEqual([]);
       expect(open, `\n${world.story()}`).toEqual(expect.arrayContaining([...calm.open()]));
       expect(ends(), `\n${world.story()}`).toEqual([]);
-      expect(world.desk.firing(), `\n${world.story()}`).not.toEqual([]);
+      expect(world.scenario.firing(), `\n${world.story()}`).not.toEqual([]);
 
       world.run(SETTLE_TICKS, []);
       // A successor that could not be evaluated at an edit is awaited for as long as its data may be stale.
-      const rows = [...entries(world.desk.state.alerts)];
+      const rows = [...entries(world.scenario.state.alerts)];
       if (rows.some(([, alert]) => alert.undecidedUntil !== undefined)) world.run(70);
       // A receiver keeps one incident for each group, so an alert that was told in two groups ends in both.
       const inGroups = world
@@ -66,7 +66,7 @@ describe.each(DRIVERS)('a problem that "%s" reports', (_, driver) => {
       expect(tooOften, `\n${world.story()}`).toEqual([]);
       expect(world.open(), `\n${world.story()}`).toEqual([]);
       world.failover(3_600_000);
-      const { alerts, groups } = world.run(2).desk.state;
+      const { alerts, groups } = world.run(2).scenario.state;
       expect([alerts.size, groups.size], `\n${world.story()}`).toEqual([0, 0]);
     });
     // A fault that needs levels, two hosts and the right grouping can take 45 histories to show.

@@ -16,7 +16,7 @@ const CHANGES = {
   'a move to the file': (world) => world.edit({ isInFile: true }),
   'a short failover': (world) => world.failover(3_000),
   'a long failover': (world) => world.failover(600_000),
-  'a restart from a snapshot': (world) => void world.desk.restarts(),
+  'a restart from a snapshot': (world) => void world.scenario.restarts(),
   'an upgrade': (world) => world.upgrade(),
 } satisfies Record<string, (world: World) => void>;
 
@@ -45,14 +45,14 @@ const phases = fc.array(
 
 /** For each phase, what the receivers have learnt, and when. The time of a change does not count. */
 function play(world: World, all: readonly Phase[], hasChanges: boolean) {
-  const { desk } = world.run(1);
+  const { scenario } = world.run(1);
   return all.map(({ after, broken, change, isDuringDecision }) => {
-    const [start, known] = [desk.now, world.news().length];
-    const changedAt = world.run(after, broken).desk.now;
+    const [start, known] = [scenario.now, world.news().length];
+    const changedAt = world.run(after, broken).scenario.now;
     const act = (): void => (hasChanges ? CHANGES[change](world) : undefined);
-    if (isDuringDecision && !change.includes('failover')) desk.decidesWhile(act);
+    if (isDuringDecision && !change.includes('failover')) scenario.decidesWhile(act);
     else act();
-    const gapMs = change.includes('failover') ? desk.now - changedAt : 0;
+    const gapMs = change.includes('failover') ? scenario.now - changedAt : 0;
     const news = world
       .run(PHASE_TICKS - after)
       .news()
@@ -68,7 +68,8 @@ function play(world: World, all: readonly Phase[], hasChanges: boolean) {
 /** The notifications that have no news for their receiver, and are not marked as possible duplicates. */
 function repetitions(world: World): number {
   const withNews = new Set(world.news().map(({ notification }) => notification));
-  return world.desk.notifications.filter((each) => !each.uncertain && !withNews.has(each)).length;
+  return world.scenario.notifications.filter((each) => !each.uncertain && !withNews.has(each))
+    .length;
 }
 
 describe.each(DRIVERS)('the pages of "%s"', (_, driver) => {

@@ -43,15 +43,15 @@ describe.each(DRIVERS)('the tools, about "%s"', (_, driver) => {
   it('name the messages that the receivers got, and call no other message delivered', async () => {
     const property = fc.asyncProperty(histories(driver), troubles, async (history, answers) => {
       const world = worldOf(driver, history);
-      for (const receiver of RECEIVERS) world.desk.answers(receiver, ...answers);
-      const { notifications } = play(world, history).run(SETTLE_TICKS, []).desk;
+      for (const receiver of RECEIVERS) world.scenario.answers(receiver, ...answers);
+      const { notifications } = play(world, history).run(SETTLE_TICKS, []).scenario;
       const taken = answers.filter((answer) => answer !== 503);
       const confirmed = RECEIVERS.flatMap((receiver) =>
         notifications
           .filter(({ integration }) => integration.startsWith(`${receiver}/`))
           .filter((_each, i) => taken[i] !== 'unreadable'),
       ).map(messageOf);
-      const folder = await recorded(world.desk);
+      const folder = await recorded(world.scenario);
       const story = world.story();
 
       const timeline = await ask(replayCommand, folder, '--what', 'outcome', '-o', 'jsonl');

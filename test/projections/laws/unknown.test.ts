@@ -32,23 +32,23 @@ describe.each(WITH_STATUS)('the status of "%s"', (_, driver) => {
   it('is never ok without data, or after an edit that the last data would breach', () => {
     const property = fc.property(setups(driver), fc.boolean(), steps, (setup, isLenient, all) => {
       const world = new World(driver, { ...setup, isLenient });
-      const shownOk = (): readonly Host[] => driver.shownOk?.(world.desk, world.setup) ?? [];
+      const shownOk = (): readonly Host[] => driver.shownOk?.(world.scenario, world.setup) ?? [];
       expect(shownOk()).toEqual([]);
       let hasData = false;
       // A documented limit: if a plain check becomes an expression check, its last reading in breach counts as new.
       let renewed: readonly Host[] = [];
       const hasPlainBreach = () =>
-        driver.silenceMs === 0 && Object.keys(world.desk.state.breaches).length > 0;
+        driver.silenceMs === 0 && Object.keys(world.scenario.state.breaches).length > 0;
       for (const step of all) {
-        world.desk.wait('1ms');
+        world.scenario.wait('1ms');
         const hadPlainBreach = hasPlainBreach();
         if (step === 'silence') world.starve(LONG_SILENCE_MS);
-        else if (step === 'restart') world.desk.restarts();
+        else if (step === 'restart') world.scenario.restarts();
         else if ('edit' in step) world.edit(step.edit);
         else world.run(1, []).run(SETTLE_TICKS, step.broken);
         hasData = step !== 'silence' && (hasData || (step !== 'restart' && 'broken' in step));
         if (step === 'silence') renewed = [];
-        else if (hadPlainBreach && Object.keys(world.desk.state.tracks).length > 0)
+        else if (hadPlainBreach && Object.keys(world.scenario.state.tracks).length > 0)
           renewed = world.broken;
         const mayBeOk = HOSTS.filter(
           (host) =>

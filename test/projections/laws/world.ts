@@ -11,7 +11,7 @@ import { ruleGroupsOf } from '../../../src/io/config/rule-files/rule-files.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { define, remove } from '../../support/scenario-definitions.ts';
-import { Desk, type ReceivedNotification } from '../../support/scenario.ts';
+import { Scenario, type ReceivedNotification } from '../../support/scenario.ts';
 import { concerns, PUSHED_NAME, push } from './drivers.ts';
 import type { Definition, Driver, Fields, Host, Written } from './drivers.ts';
 
@@ -33,7 +33,7 @@ export interface Setup extends Definition {
 }
 
 export class World {
-  readonly desk: Desk;
+  readonly scenario: Scenario;
   readonly driver: Driver;
   setup: Setup;
   broken: readonly Host[] = [];
@@ -44,7 +44,7 @@ export class World {
   regroupings = 0;
 
   constructor(driver: Driver, setup: Setup, reducers = REDUCERS_MAX) {
-    this.desk = new Desk({ config: null, reducers });
+    this.scenario = new Scenario({ config: null, reducers });
     this.driver = driver;
     this.setup = setup;
     this.reload();
@@ -61,33 +61,33 @@ export class World {
   /** No data arrives for so long. A source that asks for its data fails at the beginning. */
   starve(ms: number): void {
     this.#tick();
-    this.driver.starve?.(this.desk);
-    this.desk.until(this.desk.now + ms - TICK_MS);
+    this.driver.starve?.(this.scenario);
+    this.scenario.until(this.scenario.now + ms - TICK_MS);
   }
 
-  #tick(): Desk {
-    return this.desk.until(this.desk.now + TICK_MS);
+  #tick(): Scenario {
+    return this.scenario.until(this.scenario.now + TICK_MS);
   }
 
   failover(gapMs: number): void {
-    const { desk } = this;
-    desk
+    const { scenario } = this;
+    scenario
       .dies()
-      .until(desk.now + gapMs)
+      .until(scenario.now + gapMs)
       .leads(`node-${++this.#leaders}`);
   }
 
   upgrade(): void {
-    this.desk.append({ kind: 'reducers', version: REDUCERS_MAX });
+    this.scenario.append({ kind: 'reducers', version: REDUCERS_MAX });
   }
 
   /** A second source begins to fire an alert of the host, or stops. */
   share(host: Host, fires: boolean): void {
-    const firing = this.desk.firing().map(({ labels }) => labels);
+    const firing = this.scenario.firing().map(({ labels }) => labels);
     const labels = this.#shared ?? firing.find((each) => concerns(JSON.stringify(each), host));
     if (labels === undefined || (!fires && this.#shared === null)) return;
-    if (labels['alertname'] === PUSHED_NAME) this.desk.reading(`${host}.twin`, fires ? 9 : 0);
-    else push(this.desk, labels, fires);
+    if (labels['alertname'] === PUSHED_NAME) this.scenario.reading(`${host}.twin`, fires ? 9 : 0);
+    else push(this.scenario, labels, fires);
     this.#shared = fires ? labels : null;
   }
 
@@ -110,7 +110,7 @@ export class World {
   }
 
   reload(): void {
-    this.desk.append(commandOf(this.#files()));
+    this.scenario.append(commandOf(this.#files()));
   }
 
   #files(): Files {
@@ -142,7 +142,7 @@ export class World {
 
   #define(before: Written): void {
     const after = this.driver.write(this.setup);
-    const context = { applied: configOf(this.desk.state).command, classicNames: false };
+    const context = { applied: configOf(this.scenario.state).command, classicNames: false };
     const changes = KINDS.flatMap((kind): DefinitionChange[] => {
       const [items = [], olds = []] = [after[kind], before[kind]];
       const gone = olds.filter((old) => !items.some(({ name }) => name === old['name']));
@@ -155,8 +155,8 @@ export class World {
       });
       return [...gone.map(({ name }) => remove(kind, String(name))), ...puts];
     });
-    if (changes.length > 0) this.desk.append(define(...changes));
-    const [refusal] = this.desk.timeline('ignored').filter((line) => line.includes('define'));
+    if (changes.length > 0) this.scenario.append(define(...changes));
+    const [refusal] = this.scenario.timeline('ignored').filter((line) => line.includes('define'));
     if (refusal !== undefined) throw new Error(refusal);
   }
 
@@ -172,7 +172,7 @@ export class World {
 
   /** Each alert of each notification that a receiver got. */
   told(): readonly News[] {
-    return this.desk.notifications.flatMap((notification) =>
+    return this.scenario.notifications.flatMap((notification) =>
       notification.alerts.map(({ labels, resolved }) => ({
         at: notification.at,
         notification,
@@ -190,9 +190,9 @@ export class World {
 
   /** For the message of a failure. */
   story(): string {
-    const { desk } = this;
-    const events = desk.timeline('firing', 'resolved', 'config', 'definition', 'leader');
-    return [...events, '', ...desk.notified(), ''].join('\n');
+    const { scenario } = this;
+    const events = scenario.timeline('firing', 'resolved', 'config', 'definition', 'leader');
+    return [...events, '', ...scenario.notified(), ''].join('\n');
   }
 }
 

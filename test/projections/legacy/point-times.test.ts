@@ -4,15 +4,15 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Evaluator } from '../../../src/io/service/queries/checks/evaluations.ts';
 import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import {
   config,
   expressionCheck,
   route,
   type ExpressionSketch,
 } from '../../support/scenario-config.ts';
-import { Desk, type Point } from '../../support/scenario.ts';
+import { Scenario, type Point } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const CPU = 'servers.a.cpu';
@@ -27,23 +27,23 @@ const configWith = (sketch: ExpressionSketch) =>
 const clock = (ms: number): string =>
   `${Math.floor(ms / 60_000)}:${((ms % 60_000) / 1_000).toFixed(3).padStart(6, '0')}`;
 
-/** A desk with one check, and times in seconds. */
+/** A scenario with one check, and times in seconds. */
 class Checked {
-  readonly desk: Desk;
+  readonly scenario: Scenario;
 
   constructor(sketch: ExpressionSketch, reducers = 9) {
-    this.desk = new Desk({ config: configWith(sketch), reducers });
+    this.scenario = new Scenario({ config: configWith(sketch), reducers });
   }
 
   at(seconds: number): this {
-    this.desk.at(clock(Math.round(seconds * 1_000)));
+    this.scenario.at(clock(Math.round(seconds * 1_000)));
     return this;
   }
 
   /** Points that arrive together, each with its time. */
   get(points: readonly (readonly [string, number, number])[], replaces = false): this {
     const timed = points.map(([name, value, time]): Point => [name, value, clock(time * 1_000)]);
-    this.desk.points(timed, { replaces });
+    this.scenario.points(timed, { replaces });
     return this;
   }
 
@@ -65,14 +65,14 @@ class Checked {
   }
 
   get answer() {
-    const { now, state } = this.desk;
+    const { now, state } = this.scenario;
     const view = [...instancesOf(state)].find((each) => each !== undefined);
     return runToCompletion(new Evaluator(state, now).of(view!));
   }
 
   /** `1:00 firing`. */
   get events(): readonly string[] {
-    return this.desk.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '));
+    return this.scenario.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '));
   }
 }
 
@@ -129,16 +129,16 @@ describe('a window', () => {
 
   it('reaches back over the points that were lost while no node listened', () => {
     const checked = new Checked({ value: 'sum(series, 1m)', outside: [60, 60.5] });
-    checked.live(every(10, 0, 100), () => 10).desk.dies();
-    checked.at(135).desk.leads('b');
+    checked.live(every(10, 0, 100), () => 10).scenario.dies();
+    checked.at(135).scenario.leads('b');
     checked.live(every(10, 140, 300), () => 10);
     expect(checked.events).toEqual([]);
   });
 
   it('counts of a difference across an outage only its own share', () => {
     const checked = new Checked({ value: 'delta(series, 20s)', outside: [19, 21] });
-    checked.live(every(2, 0, 100), (time) => time).desk.dies();
-    checked.at(143).desk.leads('b');
+    checked.live(every(2, 0, 100), (time) => time).scenario.dies();
+    checked.at(143).scenario.leads('b');
     expect(checked.live(every(2, 144, 200), (time) => time).events).toEqual([]);
   });
 
@@ -220,7 +220,7 @@ describe('a window', () => {
     const checked = new Checked({ value, above: 1e9 }).at(2_000);
     checked.get(every(1, 1, 2_000).map((time) => [CPU, time, time]));
     expect(Math.abs((checked.answer.value ?? 0) / expected - 1)).toBeLessThanOrEqual(tolerance);
-    const [[, [track] = []] = []] = rowsOf(checked.desk.state.tracks);
+    const [[, [track] = []] = []] = rowsOf(checked.scenario.state.tracks);
     expect(track?.samples.length).toBeLessThan(value.startsWith('median') ? 350 : 200);
   });
 
@@ -442,15 +442,15 @@ describe('named inputs', () => {
 
   it('let an input with some of the captures serve each instance with those values', () => {
     const series = { used: '<host>.<disk>.used', limit: '<host>.limit' };
-    const { desk } = new Checked({ series, value: 'used / limit', above: 1 });
-    desk.readings({ 'a.limit': 9, 'a.x.used': 5, 'a.y.used': 8, 'b.x.used': 8, 'c.limit': 1 });
-    desk.at('0:10').readings({ 'a.limit': 6, 'b.limit': 10 }).at('0:20');
-    expect(desk.timeline('firing')).toEqual(['0:10 firing HighCpu(y,a)']);
-    desk.config(configWith({ series, value: 'used / limit', above: 1.1 })).at('0:30');
-    expect(desk.timeline('resolved')).toEqual([]);
+    const { scenario } = new Checked({ series, value: 'used / limit', above: 1 });
+    scenario.readings({ 'a.limit': 9, 'a.x.used': 5, 'a.y.used': 8, 'b.x.used': 8, 'c.limit': 1 });
+    scenario.at('0:10').readings({ 'a.limit': 6, 'b.limit': 10 }).at('0:20');
+    expect(scenario.timeline('firing')).toEqual(['0:10 firing HighCpu(y,a)']);
+    scenario.config(configWith({ series, value: 'used / limit', above: 1.1 })).at('0:30');
+    expect(scenario.timeline('resolved')).toEqual([]);
     for (const name of ['a.limit', 'a.x.used', 'a.y.used', 'b.x.used', 'b.limit', 'c.limit'])
-      desk.forgets(name);
-    expect(desk.state.instances.size).toBe(1);
+      scenario.forgets(name);
+    expect(scenario.state.instances.size).toBe(1);
   });
 });
 
@@ -505,16 +505,16 @@ describe('an edit', () => {
     const checked = new Checked({ value: 'sum(series, 1m)', below: 50 });
     checked
       .live(every(10, 0, 100), () => 10)
-      .desk.config(configWith({ value: 'sum(series,1m)', below: 50 }));
+      .scenario.config(configWith({ value: 'sum(series,1m)', below: 50 }));
     expect(checked.live([110], () => 10).answer.value).toBe(60);
-    checked.desk.config(configWith({ value: 'count(series, 1m)', below: 5 }));
+    checked.scenario.config(configWith({ value: 'count(series, 1m)', below: 5 }));
     expect([checked.live([120], () => 10).answer.value, checked.events]).toEqual([6, []]);
   });
 
   it('keeps a window over an expression that stays', () => {
     const checked = new Checked({ value: 'max(series * 2, 1h)', above: 99 });
     checked.live(every(10, 0, 1_000), (time) => (time === 10 ? 40 : 1));
-    checked.desk.config(configWith({ value: '1 + max(series*2, 1h)', above: 99 }));
+    checked.scenario.config(configWith({ value: '1 + max(series*2, 1h)', above: 99 }));
     expect(checked.live([1_010], () => 1).answer.value).toBe(81);
   });
 });
@@ -531,7 +531,7 @@ describe('the upgrade from version 8', () => {
       { value, outside: [0.85 * expected, 1.15 * expected], for: '6m' },
       8,
     );
-    checked.live(every(10, 600, 1_500), reading).desk.append({ kind: 'reducers', version: 9 });
+    checked.live(every(10, 600, 1_500), reading).scenario.append({ kind: 'reducers', version: 9 });
     for (const time of every(10, 1_510, 1_900)) {
       checked.at(time).get([[CPU, reading(time), time - 500]]);
       expect(Math.abs((checked.answer.value ?? 0) / expected - 1)).toBeLessThan(0.11);

@@ -8,7 +8,7 @@ import { withPoint } from '../../../src/projections/sources/legacy/points.ts';
 import { pointWithoutTime } from '../../../src/projections/sources/windows/point.ts';
 import type { Samples } from '../../../src/projections/sources/windows/samples.ts';
 import { config, expressionCheck, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const STEPS = 50;
@@ -48,21 +48,21 @@ function linesOf({ batch, faultFrom, gapMs, hosts, lag, lost, stepMs }: Traffic)
 /** `down` is a period in which no node listens, so its lines are lost. */
 function eventsOf(sketch: object, traffic: Traffic, down?: readonly [number, number]): string[] {
   const check = expressionCheck({ outside: [-50, 50], staleAfter: '40s', ...sketch });
-  const desk = new Desk({
+  const scenario = new Scenario({
     reducers: 9,
     config: config({ route: route({ wait: '0s' }), expressionChecks: [check] }),
   });
   let isRestarted = false;
   for (const { at, name, time, value } of linesOf(traffic)) {
     if (down !== undefined && at > down[0] && !isRestarted) {
-      desk.at(clock(down[0])).dies();
-      desk.at(clock(down[1])).leads('b');
+      scenario.at(clock(down[0])).dies();
+      scenario.at(clock(down[1])).leads('b');
       isRestarted = true;
     }
     if (!isRestarted || at > (down?.[1] ?? 0))
-      desk.at(clock(at)).points([[name, value, clock(time)]]);
+      scenario.at(clock(at)).points([[name, value, clock(time)]]);
   }
-  return desk.timeline('firing', 'resolved').map((line) => line.split(' ')[1] ?? '');
+  return scenario.timeline('firing', 'resolved').map((line) => line.split(' ')[1] ?? '');
 }
 
 const arrival = fc.record({

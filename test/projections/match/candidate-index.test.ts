@@ -9,7 +9,7 @@ import { compileRegexp, regexpFault } from '../../../src/projections/state/match
 import { IndexPart, MatcherIndex } from '../../../src/projections/state/match/matcher-index.ts';
 import { matchesAll } from '../../../src/projections/state/match/matching.ts';
 import { routesOf, routingOf, type Routing } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { config, matchers, route } from '../../support/scenario-config.ts';
 
 const LONG = 'abcdefghijklmnopqrs';

@@ -7,7 +7,7 @@ import { parseGlob } from '../../../src/projections/state/match/glob.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { NODES_PER_ROW, rowsVisited } from '../../../src/projections/state/store/visited.ts';
 import { check, config } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const NUMBERS = Array.from({ length: 500 }, (_, i) => 100 + i);
 
@@ -22,15 +22,20 @@ it('a name that contains the texts of many globs costs only its length', () => {
 
 it('the fold pauses between costly names, when it learns them and after a start', () => {
   const checks = NUMBERS.map((i) => check({ name: `C${i}`, series: `*[x${i}]*end` }));
-  const desk = new Desk({ config: config({ checks: [...checks, check({ series: '*' })] }) });
+  const scenario = new Scenario({
+    config: config({ checks: [...checks, check({ series: '*' })] }),
+  });
   const names = Array.from({ length: 10 }, (_, i) => `${'x'.repeat(100)}${i}`);
-  let { state } = desk;
+  let { state } = scenario;
   const pausesOf = (readings: Pick<Observe, 'ids' | 'names'>, value: number): number => {
     const projection = new Projection(state);
     const values = new Float64Array(names.length).fill(value);
     const commands = [{ kind: 'observe', source: 'carbon', ...readings, values } as const];
     const before = rowsVisited();
-    const works = Array.from(projection.foldInSteps(9, { at: desk.now, commands }), rowsVisited);
+    const works = Array.from(
+      projection.foldInterruptibly(9, { at: scenario.now, commands }),
+      rowsVisited,
+    );
     ({ state } = projection);
     return works.filter((work, i) => work - (works[i - 1] ?? before) > 1_000).length;
   };

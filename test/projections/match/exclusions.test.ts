@@ -16,13 +16,13 @@ import {
   type AnyCheck,
 } from '../../../src/projections/sources/conditions/check-census.ts';
 import { configOf as appliedIn } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { Captured, temporaryFolder } from '../../io/cli/recording.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';
 import { longIt } from '../../support/long.ts';
 import { define } from '../../support/scenario-definitions.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const fileWith = (keys: string): string => `${BASE}checks: [{name: C, ${keys}}]`;
 
@@ -32,16 +32,16 @@ function commandOf(source: string) {
   return { kind: 'config', ...read.command } as const;
 }
 
-/** The two ways to give a desk the check `C`. */
+/** The two ways to give a scenario the check `C`. */
 const WAYS = {
-  file: (desk: Desk, keys: string): Desk => desk.append(commandOf(fileWith(keys))),
-  API: (desk: Desk, keys: string): Desk => {
-    if (desk.state.config === null) desk.append(commandOf(BASE));
-    const context = { applied: appliedIn(desk.state).command, classicNames: false };
+  file: (scenario: Scenario, keys: string): Scenario => scenario.append(commandOf(fileWith(keys))),
+  API: (scenario: Scenario, keys: string): Scenario => {
+    if (scenario.state.config === null) scenario.append(commandOf(BASE));
+    const context = { applied: appliedIn(scenario.state).command, classicNames: false };
     const read = readDefinition('checks', 'C', JSON.stringify(parse(`{${keys}}`)), context);
     if (!read.ok) throw new Error(read.message);
     const { definition } = read;
-    return desk.append(define({ kind: 'checks', name: 'C', expected: null, definition }));
+    return scenario.append(define({ kind: 'checks', name: 'C', expected: null, definition }));
   },
 };
 
@@ -52,19 +52,19 @@ const HIGH = {
   'srv.beta.size': 100,
 };
 
-function feed(desk: Desk, steps: number, values: Record<string, number> = HIGH): Desk {
-  for (let step = 0; step < steps; step++) desk.readings(values).wait('10s');
-  return desk;
+function feed(scenario: Scenario, steps: number, values: Record<string, number> = HIGH): Scenario {
+  for (let step = 0; step < steps; step++) scenario.readings(values).wait('10s');
+  return scenario;
 }
 
-function firingHosts(desk: Desk): readonly string[] {
-  return desk
+function firingHosts(scenario: Scenario): readonly string[] {
+  return scenario
     .firing()
     .flatMap(({ labels }) => /alpha|beta/.exec(JSON.stringify(labels)) ?? [])
     .sort();
 }
 
-function statusOf({ now, state }: Desk) {
+function statusOf({ now, state }: Scenario) {
   return runToCompletion(
     runToCompletion(checkStatuses(state, now))(checksNamed(state, 'C')[0] as AnyCheck),
   );
@@ -81,42 +81,42 @@ const KINDS = [
 ];
 
 describe.each(Object.entries(WAYS))('exclude in the %s', (_, apply) => {
-  const deskWith = (keys: string): Desk => apply(new Desk({ config: null }), keys);
+  const scenarioWith = (keys: string): Scenario => apply(new Scenario({ config: null }), keys);
 
   it.each(KINDS)('leaves a series out until the pattern is removed: %s', (keys) => {
-    const desk = feed(deskWith(`${keys}, exclude: ['srv.alpha.*']`), 6);
-    expect(firingHosts(desk)).toEqual(['beta']);
-    expect(firingHosts(feed(desk.restarts(), 1))).toEqual(['beta']);
-    expect(firingHosts(feed(apply(desk, keys), 6))).toEqual(['alpha', 'beta']);
+    const scenario = feed(scenarioWith(`${keys}, exclude: ['srv.alpha.*']`), 6);
+    expect(firingHosts(scenario)).toEqual(['beta']);
+    expect(firingHosts(feed(scenario.restarts(), 1))).toEqual(['beta']);
+    expect(firingHosts(feed(apply(scenario, keys), 6))).toEqual(['alpha', 'beta']);
   });
 
   it.each(KINDS)('ends the alert of a firing series as a narrowed check: %s', (keys) => {
-    const desk = apply(feed(deskWith(keys), 6), `${keys}, exclude: ['srv.alpha.*']`);
-    expect(firingHosts(desk)).toEqual(['beta']);
-    expect(desk.timeline('resolved').at(-1)).toMatch(/alpha.*check changed/);
-    expect(firingHosts(feed(desk, 6))).toEqual(['beta']);
+    const scenario = apply(feed(scenarioWith(keys), 6), `${keys}, exclude: ['srv.alpha.*']`);
+    expect(firingHosts(scenario)).toEqual(['beta']);
+    expect(scenario.timeline('resolved').at(-1)).toMatch(/alpha.*check changed/);
+    expect(firingHosts(feed(scenario, 6))).toEqual(['beta']);
   });
 
   it.each(KINDS)('changes nothing if it matches nothing: %s', (keys) => {
-    const historyWith = (edit: (desk: Desk) => Desk) => {
-      const desk = deskWith(keys);
+    const historyWith = (edit: (scenario: Scenario) => Scenario) => {
+      const scenario = scenarioWith(keys);
       const statuses = [1, 1, 5].map((steps) => {
-        feed(desk, steps, { ...HIGH, 'srv.calm.used': 1, 'srv.calm.size': 100 });
-        return statusOf(edit(desk));
+        feed(scenario, steps, { ...HIGH, 'srv.calm.used': 1, 'srv.calm.size': 100 });
+        return statusOf(edit(scenario));
       });
-      return [statuses, desk.wait('10m').notified(), desk.timeline('firing', 'resolved')];
+      return [statuses, scenario.wait('10m').notified(), scenario.timeline('firing', 'resolved')];
     };
     const unused: string[] = [];
-    const excludeMore = (desk: Desk): Desk => {
+    const excludeMore = (scenario: Scenario): Scenario => {
       unused.push(`srv.none${unused.length}.used`);
-      return apply(desk, `${keys}, exclude: [${unused.join(', ')}]`);
+      return apply(scenario, `${keys}, exclude: [${unused.join(', ')}]`);
     };
-    expect(historyWith(excludeMore)).toEqual(historyWith((desk) => apply(desk, keys)));
+    expect(historyWith(excludeMore)).toEqual(historyWith((scenario) => apply(scenario, keys)));
   });
 
   it('shows a series that comes back as not evaluated', () => {
-    const desk = apply(feed(deskWith(`${PLAIN}, exclude: [srv.alpha.used]`), 1), PLAIN);
-    expect(statusOf(desk).unknown).toMatchObject({
+    const scenario = apply(feed(scenarioWith(`${PLAIN}, exclude: [srv.alpha.used]`), 1), PLAIN);
+    expect(statusOf(scenario).unknown).toMatchObject({
       instance: 'srv.alpha.used',
       cause: 'not-evaluated',
     });
@@ -125,8 +125,8 @@ describe.each(Object.entries(WAYS))('exclude in the %s', (_, apply) => {
   it('ends an alert that loses one input, unless the other inputs decide', () => {
     const firingAfter = (when: string): readonly string[] => {
       const keys = `${NAMED}, when: '${when}'`;
-      const desk = apply(feed(deskWith(keys), 3), `${keys}, exclude: [srv.alpha.used]`);
-      return firingHosts(feed(desk, 3));
+      const scenario = apply(feed(scenarioWith(keys), 3), `${keys}, exclude: [srv.alpha.used]`);
+      return firingHosts(feed(scenario, 3));
     };
     expect(firingAfter('used / size > 0.9')).toEqual(['beta']);
     expect(firingAfter('used > 90 || size > 90')).toEqual(['alpha', 'beta']);
@@ -135,21 +135,25 @@ describe.each(Object.entries(WAYS))('exclude in the %s', (_, apply) => {
   it('takes a series out of a function over series', () => {
     // In the first `stale_after` of an instance, a sum over series is incomplete and ends no alert.
     const keys = "series: {used: 'srv.*.used'}, value: sum(used), above: 100, stale_after: 20s";
-    const desk = feed(deskWith(keys), 3);
-    expect(desk.firing()).toHaveLength(1);
-    expect(feed(apply(desk, `${keys}, exclude: [srv.alpha.used]`), 3).firing()).toEqual([]);
+    const scenario = feed(scenarioWith(keys), 3);
+    expect(scenario.firing()).toHaveLength(1);
+    expect(feed(apply(scenario, `${keys}, exclude: [srv.alpha.used]`), 3).firing()).toEqual([]);
   });
 
   it('matches tags', () => {
-    const desk = deskWith("series: 'cpu;host=*', exclude: ['cpu;env=test'], above: 1");
-    desk.readings({ 'cpu;env=test;host=alpha': 2, 'cpu;host=beta': 2 });
-    expect(firingHosts(desk)).toEqual(['beta']);
+    const scenario = scenarioWith("series: 'cpu;host=*', exclude: ['cpu;env=test'], above: 1");
+    scenario.readings({ 'cpu;env=test;host=alpha': 2, 'cpu;host=beta': 2 });
+    expect(firingHosts(scenario)).toEqual(['beta']);
   });
 
   it('does not miss a series that it names and excludes', () => {
-    const desk = deskWith("series: srv.alpha.used, exclude: ['srv.*.*'], missing: 5s").wait('1m');
-    expect(desk.firing()).toEqual([]);
-    expect(statusOf(feed(desk, 1)).unmatched).toMatchObject([{ isExcluded: true, nearest: [] }]);
+    const scenario = scenarioWith("series: srv.alpha.used, exclude: ['srv.*.*'], missing: 5s").wait(
+      '1m',
+    );
+    expect(scenario.firing()).toEqual([]);
+    expect(statusOf(feed(scenario, 1)).unmatched).toMatchObject([
+      { isExcluded: true, nearest: [] },
+    ]);
   });
 });
 
@@ -181,7 +185,7 @@ describe('the reader', () => {
 
   it.each(KINDS)('is refused by a cluster that is not finalized: %s', (keys) => {
     const before = commandOf(fileWith(keys));
-    const { state } = new Desk({ config: null, reducers: 8 }).append(before);
+    const { state } = new Scenario({ config: null, reducers: 8 }).append(before);
     const after = commandOf(fileWith(`${keys}, exclude: [a.b.c]`));
     expect(versionRefusal(after, before, state)).toMatch(/^exclude of a check: .*finalize/);
   });
@@ -189,16 +193,16 @@ describe('the reader', () => {
 
 describe('the tools that read the record', () => {
   const keys = `${PLAIN}, exclude: ['srv.al*.used']`;
-  const desk = feed(
+  const scenario = feed(
     WAYS.file(
-      feed(WAYS.file(new Desk({ config: null }), keys), 6),
+      feed(WAYS.file(new Scenario({ config: null }), keys), 6),
       `${keys.replace("']", "', srv.gamma.used]")}`,
     ),
     1,
   );
 
   it('explain that a series is excluded', async () => {
-    const folder = await recorded(desk);
+    const folder = await recorded(scenario);
     const explained = async (...question: readonly string[]) => {
       const { talk, text } = await ask(explainCommand, folder, ...question);
       return text + talk;
@@ -212,7 +216,7 @@ describe('the tools that read the record', () => {
   });
 
   longIt('name a change of exclude, and keep exclude while they tune', async () => {
-    const folder = await recorded(desk);
+    const folder = await recorded(scenario);
     const { text } = await ask(replayCommand, folder, '-o', 'jsonl');
     expect(text).toContain('check C: exclude srv.al*.used → srv.al*.used, srv.gamma.used');
     const { lines } = await ask(tuneCommand, folder, '--check', 'C', '--for', '2 of 3');
@@ -225,7 +229,7 @@ describe('the tools that read the record', () => {
   it('redact its patterns, which exclude the same series', async () => {
     const out = path.join(await temporaryFolder(), 'incident');
     const args = {
-      directory: await recorded(desk),
+      directory: await recorded(scenario),
       range: { from: null, to: null },
       out,
       keptLabels: [],

@@ -11,7 +11,7 @@ import { versionRefusal } from '../../../src/io/daemon/app/config/versioned-sett
 import { Captured, temporaryFolder } from '../../io/cli/recording.ts';
 import { BASE, configOf, problemsOf } from '../../io/config/reading.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const fileWith = (...checks: readonly string[]): string =>
   `${BASE}checks: [${checks.map((keys, i) => `{name: C${i}, ${keys}}`).join(', ')}]`;
@@ -22,16 +22,16 @@ function commandOf(...checks: readonly string[]) {
   return { kind: 'config', ...read.command } as const;
 }
 
-function feed(desk: Desk, values: Record<string, number>): Desk {
-  for (let step = 0; step < 12; step++) desk.readings(values).wait('10s');
-  return desk;
+function feed(scenario: Scenario, values: Record<string, number>): Scenario {
+  for (let step = 0; step < 12; step++) scenario.readings(values).wait('10s');
+  return scenario;
 }
 
-const deskWith = (...checks: readonly string[]): Desk =>
-  new Desk({ config: null }).append(commandOf(...checks));
+const scenarioWith = (...checks: readonly string[]): Scenario =>
+  new Scenario({ config: null }).append(commandOf(...checks));
 
-const firing = (desk: Desk, label: string): readonly string[] =>
-  desk
+const firing = (scenario: Scenario, label: string): readonly string[] =>
+  scenario
     .firing()
     .map(({ labels }) => labels[label] ?? '')
     .sort();
@@ -49,8 +49,11 @@ const DISKS = {
 
 describe('a partial capture', () => {
   it('pairs the series that have the same text after the prefix', () => {
-    const desk = feed(deskWith(DISK), DISKS);
-    expect([firing(desk, 'host'), firing(desk, 'mount')]).toEqual([['hulk'], ['var-spool']]);
+    const scenario = feed(scenarioWith(DISK), DISKS);
+    expect([firing(scenario, 'host'), firing(scenario, 'mount')]).toEqual([
+      ['hulk'],
+      ['var-spool'],
+    ]);
   });
 
   it.each([
@@ -59,43 +62,43 @@ describe('a partial capture', () => {
     ['q.df-<x>', ['q.df-', 'q.df-a', 'q.df-a.b'], ['a']],
     ['q;at=srv.<x>.eu', ['q;at=srv.a.b.eu', 'q;at=srv.a.us', 'q;a=b;at=srv.c.eu'], ['a.b', 'c']],
   ])('in %s takes what lies between its texts, and never nothing', (pattern, names, values) => {
-    const desk = deskWith(`series: {a: '${pattern}'}, above: 1`);
-    feed(desk, Object.fromEntries(names.map((name) => [name, 2])));
-    expect(firing(desk, 'x')).toEqual(values);
+    const scenario = scenarioWith(`series: {a: '${pattern}'}, above: 1`);
+    feed(scenario, Object.fromEntries(names.map((name) => [name, 2])));
+    expect(firing(scenario, 'x')).toEqual(values);
   });
 
   it('pairs with a whole capture and with a tag', () => {
     const series = "{depth: 'q.<queue>_depth', limit: 'limit;queue=<queue>'}";
-    const desk = feed(deskWith(`series: ${series}, when: depth > limit`), {
+    const scenario = feed(scenarioWith(`series: ${series}, when: depth > limit`), {
       'q.mail_depth': 9,
       'q.jobs_depth': 9,
       'limit;queue=mail': 5,
       'limit;queue=jobs': 50,
     });
-    expect(firing(desk, 'queue')).toEqual(['mail']);
+    expect(firing(scenario, 'queue')).toEqual(['mail']);
   });
 
   it('acts as * in exclude', () => {
-    const desk = deskWith(`${DISK}, exclude: ['collectd.<host>.df-var-<mount>.*']`);
-    feed(desk, { ...DISKS, 'collectd.hulk.df-boot.free': 0 });
-    expect(firing(desk, 'mount')).toEqual(['boot']);
+    const scenario = scenarioWith(`${DISK}, exclude: ['collectd.<host>.df-var-<mount>.*']`);
+    feed(scenario, { ...DISKS, 'collectd.hulk.df-boot.free': 0 });
+    expect(firing(scenario, 'mount')).toEqual(['boot']);
   });
 
   it('continues the alert of a whole capture after an edit, under the new label', () => {
     const before = "series: {a: 'collectd.hulk.<mount>.used'}, above: 90";
-    const desk = feed(deskWith(before), { 'collectd.hulk.df-root.used': 95 });
-    const [old] = desk.firing();
+    const scenario = feed(scenarioWith(before), { 'collectd.hulk.df-root.used': 95 });
+    const [old] = scenario.firing();
 
-    desk.append(commandOf(before.replace('<mount>', 'df-<mount>')));
+    scenario.append(commandOf(before.replace('<mount>', 'df-<mount>')));
 
-    expect(firing(desk, 'mount')).toEqual(['root']);
-    expect(desk.firing()[0]?.startsAt).toBe(old?.startsAt);
-    expect(desk.timeline('resolved')).toEqual([expect.stringMatching(/replaced$/)]);
+    expect(firing(scenario, 'mount')).toEqual(['root']);
+    expect(scenario.firing()[0]?.startsAt).toBe(old?.startsAt);
+    expect(scenario.timeline('resolved')).toEqual([expect.stringMatching(/replaced$/)]);
   });
 
   it('is refused until the upgrade is finalized', () => {
     const refusalOf = (check: string, reducers: number) => {
-      const { state } = new Desk({ config: null, reducers }).append(commandOf());
+      const { state } = new Scenario({ config: null, reducers }).append(commandOf());
       return versionRefusal(commandOf(check), commandOf(), state);
     };
     expect(refusalOf(DISK, 9)).toMatch(/df-<mount>: this needs reducer version 10.*finalize/);
@@ -125,12 +128,12 @@ describe('a redacted export', () => {
   const READINGS = { ...DISKS, 'mq.size_mail_deep;zone=lisbon-west': 2 };
 
   async function redacted(checks: readonly string[], keptLabels: string[], isLate = false) {
-    const desk = feed(deskWith(...checks), READINGS);
+    const scenario = feed(scenarioWith(...checks), READINGS);
     const out = path.join(await temporaryFolder(), 'incident');
-    const from = isLate ? ({ kind: 'time', at: desk.now - 25_000 } as const) : null;
+    const from = isLate ? ({ kind: 'time', at: scenario.now - 25_000 } as const) : null;
     const stderr = new Captured();
     const code = await exportTo(
-      { directory: await recorded(desk), range: { from, to: null }, out, keptLabels },
+      { directory: await recorded(scenario), range: { from, to: null }, out, keptLabels },
       { stdout: new Captured(), stderr },
     );
     if (code !== 0) return { refusal: stderr.text };

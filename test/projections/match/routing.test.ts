@@ -6,7 +6,7 @@ import type { Route } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { groupOf, routesOf, routingOf } from '../../../src/projections/state/match/routing.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const TREE = route({
   to: 'everyone',
@@ -90,9 +90,9 @@ describe('a group', () => {
       ],
     });
     const receivers = [receiver('team'), receiver('a'), receiver('b')];
-    const desk = new Desk({ config: config({ route: twice, receivers }) });
-    desk.push({ alertname: 'A', x: '1' }).at('1:00');
-    expect(desk.notified()).toEqual([
+    const scenario = new Scenario({ config: config({ route: twice, receivers }) });
+    scenario.push({ alertname: 'A', x: '1' }).at('1:00');
+    expect(scenario.notified()).toEqual([
       '0:30 a | first notification | firing A(1)',
       '0:30 b | first notification | firing A(1)',
     ]);
@@ -104,12 +104,12 @@ describe('a group', () => {
       routes: [route({ to: 'slow', when: ['x=1'], wait: '1m', interval: '10m' })],
     });
     const receivers = [receiver('team'), receiver('slow')];
-    const desk = new Desk({ config: config({ route: tree, receivers }) });
+    const scenario = new Scenario({ config: config({ route: tree, receivers }) });
     const until = '9:00:00';
-    desk.push({ alertname: 'A' }, { until }).push({ alertname: 'A', x: '1' }, { until });
-    desk.at('2:00').push({ alertname: 'A', y: '2' }, { until });
-    desk.push({ alertname: 'A', x: '1', y: '2' }, { until }).at('20:00');
-    expect(desk.notified()).toEqual([
+    scenario.push({ alertname: 'A' }, { until }).push({ alertname: 'A', x: '1' }, { until });
+    scenario.at('2:00').push({ alertname: 'A', y: '2' }, { until });
+    scenario.push({ alertname: 'A', x: '1', y: '2' }, { until }).at('20:00');
+    expect(scenario.notified()).toEqual([
       '0:10 team | first notification | firing A',
       '1:00 slow | first notification | firing A(1)',
       '5:10 team | new alerts added | firing A A(2)',
@@ -125,15 +125,15 @@ describe('a group', () => {
         route({ to: 'b', when: ['x=1'], interval: '20m' }),
       ],
     });
-    const desk = new Desk({
+    const scenario = new Scenario({
       config: config({ route: tree, receivers: [receiver('a'), receiver('b')] }),
     });
-    desk.push({ alertname: 'A', x: '1' }, { until: '9:00:00' }).at('1:00');
-    desk.push({ alertname: 'A', x: '1' }, { until: '1:00' }).at('6:00');
-    expect(desk.state.groups.size).toBe(1);
-    desk.at('21:00');
-    expect(desk.state.groups.size).toBe(0);
-    expect(desk.notified().slice(2)).toEqual([
+    scenario.push({ alertname: 'A', x: '1' }, { until: '9:00:00' }).at('1:00');
+    scenario.push({ alertname: 'A', x: '1' }, { until: '1:00' }).at('6:00');
+    expect(scenario.state.groups.size).toBe(1);
+    scenario.at('21:00');
+    expect(scenario.state.groups.size).toBe(0);
+    expect(scenario.notified().slice(2)).toEqual([
       '5:30 a | all alerts resolved | resolved A(1)',
       '20:30 b | all alerts resolved | resolved A(1)',
     ]);

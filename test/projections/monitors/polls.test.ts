@@ -8,7 +8,7 @@ import { POLL_FAILURES_MAX } from '../../../src/projections/state/tables/polls.t
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { ruleMonitors } from '../../support/rule-groups.ts';
 import { config } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 function monitor(name: string, others: Partial<Monitor> = {}): Monitor {
   return { name, type: 'tcp', intervalMs: 1_000, timeoutMs: 1_000, settings: '{}', ...others };
@@ -66,18 +66,18 @@ describe('the placement', () => {
 });
 
 describe('the status of a monitor', () => {
-  const lastAt = ({ log }: Desk): number => decodeBatch(log.at(-1)!).at;
+  const lastAt = ({ log }: Scenario): number => decodeBatch(log.at(-1)!).at;
 
-  function deskWith(db: Monitor, reducers = REDUCERS_MAX) {
-    const desk = new Desk({ config: config({ monitors: [db] }), reducers });
+  function scenarioWith(db: Monitor, reducers = REDUCERS_MAX) {
+    const scenario = new Scenario({ config: config({ monitors: [db] }), reducers });
     return {
-      desk,
-      status: () => monitorStatus(desk.state, db, { leader: 'n1' }),
+      scenario,
+      status: () => monitorStatus(scenario.state, db, { leader: 'n1' }),
       report: (node: string, part: string, problem: string | null) =>
-        desk.append({ kind: 'polls', node, results: [{ monitor: 'db', part, problem }] }),
-      hears: (...voters: string[]) => desk.append({ kind: 'pollers', voters, learners: [] }),
+        scenario.append({ kind: 'polls', node, results: [{ monitor: 'db', part, problem }] }),
+      hears: (...voters: string[]) => scenario.append({ kind: 'pollers', voters, learners: [] }),
       observe: () =>
-        desk.append({
+        scenario.append({
           kind: 'observe',
           source: 'db',
           names: ['db.up'],
@@ -88,17 +88,17 @@ describe('the status of a monitor', () => {
   }
 
   it('has the time of its last readings, from version 8', () => {
-    const [now, before] = [deskWith(monitor('db')), deskWith(monitor('db'), 7)];
+    const [now, before] = [scenarioWith(monitor('db')), scenarioWith(monitor('db'), 7)];
     expect(now.status().lastPollAt).toBeNull();
     now.observe();
-    expect(now.status().lastPollAt).toBe(lastAt(now.desk));
+    expect(now.status().lastPollAt).toBe(lastAt(now.scenario));
     expect(before.observe().state.polls.size).toBe(0);
   });
 
   it('keeps the start of a failure through another problem and another member', () => {
-    const { desk, observe, report, status } = deskWith(monitor('db'));
+    const { scenario, observe, report, status } = scenarioWith(monitor('db'));
     const since = lastAt(report('n1', '', 'answered 502'));
-    desk.wait('5m');
+    scenario.wait('5m');
     report('n2', '', 'answered 503');
     observe();
     expect(status()).toMatchObject({ problem: 'answered 503', failingSince: since });
@@ -107,7 +107,7 @@ describe('the status of a monitor', () => {
   });
 
   it('names the member that fails, until it is lost', () => {
-    const { hears, report, status } = deskWith(monitor('db', { pollFrom: 'all' }));
+    const { hears, report, status } = scenarioWith(monitor('db', { pollFrom: 'all' }));
     hears('n1', 'n2');
     report('n2', 'n2', 'ECONNREFUSED');
     report('n1', 'n1', null);
@@ -120,14 +120,16 @@ describe('the status of a monitor', () => {
 
   it('has a limit of failures, and ends with its rule groups and its monitor', () => {
     const db = monitor('db', { type: 'prometheus', pollFrom: 'any', ruleGroups: groups(40) });
-    const { desk, hears, report, status } = deskWith(db);
+    const { scenario, hears, report, status } = scenarioWith(db);
     hears('n1');
     for (const { id, name } of groups(40)) report('n1', id, `${name} failed`);
     expect(status().problem).toBe('g0 failed');
-    desk.config(config({ monitors: [{ ...db, ruleGroups: groups(40).slice(POLL_FAILURES_MAX) }] }));
+    scenario.config(
+      config({ monitors: [{ ...db, ruleGroups: groups(40).slice(POLL_FAILURES_MAX) }] }),
+    );
     expect(status().problem).toBeNull();
-    desk.config(config({}));
-    expect(desk.state.polls.size).toBe(0);
-    expect(desk.state.facts.pollers).toBeUndefined();
+    scenario.config(config({}));
+    expect(scenario.state.polls.size).toBe(0);
+    expect(scenario.state.facts.pollers).toBeUndefined();
   });
 });

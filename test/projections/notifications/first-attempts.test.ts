@@ -19,7 +19,7 @@ import type { State } from '../../../src/projections/state/state.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { nextTimer } from '../../../src/projections/state/store/timers.ts';
 import { config, route } from '../../support/scenario-config.ts';
-import { Desk, type Answer } from '../../support/scenario.ts';
+import { Scenario, type Answer } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const TEAM = 'team/webhook[0]';
@@ -54,11 +54,11 @@ function folded(state: State, at: number, commands: readonly Command[]): State {
   return projection.state;
 }
 
-/** A desk without a leader, whose groups are due. */
-function dueGroups(...names: readonly string[]): Desk {
-  const desk = new Desk({ config: BY_NAME });
-  for (const alertname of names) desk.push({ alertname });
-  return desk.dies().wait('1s');
+/** A scenario without a leader, whose groups are due. */
+function dueGroups(...names: readonly string[]): Scenario {
+  const scenario = new Scenario({ config: BY_NAME });
+  for (const alertname of names) scenario.push({ alertname });
+  return scenario.dies().wait('1s');
 }
 
 test('each notification of the decisions begins in their entry', () => {
@@ -103,11 +103,11 @@ test('whatever receivers have answered, the next entry would have begun the same
   });
   let begun = 0;
   const law = fc.property(fc.array(step, { minLength: 1 }), sending, (steps, limited) => {
-    const desk = new Desk({ config: BY_NAME });
+    const scenario = new Scenario({ config: BY_NAME });
     for (const [i, { answer: next, group, waitMs }] of steps.entries()) {
-      desk.until(desk.now + waitMs).answers(TEAM, next);
-      desk.push({ alertname: `A${group}`, n: `${i}` });
-      const { state } = desk;
+      scenario.until(scenario.now + waitMs).answers(TEAM, next);
+      scenario.push({ alertname: `A${group}`, n: `${i}` });
+      const { state } = scenario;
       const now = nextTimer(state.flushTimers);
       const { commands, first, options } = entryAt(state, now, limited);
       if (first.length === 0) continue;

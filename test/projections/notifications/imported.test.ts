@@ -8,7 +8,7 @@ import { entries } from '../../../src/projections/state/store/table.ts';
 import { labelsObject } from '../../../src/projections/views/views.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { configCommand, pushed } from '../../io/daemon/node/world.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 
@@ -20,16 +20,19 @@ function hashOf(labels: Readonly<Record<string, string>>): string {
 }
 
 /** At 8:00 the receiver was notified of the first alert. */
-function imported(desk: Desk, changes: Partial<Imported['notified'][number]> = {}): Imported {
+function imported(
+  scenario: Scenario,
+  changes: Partial<Imported['notified'][number]> = {},
+): Imported {
   return {
     kind: 'imported',
     group: '{}:{alertname="HighCpu"}',
     receiver: 'team',
-    expiresAt: desk.now + 120 * 3_600_000,
+    expiresAt: scenario.now + 120 * 3_600_000,
     notified: [
       {
         integration: 'team/webhook[0]',
-        at: desk.now - 60_000,
+        at: scenario.now - 60_000,
         firing: [hashOf(HIGH_CPU)],
         resolved: [],
         ...changes,
@@ -38,86 +41,94 @@ function imported(desk: Desk, changes: Partial<Imported['notified'][number]> = {
   };
 }
 
-function newDesk(): Desk {
+function newScenario(): Scenario {
   const repeating = config({ route: route({ repeat: '1h' }), receivers: [receiver('team')] });
-  return new Desk({ config: repeating });
+  return new Scenario({ config: repeating });
 }
 
 describe('a notification that Alertmanager has sent', () => {
   it('is not sent again, and its repeat interval continues', () => {
-    const desk = newDesk();
-    desk.append(imported(desk)).push(HIGH_CPU, { from: 'unset', until: '2:00:00' }).at('58:00');
-    expect(desk.notified()).toEqual([]);
-    desk.at('1:05:30');
-    expect(desk.notified()).toEqual([
+    const scenario = newScenario();
+    scenario
+      .append(imported(scenario))
+      .push(HIGH_CPU, { from: 'unset', until: '2:00:00' })
+      .at('58:00');
+    expect(scenario.notified()).toEqual([]);
+    scenario.at('1:05:30');
+    expect(scenario.notified()).toEqual([
       '1:00:30 team | repeat interval elapsed | firing HighCpu(h1)',
     ]);
   });
 
   it('also counts when alerts come before the import', () => {
-    const desk = newDesk();
-    desk
+    const scenario = newScenario();
+    scenario
       .push(HIGH_CPU, { from: 'unset', until: '2:00:00' })
       .at('0:10')
-      .append(imported(desk))
+      .append(imported(scenario))
       .at('5:00');
-    expect(desk.notified()).toEqual([]);
+    expect(scenario.notified()).toEqual([]);
   });
 
   it('gives the same state to a member that has restarted meanwhile', () => {
     const hosts = ['h1', 'h2', 'h3', 'h4', 'h5'].map((host) => ({ ...HIGH_CPU, host }));
-    const desk = newDesk();
-    for (const labels of hosts) desk.push(labels);
-    const restarted = reloaded(desk.state);
-    const from = desk.log.length;
-    desk.append(imported(desk, { firing: hosts.map(hashOf) }));
-    expect(pageBytes(fold(desk.log, from, restarted).state)).toEqual(pageBytes(desk.state));
+    const scenario = newScenario();
+    for (const labels of hosts) scenario.push(labels);
+    const restarted = reloaded(scenario.state);
+    const from = scenario.log.length;
+    scenario.append(imported(scenario, { firing: hosts.map(hashOf) }));
+    expect(pageBytes(fold(scenario.log, from, restarted).state)).toEqual(pageBytes(scenario.state));
   });
 
   it('lists its alerts as earlier builds do, after two reloads and a refresh in one entry', () => {
     const hosts = ['h1', 'h2', 'h3', 'h4', 'h5'].map((host) => ({ ...HIGH_CPU, host }));
     const [byHost, byName] = [config({ route: route({ by: ['host'] }) }), config()];
-    const desk = new Desk({ config: byHost, reducers: 5 });
-    desk.append(imported(desk, { firing: hosts.map(hashOf) }));
-    for (const labels of hosts) desk.push(labels);
-    const stored = [...entries(desk.state.alerts)];
-    const refresh = pushed(desk.now, labelsObject(stored[0]?.[1].labels ?? []));
+    const scenario = new Scenario({ config: byHost, reducers: 5 });
+    scenario.append(imported(scenario, { firing: hosts.map(hashOf) }));
+    for (const labels of hosts) scenario.push(labels);
+    const stored = [...entries(scenario.state.alerts)];
+    const refresh = pushed(scenario.now, labelsObject(stored[0]?.[1].labels ?? []));
 
-    desk.wait('1s').commit(configCommand(byHost), refresh, configCommand(byName));
+    scenario.wait('1s').commit(configCommand(byHost), refresh, configCommand(byName));
 
-    const told = Array.from(entries(desk.state.groups), ([, group]) => group.told);
+    const told = Array.from(entries(scenario.state.groups), ([, group]) => group.told);
     expect(told).toMatchObject([{ 'team/webhook[0]': { firing: stored.map(([key]) => key) } }]);
   });
 
   it('does not affect other alerts of the group', () => {
-    const desk = newDesk();
-    desk.append(imported(desk)).push(HIGH_CPU).push(DISK_FULL).at('5:00');
-    expect(desk.notified()).toEqual([
+    const scenario = newScenario();
+    scenario.append(imported(scenario)).push(HIGH_CPU).push(DISK_FULL).at('5:00');
+    expect(scenario.notified()).toEqual([
       '0:30 team | new alerts added | firing HighCpu(h1) HighCpu(h2)',
     ]);
   });
 
   it('is followed by that of the end, also when the resolved alert is the first push', () => {
-    const desk = newDesk();
-    desk.append(imported(desk)).push(HIGH_CPU, { until: '0:00' }).at('10:00');
-    expect(desk.notified()).toEqual(['0:30 team | all alerts resolved | resolved HighCpu(h1)']);
+    const scenario = newScenario();
+    scenario.append(imported(scenario)).push(HIGH_CPU, { until: '0:00' }).at('10:00');
+    expect(scenario.notified()).toEqual(['0:30 team | all alerts resolved | resolved HighCpu(h1)']);
   });
 
   it('no longer counts once the group has ended, and is not restored by the same import', () => {
-    const desk = newDesk();
-    const command = imported(desk);
-    desk.append(command).push(HIGH_CPU).at('1:00').push(HIGH_CPU, { until: '1:00' }).at('10:00');
-    expect(desk.notified()).toEqual(['5:30 team | all alerts resolved | resolved HighCpu(h1)']);
-    desk.append(command).push(HIGH_CPU).at('11:00');
-    expect(desk.notified().slice(1)).toEqual([
+    const scenario = newScenario();
+    const command = imported(scenario);
+    scenario
+      .append(command)
+      .push(HIGH_CPU)
+      .at('1:00')
+      .push(HIGH_CPU, { until: '1:00' })
+      .at('10:00');
+    expect(scenario.notified()).toEqual(['5:30 team | all alerts resolved | resolved HighCpu(h1)']);
+    scenario.append(command).push(HIGH_CPU).at('11:00');
+    expect(scenario.notified().slice(1)).toEqual([
       '10:30 team | first notification | firing HighCpu(h1)',
     ]);
   });
 
   it('expires when it would have expired in Alertmanager', () => {
-    const desk = newDesk();
-    desk.append(imported(desk)).wait('6d');
-    expect(desk.state.imported.size).toBe(0);
+    const scenario = newScenario();
+    scenario.append(imported(scenario)).wait('6d');
+    expect(scenario.state.imported.size).toBe(0);
   });
 });
 
@@ -127,26 +138,29 @@ it('alerts have the hashes by which Alertmanager 0.33 names them in its notifica
 });
 
 describe('an import that asks to stay for a thousand years', () => {
-  function forAges(reducers: number): Desk {
-    const desk = new Desk({ reducers });
-    return desk.append({ ...imported(desk), expiresAt: Date.parse('3026-01-05T00:00:00Z') });
+  function forAges(reducers: number): Scenario {
+    const scenario = new Scenario({ reducers });
+    return scenario.append({
+      ...imported(scenario),
+      expiresAt: Date.parse('3026-01-05T00:00:00Z'),
+    });
   }
 
   it('is removed after five days', () => {
-    const desk = forAges(REDUCERS_MAX);
-    expect(desk.wait('119h').state.imported.size).toBe(1);
-    expect(desk.wait('1h').state.imported.size).toBe(0);
+    const scenario = forAges(REDUCERS_MAX);
+    expect(scenario.wait('119h').state.imported.size).toBe(1);
+    expect(scenario.wait('1h').state.imported.size).toBe(0);
   });
 
   it('stays under version 5, and is removed five days after the switch', () => {
-    const desk = forAges(5).wait('30d').append({ kind: 'reducers', version: REDUCERS_MAX });
-    expect(desk.wait('119h').state.imported.size).toBe(1);
-    expect(desk.wait('1h').state.imported.size).toBe(0);
+    const scenario = forAges(5).wait('30d').append({ kind: 'reducers', version: REDUCERS_MAX });
+    expect(scenario.wait('119h').state.imported.size).toBe(1);
+    expect(scenario.wait('1h').state.imported.size).toBe(0);
   });
 });
 
 it('alerts that join a large imported group do not each search its list', () => {
-  const desk = newDesk();
+  const scenario = newScenario();
   const all = Array.from({ length: 2_000 }, (_, i) => ({ ...HIGH_CPU, host: `h${i}` }));
   let reads = 0;
   const firing = new Proxy(all.map(hashOf), {
@@ -162,16 +176,16 @@ it('alerts that join a large imported group do not each search its list', () => 
     startsAt: 0,
     endsAt: 0,
   }));
-  const projection = fold(desk.log);
+  const projection = fold(scenario.log);
   const push = (index: number, from: number, to: number): unknown =>
     projection.apply(index, {
-      at: desk.now,
+      at: scenario.now,
       commands: [{ kind: 'alerts', source: 'Prometheus', alerts: alerts.slice(from, to) }],
     });
   const notified = (): readonly string[] | undefined =>
     [...entries(projection.state.groups)][0]?.[1].told['team/webhook[0]']?.firing;
 
-  projection.apply(10, { at: desk.now, commands: [imported(desk, { firing })] });
+  projection.apply(10, { at: scenario.now, commands: [imported(scenario, { firing })] });
   push(11, 0, 1_000);
   const earlier = notified();
   push(12, 1_000, 2_000);

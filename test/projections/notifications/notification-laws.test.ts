@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { NotifiedAlert } from '../../../src/projections/state/state.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
@@ -17,7 +17,7 @@ import {
   trouble,
   type Action,
 } from '../../support/scenario-histories.ts';
-import type { Desk, ReceivedNotification } from '../../support/scenario.ts';
+import type { Scenario, ReceivedNotification } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const REPEAT_MS = 30 * 60_000;
@@ -36,15 +36,17 @@ describe.each(LAW_VERSIONS)('by reducer version %i', (reducers) => {
   });
 
   it('the alerts that fire according to the notifications are those that fire, whatever the outcomes of attempts (no silence, no reload)', () => {
-    holdsFor(reducers, histories(calm, trouble), (desk) => falseBeliefs(desk, desk.notifications));
+    holdsFor(reducers, histories(calm, trouble), (scenario) =>
+      falseBeliefs(scenario, scenario.notifications),
+    );
   });
 
   it('and the same holds for a receiver that deduplicates by key', () => {
-    holdsFor(reducers, histories(calm, trouble), (desk) => {
+    holdsFor(reducers, histories(calm, trouble), (scenario) => {
       const keys = new Set<string>();
       const isFirst = ({ key }: ReceivedNotification): boolean =>
         !keys.has(key) && keys.add(key).has(key);
-      return falseBeliefs(desk, desk.notifications.filter(isFirst));
+      return falseBeliefs(scenario, scenario.notifications.filter(isFirst));
     });
   });
 
@@ -57,9 +59,9 @@ const ALLOWING_FOR_RACES = LAW_VERSIONS.filter((version) => hasRule(version, 'ov
 
 describe.each(ALLOWING_FOR_RACES)('with races, by reducer version %i', (reducers) => {
   it('no end is lost and nothing repeated when inputs and outcomes are folded between a decision and its entry', () => {
-    holdsFor(reducers, histories(calm, trouble, races(calm)), (desk) => [
-      ...repeatedNotifications(desk),
-      ...falseBeliefs(desk, desk.notifications),
+    holdsFor(reducers, histories(calm, trouble, races(calm)), (scenario) => [
+      ...repeatedNotifications(scenario),
+      ...falseBeliefs(scenario, scenario.notifications),
     ]);
   });
 
@@ -67,9 +69,9 @@ describe.each(ALLOWING_FOR_RACES)('with races, by reducer version %i', (reducers
     holdsFor(
       reducers,
       histories(calm, people, rules, trouble, races(calm, people, rules)),
-      (desk) =>
+      (scenario) =>
         [notificationsDeliveredAgain, alertsThatNobodyHeardOf, keysThatSayTwoThings].flatMap(
-          (law) => law(desk),
+          (law) => law(scenario),
         ),
     );
   });
@@ -79,7 +81,7 @@ describe.each(ALLOWING_FOR_RACES)('with races, by reducer version %i', (reducers
 function holdsFor(
   reducers: number,
   arbitrary: fc.Arbitrary<readonly Action[]>,
-  objections: (desk: Desk) => readonly string[],
+  objections: (scenario: Scenario) => readonly string[],
 ): void {
   fc.assert(
     fc.property(arbitrary, (actions) => {
@@ -90,17 +92,17 @@ function holdsFor(
 }
 
 /** The leader and the receivers work for long enough that every group has its tick. */
-function recover(desk: Desk): Desk {
+function recover(scenario: Scenario): Scenario {
   for (const integration of ['team/webhook[0]', 'team/webhook[1]', 'other/webhook[0]']) {
-    desk.answers(integration);
+    scenario.answers(integration);
   }
-  for (const [id] of entries(desk.state.silences)) desk.unsilence(id);
-  return desk.leads('node-last').wait('11m');
+  for (const [id] of entries(scenario.state.silences)) scenario.unsilence(id);
+  return scenario.leads('node-last').wait('11m');
 }
 
-function repeatedNotifications(desk: Desk): readonly string[] {
+function repeatedNotifications(scenario: Scenario): readonly string[] {
   const last = new Map<string, ReceivedNotification>();
-  return desk.notifications.flatMap((notification, i) => {
+  return scenario.notifications.flatMap((notification, i) => {
     const place = `${notification.integration} ${notification.group}`;
     const before = last.get(place);
     last.set(place, notification);
@@ -108,7 +110,7 @@ function repeatedNotifications(desk: Desk): readonly string[] {
       return [];
     const isRepeat =
       notification.reason === 'repeat interval elapsed' && notification.at - before.at >= REPEAT_MS;
-    return isRepeat || notification.uncertain ? [] : [`said again: ${desk.notified()[i]}`];
+    return isRepeat || notification.uncertain ? [] : [`said again: ${scenario.notified()[i]}`];
   });
 }
 
@@ -119,22 +121,22 @@ function contentOf(alerts: readonly NotifiedAlert[]): string {
     .join();
 }
 
-function notificationsDeliveredAgain(desk: Desk): readonly string[] {
+function notificationsDeliveredAgain(scenario: Scenario): readonly string[] {
   const seen = new Set<string>();
-  return desk.notifications.flatMap(({ id, uncertain }, i) => {
+  return scenario.notifications.flatMap(({ id, uncertain }, i) => {
     const isAgain = seen.has(id) && !uncertain;
     seen.add(id);
-    return isAgain ? [`delivered again: ${desk.notified()[i]}`] : [];
+    return isAgain ? [`delivered again: ${scenario.notified()[i]}`] : [];
   });
 }
 
-function alertsThatNobodyHeardOf(desk: Desk): readonly string[] {
-  const got = new Set(desk.notifications.map(({ id }) => id));
-  return [...entries(desk.state.alerts)].flatMap(([fingerprint, alert]) => {
-    if (alert.resolved || !isSettled(desk, fingerprint)) return [];
+function alertsThatNobodyHeardOf(scenario: Scenario): readonly string[] {
+  const got = new Set(scenario.notifications.map(({ id }) => id));
+  return [...entries(scenario.state.alerts)].flatMap(([fingerprint, alert]) => {
+    if (alert.resolved || !isSettled(scenario, fingerprint)) return [];
     if (alert.groups.length === 0) return [`${fingerprint} is in no group`];
     return alert.groups.flatMap((key) => {
-      const group = get(desk.state.groups, key);
+      const group = get(scenario.state.groups, key);
       if (group?.last?.muted.some((each) => each.fingerprint === fingerprint)) return [];
       const integrations = group?.receiver === 'team' ? 2 : 1;
       // A receiver must really have got what the state records as notified.
@@ -148,7 +150,7 @@ function alertsThatNobodyHeardOf(desk: Desk): readonly string[] {
 
 /** For the first integration, which has `send_resolved`, after all its notifications. */
 function falseBeliefs(
-  desk: Desk,
+  scenario: Scenario,
   notifications: readonly ReceivedNotification[],
 ): readonly string[] {
   const believed = new Set<string>();
@@ -159,11 +161,11 @@ function falseBeliefs(
       else believed.add(fingerprint);
     }
   }
-  const alerts = [...entries(desk.state.alerts)];
+  const alerts = [...entries(scenario.state.alerts)];
   const firing = new Set(alerts.flatMap(([key, { resolved }]) => (resolved ? [] : [key])));
-  const told = desk.notified().join(', ');
+  const told = scenario.notified().join(', ');
   return [...new Set([...firing, ...believed])].flatMap((fingerprint) => {
-    if (!isSettled(desk, fingerprint)) return [];
+    if (!isSettled(scenario, fingerprint)) return [];
     if (!believed.has(fingerprint)) return [`${fingerprint} fires: ${told}`];
     return firing.has(fingerprint)
       ? []
@@ -171,18 +173,18 @@ function falseBeliefs(
   });
 }
 
-function keysThatSayTwoThings(desk: Desk): readonly string[] {
+function keysThatSayTwoThings(scenario: Scenario): readonly string[] {
   const said = new Map<string, string>();
-  return desk.notifications.flatMap(({ key, integration, alerts }, i) => {
+  return scenario.notifications.flatMap(({ key, integration, alerts }, i) => {
     const content = `${integration} ${contentOf(alerts)}`;
     const before = said.get(key) ?? content;
     said.set(key, content);
-    return before === content ? [] : [`other content under ${key}: ${desk.notified()[i]}`];
+    return before === content ? [] : [`other content under ${key}: ${scenario.notified()[i]}`];
   });
 }
 
 /** Whether an alert has not changed for longer than any group waits; true for a removed one. */
-function isSettled(desk: Desk, fingerprint: string): boolean {
-  const alert = get(desk.state.alerts, fingerprint);
-  return alert === undefined || alert.updatedAt + 6 * 60_000 <= desk.now;
+function isSettled(scenario: Scenario, fingerprint: string): boolean {
+  const alert = get(scenario.state.alerts, fingerprint);
+  return alert === undefined || alert.updatedAt + 6 * 60_000 <= scenario.now;
 }

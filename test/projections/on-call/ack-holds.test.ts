@@ -7,15 +7,24 @@ import { ACK_HOLDS_MAX } from '../../../src/projections/alerting/on-call/ack-hol
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { receiver, route } from '../../support/scenario-config.ts';
 import { pageBytes } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
-import { ack, end, escalateCommand, fingerprintOf, holding, MINUTE, person, take } from './desk.ts';
+import { Scenario } from '../../support/scenario.ts';
+import {
+  ack,
+  end,
+  escalateCommand,
+  fingerprintOf,
+  holding,
+  MINUTE,
+  person,
+  take,
+} from './scenario.ts';
 
 const host = (name: string, more = {}) => ({ alertname: 'Down', host: name, ...more });
 const [H1, H2, H3] = [host('h1'), host('h2'), host('h3')];
 
 /** What people got after the first page. A resolved host has a minus sign. */
-function messages(desk: Desk): readonly string[] {
-  return desk.notifications
+function messages(scenario: Scenario): readonly string[] {
+  return scenario.notifications
     .filter(({ integration }) => !integration.startsWith('team/'))
     .slice(1)
     .map(({ alerts, at, integration, reason }) => {
@@ -23,24 +32,27 @@ function messages(desk: Desk): readonly string[] {
         ({ labels, resolved }) => (resolved ? '-' : '') + labelValue(labels, 'host'),
       );
       const to = integration.replace('/webhook[0]', '').replace('/webhook[1]', ' call');
-      return `${desk.clock(at)} ${to} | ${reason.replace(' by acknowledgement', '')} | ${hosts.join(' ')}`;
+      return `${scenario.clock(at)} ${to} | ${reason.replace(' by acknowledgement', '')} | ${hosts.join(' ')}`;
     });
 }
 
-const ackOf = (desk: Desk, labels: object) => get(desk.state.acks, fingerprintOf(labels));
-const unack = (desk: Desk, labels: object) =>
-  desk.append({ kind: 'unack', alerts: [fingerprintOf(labels)] });
+const ackOf = (scenario: Scenario, labels: object) =>
+  get(scenario.state.acks, fingerprintOf(labels));
+const unack = (scenario: Scenario, labels: object) =>
+  scenario.append({ kind: 'unack', alerts: [fingerprintOf(labels)] });
 
 /** Host 1 pages ana, who acknowledges it at 1:00. Her hold lasts until 31:00. */
-const acknowledged = (config = holding()) => ack(new Desk({ config }).push(H1).at('1:00'), H1);
+const acknowledged = (config = holding()) => ack(new Scenario({ config }).push(H1).at('1:00'), H1);
 /** Host 2 is held as well, and was announced at 3:00. */
 const withHeld = (config?: Config) => acknowledged(config).at('2:00').push(H2).at('4:00');
 
 describe('the environment of a hold', () => {
   const [STAGING, PRODUCTION] = [{ env: 'staging' }, { env: 'production' }];
   const heldAfter = (first: object, second: object, reducers = 11) => {
-    const desk = new Desk({ config: holding(), reducers }).push(host('h1', first)).at('1:00');
-    return ack(desk, host('h1', first)).push(host('h2', second)).at('4:00');
+    const scenario = new Scenario({ config: holding(), reducers })
+      .push(host('h1', first))
+      .at('1:00');
+    return ack(scenario, host('h1', first)).push(host('h2', second)).at('4:00');
   };
   const [PAGED, HELD] = ['3:00 ana | escalation step | h1 h2', '3:00 ana | covered | h1 h2'];
 
@@ -49,8 +61,8 @@ describe('the environment of a hold', () => {
     (name) => {
       const [a, b] = [{ [name]: 'a' }, { [name]: 'b' }];
       expect(messages(heldAfter(a, a))).toEqual([HELD]);
-      for (const desk of [heldAfter(a, b), heldAfter(a, {}), heldAfter({}, b)])
-        expect(messages(desk)).toEqual([PAGED]);
+      for (const scenario of [heldAfter(a, b), heldAfter(a, {}), heldAfter({}, b)])
+        expect(messages(scenario)).toEqual([PAGED]);
     },
   );
 
@@ -59,52 +71,56 @@ describe('the environment of a hold', () => {
   });
 
   it('releases the alerts of other environments at the switch to version 11, and keeps its own', () => {
-    const desk = heldAfter(STAGING, PRODUCTION, 10).push(host('h3', STAGING)).at('7:00');
-    desk.append({ kind: 'reducers', version: 11 }).push(host('h4', STAGING)).push(H1).at('7:01');
+    const scenario = heldAfter(STAGING, PRODUCTION, 10).push(host('h3', STAGING)).at('7:00');
+    scenario
+      .append({ kind: 'reducers', version: 11 })
+      .push(host('h4', STAGING))
+      .push(H1)
+      .at('7:01');
     const alerts = [host('h2', PRODUCTION), host('h3', STAGING), host('h4', STAGING), H1];
-    expect(alerts.map((each) => ackOf(desk, each)?.isHeld)).toEqual([
+    expect(alerts.map((each) => ackOf(scenario, each)?.isHeld)).toEqual([
       undefined,
       true,
       true,
       undefined,
     ]);
-    expect(messages(desk).at(-1)).toContain('7:00 ana | escalation step');
+    expect(messages(scenario).at(-1)).toContain('7:00 ana | escalation step');
   });
 
   it('becomes one hold for each environment that the author had acknowledged at the switch', () => {
     const first = [host('h1', STAGING), host('h2', PRODUCTION)] as const;
-    const desk = new Desk({ config: holding(), reducers: 10 })
+    const scenario = new Scenario({ config: holding(), reducers: 10 })
       .push(first[0])
       .push(first[1])
       .at('1:00');
     const terms = { author: 'ana', comment: '', durationMs: null, before: 2 ** 40 };
-    desk.append({ kind: 'ack', alerts: first.map(fingerprintOf), ...terms });
-    desk.append({ kind: 'reducers', version: 11 }).restarts();
+    scenario.append({ kind: 'ack', alerts: first.map(fingerprintOf), ...terms });
+    scenario.append({ kind: 'reducers', version: 11 }).restarts();
     const later = [host('h3', STAGING), host('h4', PRODUCTION), host('h5', { env: 'test' })];
-    for (const each of later) desk.push(each);
-    expect(later.map((each) => ackOf(desk, each)?.isHeld)).toEqual([true, true, undefined]);
+    for (const each of later) scenario.push(each);
+    expect(later.map((each) => ackOf(scenario, each)?.isHeld)).toEqual([true, true, undefined]);
   });
 
   it('announces no held alert again after the switch has divided its hold', () => {
     const first = [host('h1', STAGING), host('h2', PRODUCTION)] as const;
-    const desk = new Desk({ config: holding(), reducers: 10 });
-    for (const each of first) desk.push(each);
+    const scenario = new Scenario({ config: holding(), reducers: 10 });
+    for (const each of first) scenario.push(each);
     const terms = { author: 'ana', comment: '', durationMs: null, before: 2 ** 40 };
-    desk.at('1:00').append({ kind: 'ack', alerts: first.map(fingerprintOf), ...terms });
-    desk.push(host('h3', PRODUCTION)).at('4:00').append({ kind: 'reducers', version: 11 });
-    expect(messages(desk.at('10:00'))).toEqual(['3:00 ana | covered | h1 h2 h3']);
+    scenario.at('1:00').append({ kind: 'ack', alerts: first.map(fingerprintOf), ...terms });
+    scenario.push(host('h3', PRODUCTION)).at('4:00').append({ kind: 'reducers', version: 11 });
+    expect(messages(scenario.at('10:00'))).toEqual(['3:00 ana | covered | h1 h2 h3']);
   });
 });
 
 describe('the same problem on another machine', () => {
   const down = (more: object) => ({ alertname: 'Down', ...more });
   const isHeldAfter = (first: object, second: object, reducers?: number) => {
-    const desk = new Desk({ config: holding(), ...(reducers && { reducers }) });
-    ack(desk.push(down(first)).at('1:00'), down(first)).push(down(second));
-    const reason = desk
+    const scenario = new Scenario({ config: holding(), ...(reducers && { reducers }) });
+    ack(scenario.push(down(first)).at('1:00'), down(first)).push(down(second));
+    const reason = scenario
       .at('4:00')
       .notifications.findLast(({ integration }) => integration.startsWith('ana/'))?.reason;
-    const isHeld = ackOf(desk, down(second))?.isHeld === true;
+    const isHeld = ackOf(scenario, down(second))?.isHeld === true;
     expect(reason).toBe(isHeld ? 'covered by acknowledgement' : 'escalation step');
     return isHeld;
   };
@@ -156,17 +172,17 @@ describe('the same problem on another machine', () => {
 
   it('needs the same summary at an intake that numbers its problems, also after an update', () => {
     const item = (uid: string) => host(uid, { intake: 'tool', intake_id: 'group', uid });
-    const desk = new Desk({ config: holding() });
+    const scenario = new Scenario({ config: holding() });
     const says = (uid: string, summary: string) => {
       const labels = labelsFrom(Object.entries(item(uid)));
-      const times = { startsAt: desk.now, endsAt: 0, generatorUrl: '' };
+      const times = { startsAt: scenario.now, endsAt: 0, generatorUrl: '' };
       const alerts = [{ labels, annotations: ['summary', summary], ...times }];
-      return desk.append({ kind: 'alerts', source: 'shard', alerts });
+      return scenario.append({ kind: 'alerts', source: 'shard', alerts });
     };
     ack(says('a', 'Disk of a is 91% full').at('1:00'), item('a'));
     says('b', 'Disk of b is 95.5% full');
     says('c', 'Database is corrupt').at('4:00');
-    expect(['b', 'c'].map((uid) => ackOf(desk, item(uid))?.isHeld)).toEqual([true, undefined]);
+    expect(['b', 'c'].map((uid) => ackOf(scenario, item(uid))?.isHeld)).toEqual([true, undefined]);
     expect(ackOf(says('b', 'Disk of b has failed').at('7:00'), item('b'))).toBeUndefined();
   });
 
@@ -175,41 +191,46 @@ describe('the same problem on another machine', () => {
       { job: 'wiki', env: 'prod' },
       { job: 'checkout', env: 'prod' },
     ];
-    const desk = new Desk({ config: holding(), reducers: 11 }).push(host('h1', wiki)).at('1:00');
-    ack(desk, host('h1', wiki)).push(host('h2', checkout)).push(host('h3', wiki)).at('7:00');
-    desk.append({ kind: 'reducers', version: 12 }).restarts().push(host('h4', wiki)).at('7:01');
+    const scenario = new Scenario({ config: holding(), reducers: 11 })
+      .push(host('h1', wiki))
+      .at('1:00');
+    ack(scenario, host('h1', wiki)).push(host('h2', checkout)).push(host('h3', wiki)).at('7:00');
+    scenario.append({ kind: 'reducers', version: 12 }).restarts().push(host('h4', wiki)).at('7:01');
     const alerts = [host('h2', checkout), host('h3', wiki), host('h4', wiki)];
-    expect(alerts.map((each) => ackOf(desk, each)?.isHeld)).toEqual([undefined, true, true]);
-    expect(messages(desk).at(-1)).toContain('7:00 ana | escalation step');
+    expect(alerts.map((each) => ackOf(scenario, each)?.isHeld)).toEqual([undefined, true, true]);
+    expect(messages(scenario).at(-1)).toContain('7:00 ana | escalation step');
   });
 });
 
 describe('a hold', () => {
   it('announces each further host once, and pages for them when it ends', () => {
-    const desk = ack(new Desk({ config: holding() }).push(H1).at('0:30').push(H2).at('1:00'), H1);
-    desk.at('7:00').push(H3).restarts().at('32:00');
-    expect(messages(desk)).toEqual([
+    const scenario = ack(
+      new Scenario({ config: holding() }).push(H1).at('0:30').push(H2).at('1:00'),
+      H1,
+    );
+    scenario.at('7:00').push(H3).restarts().at('32:00');
+    expect(messages(scenario)).toEqual([
       '3:00 ana | covered | h1 h2',
       '9:00 ana | covered | h1 h2 h3',
       '31:00 ana | escalation step | h1 h2 h3',
     ]);
-    expect(desk.notified().filter((line) => line.includes(' team '))).toHaveLength(3);
+    expect(scenario.notified().filter((line) => line.includes(' team '))).toHaveLength(3);
   });
 
   it('says which alerts are new, and until when they are held', () => {
-    const desk = withHeld().answers('ana', 'hangs').push(H3).at('6:00');
+    const scenario = withHeld().answers('ana', 'hangs').push(H3).at('6:00');
     const [, row] =
-      [...entries(desk.state.notifications)].find(([, each]) => each.status === 'trying') ?? [];
+      [...entries(scenario.state.notifications)].find(([, each]) => each.status === 'trying') ?? [];
     expect(row?.onCall).toMatchObject({
       held: [fingerprintOf(H3)],
-      heldUntil: desk.now + 25 * MINUTE,
+      heldUntil: scenario.now + 25 * MINUTE,
     });
   });
 
   it('takes an alert that only an update has announced, but no alert that a step has announced', () => {
-    const desk = new Desk({ config: holding() }).dies().push(H1).push(H2).leads('node-1');
-    ack(desk.at('1:00').push(H3).at('4:00'), H1);
-    expect([H2, H3].map((each) => ackOf(desk, each)?.isHeld)).toEqual([undefined, true]);
+    const scenario = new Scenario({ config: holding() }).dies().push(H1).push(H2).leads('node-1');
+    ack(scenario.at('1:00').push(H3).at('4:00'), H1);
+    expect([H2, H3].map((each) => ackOf(scenario, each)?.isHeld)).toEqual([undefined, true]);
   });
 
   it.for([
@@ -218,73 +239,77 @@ describe('a hold', () => {
   ] as const)(
     'leaves an unanswered alert in its escalation after a dip, if the acknowledged alert returns %s',
     ([, first, second]) => {
-      const desk = ack(
-        new Desk({ config: holding() }).dies().push(H1).push(H2).leads('node-1').at('1:00'),
+      const scenario = ack(
+        new Scenario({ config: holding() }).dies().push(H1).push(H2).leads('node-1').at('1:00'),
         H1,
       );
-      end(end(desk.at('6:30'), H1), H2)
+      end(end(scenario.at('6:30'), H1), H2)
         .at('6:35')
         .push(first)
         .push(second)
         .at('12:00');
-      expect([H1, H2].map((each) => ackOf(desk, each)?.isHeld)).toEqual([true, undefined]);
-      expect(messages(desk).filter((line) => line.includes(' ben '))).toHaveLength(1);
+      expect([H1, H2].map((each) => ackOf(scenario, each)?.isHeld)).toEqual([true, undefined]);
+      expect(messages(scenario).filter((line) => line.includes(' ben '))).toHaveLength(1);
     },
   );
 
   it.for([{ severity: 'critical' }, { alertname: 'Slow' }])(
     'does not take an alert with %o',
     (more) => {
-      const desk = acknowledged().push(host('h2', more)).at('4:00');
-      expect(messages(desk)).toEqual(['3:00 ana | escalation step | h1 h2']);
+      const scenario = acknowledged().push(host('h2', more)).at('4:00');
+      expect(messages(scenario)).toEqual(['3:00 ana | escalation step | h1 h2']);
     },
   );
 
   it.for(['before', 'after'])(
     'leaves a silenced host that fails %s the acknowledgement to page when its silence ends',
     (when) => {
-      const desk = new Desk({ config: holding() }).silence('s', ['host="h2"'], { until: '10:00' });
-      desk.push(H1);
-      if (when === 'before') desk.push(H2);
-      ack(desk.at('1:00'), H1).push(H2).at('13:30');
-      expect(messages(desk)).toEqual([expect.stringContaining('ana | escalation step | h1 h2')]);
+      const scenario = new Scenario({ config: holding() }).silence('s', ['host="h2"'], {
+        until: '10:00',
+      });
+      scenario.push(H1);
+      if (when === 'before') scenario.push(H2);
+      ack(scenario.at('1:00'), H1).push(H2).at('13:30');
+      expect(messages(scenario)).toEqual([
+        expect.stringContaining('ana | escalation step | h1 h2'),
+      ]);
     },
   );
 
   it('pages nobody for a held alert while another alert escalates', () => {
-    const desk = acknowledged()
+    const scenario = acknowledged()
       .push(host('h2', { severity: 'critical' }))
       .at('8:30')
       .push(H3)
       .at('12:30');
-    expect(messages(desk).slice(2)).toEqual(['9:00 ana | covered | h1 h2 h3']);
+    expect(messages(scenario).slice(2)).toEqual(['9:00 ana | covered | h1 h2 h3']);
   });
 
   it('announces an alert that flaps between flushes only once', () => {
-    const desk = acknowledged();
-    for (let flap = 0; flap < 5; flap++) end(desk, H1).wait('1m').push(H1).wait('2m');
-    expect(messages(desk)).toEqual(['3:00 ana | covered | h1']);
+    const scenario = acknowledged();
+    for (let flap = 0; flap < 5; flap++) end(scenario, H1).wait('1m').push(H1).wait('2m');
+    expect(messages(scenario)).toEqual(['3:00 ana | covered | h1']);
   });
 
   it('follows a replaced pod, and reports the end of the new pod', () => {
-    const desk = end(end(acknowledged(), H1).at('2:00').push(H2).at('10:00'), H2).at('50:00');
-    expect(messages(desk)).toEqual([
+    const scenario = end(end(acknowledged(), H1).at('2:00').push(H2).at('10:00'), H2).at('50:00');
+    expect(messages(scenario)).toEqual([
       '3:00 ana | covered | h2 -h1',
       '12:00 ana | all alerts resolved | -h2',
     ]);
   });
 
   it('begins with an answer that arrives after the pod was replaced', () => {
-    const desk = end(new Desk({ config: holding() }).push(H1).at('1:00'), H1)
+    const scenario = end(new Scenario({ config: holding() }).push(H1).at('1:00'), H1)
       .push(H2)
       .at('2:00');
-    expect(messages(ack(desk, H1).at('20:00'))).toEqual(['3:00 ana | covered | h2 -h1']);
+    expect(messages(ack(scenario, H1).at('20:00'))).toEqual(['3:00 ana | covered | h2 -h1']);
   });
 
   it('tells step 1 if no step names the author, and otherwise the author', () => {
     const told = (author: string) =>
       messages(
-        ack(new Desk({ config: holding() }).push(H1), H1, author)
+        ack(new Scenario({ config: holding() }).push(H1), H1, author)
           .at('1:00')
           .push(H2)
           .at('9:00'),
@@ -294,16 +319,16 @@ describe('a hold', () => {
   });
 
   it('keeps trying to announce to a failing integration', () => {
-    const desk = acknowledged()
+    const scenario = acknowledged()
       .answers('ana', ...Array<number>(999).fill(503))
       .push(H2)
       .at('8:59');
-    expect(messages(desk.answers('ana').at('20:00'))).toEqual(['9:00 ana | covered | h1 h2']);
+    expect(messages(scenario.answers('ana').at('20:00'))).toEqual(['9:00 ana | covered | h1 h2']);
   });
 
   it('announces to an integration that was busy at the flush', () => {
-    const desk = acknowledged().answers('ana', 'hangs').push(H2).at('4:00').push(H3).at('6:10');
-    expect(messages(desk.answersNow('ana', 'ok').at('20:00'))).toEqual([
+    const scenario = acknowledged().answers('ana', 'hangs').push(H2).at('4:00').push(H3).at('6:10');
+    expect(messages(scenario.answersNow('ana', 'ok').at('20:00'))).toEqual([
       '6:10 ana | covered | h1 h2',
       '6:10 ana | covered | h1 h2 h3',
     ]);
@@ -313,10 +338,10 @@ describe('a hold', () => {
     const { escalations = [], route: root } = holding();
     const routes = ['ops', 'other'].map((escalation) => ({ ...root, continue: true, escalation }));
     const other = { name: 'other', steps: [{ notify: ['cy'], waitMs: null }] };
-    const desk = withHeld(
+    const scenario = withHeld(
       holding({ route: { ...root, routes }, escalations: [...escalations, other] }),
     );
-    expect(messages(desk)).toContain('3:00 cy | escalation step | h1 h2');
+    expect(messages(scenario)).toContain('3:00 cy | escalation step | h1 h2');
   });
 
   it('survives a reload that moves its route and renames its author', () => {
@@ -331,31 +356,31 @@ describe('a hold', () => {
           steps: [{ notify: [name], waitMs: null }],
         })),
       });
-    const desk = withHeld(named('ana'))
+    const scenario = withHeld(named('ana'))
       .config(named('anna', route({ when: ['a="b"'] })))
       .at('5:00')
       .push(H3)
       .at('20:00');
-    expect(messages(desk).slice(1)).toEqual(['7:00 anna | covered | h1 h2 h3']);
-    expect(ackOf(desk, H3)?.author).toBe('anna');
+    expect(messages(scenario).slice(1)).toEqual(['7:00 anna | covered | h1 h2 h3']);
+    expect(ackOf(scenario, H3)?.author).toBe('anna');
   });
 
   it('is the same on a member that has read its group from a snapshot', () => {
     const [running, restarted] = [false, true].map((isRestarted) => {
-      const desk = new Desk({ config: holding() }).push(H1).at('1:00');
-      for (const name of ['e', 'b', 'd', 'a', 'c']) desk.push(host(name));
-      if (isRestarted) desk.restarts();
-      const pages = pageBytes(ack(desk, H1).at('4:00').state);
-      return { pages, story: unack(desk, H1).timeline('acknowledged', 'unacknowledged') };
+      const scenario = new Scenario({ config: holding() }).push(H1).at('1:00');
+      for (const name of ['e', 'b', 'd', 'a', 'c']) scenario.push(host(name));
+      if (isRestarted) scenario.restarts();
+      const pages = pageBytes(ack(scenario, H1).at('4:00').state);
+      return { pages, story: unack(scenario, H1).timeline('acknowledged', 'unacknowledged') };
     });
     expect(restarted).toEqual(running);
   });
 
   it('is one of a limited number in its group', () => {
-    const desk = new Desk({ config: holding() }).dies();
+    const scenario = new Scenario({ config: holding() }).dies();
     const all = Array.from({ length: ACK_HOLDS_MAX + 1 }, (_, i) => ({ alertname: `A${i}` }));
-    for (const labels of all) desk.push(labels);
-    desk.append({
+    for (const labels of all) scenario.push(labels);
+    scenario.append({
       kind: 'ack',
       alerts: all.map(fingerprintOf),
       author: 'ana',
@@ -363,53 +388,53 @@ describe('a hold', () => {
       durationMs: null,
       before: 2 ** 40,
     });
-    const isHeld = (labels: Record<string, string>) => ackOf(desk.push(labels), labels)?.isHeld;
+    const isHeld = (labels: Record<string, string>) => ackOf(scenario.push(labels), labels)?.isHeld;
     expect(all.slice(-2).map((each) => isHeld({ ...each, host: 'h2' }))).toEqual([true, undefined]);
   });
 });
 
 describe('a hold ends', () => {
   it('at the first flush at which none of its alerts fires', () => {
-    const desk = end(acknowledged(), H1).at('21:00').push(H1);
-    expect(messages(desk).at(-1)).toBe('21:00 ana | escalation step | h1');
+    const scenario = end(acknowledged(), H1).at('21:00').push(H1);
+    expect(messages(scenario).at(-1)).toBe('21:00 ana | escalation step | h1');
   });
 
   it('although a silenced host still fires', () => {
-    const desk = acknowledged().silence('s', ['host="h2"'], { until: '9:00:00' }).push(H2);
-    expect(messages(end(desk, H1).at('20:00').push(H1).at('22:00')).at(-1)).toBe(
+    const scenario = acknowledged().silence('s', ['host="h2"'], { until: '9:00:00' }).push(H2);
+    expect(messages(end(scenario, H1).at('20:00').push(H1).at('22:00')).at(-1)).toBe(
       '21:00 ana | escalation step | h1',
     );
   });
 
   it('although a host of an earlier incident still fires', () => {
-    const desk = ack(acknowledged().at('35:00').push(H2).at('37:00'), H2);
-    expect(messages(end(desk, H2).at('50:00').push(H2).at('52:00')).at(-1)).toBe(
+    const scenario = ack(acknowledged().at('35:00').push(H2).at('37:00'), H2);
+    expect(messages(end(scenario, H2).at('50:00').push(H2).at('52:00')).at(-1)).toBe(
       '51:00 ana | escalation step | h1 h2',
     );
   });
 
   it('when the acknowledgement that began it expires', () => {
-    const desk = end(ack(withHeld(), H1, 'ana', 6 * MINUTE), H1).at('11:00');
-    expect(messages(desk).at(-1)).toBe('10:00 ana | escalation step | h2');
+    const scenario = end(ack(withHeld(), H1, 'ana', 6 * MINUTE), H1).at('11:00');
+    expect(messages(scenario).at(-1)).toBe('10:00 ana | escalation step | h2');
   });
 
   it('when the acknowledgement that began it is withdrawn', () => {
-    const desk = unack(withHeld(), H1);
-    expect([desk.state.acks.size, messages(desk).at(-1)]).toEqual([
+    const scenario = unack(withHeld(), H1);
+    expect([scenario.state.acks.size, messages(scenario).at(-1)]).toEqual([
       0,
       '4:00 ana | escalation step | h1 h2',
     ]);
   });
 
   it('when its last alert is unacknowledged, and not before', () => {
-    const desk = unack(withHeld().push(H3), H3);
-    expect(ackOf(desk, H2)?.isHeld).toBe(true);
-    expect(ackOf(unack(end(desk, H1), H2).at('7:00').push(H1), H1)).toBeUndefined();
+    const scenario = unack(withHeld().push(H3), H3);
+    expect(ackOf(scenario, H2)?.isHeld).toBe(true);
+    expect(ackOf(unack(end(scenario, H1), H2).at('7:00').push(H1), H1)).toBeUndefined();
   });
 
   it.for([H1, H2])('on Escalate of $host, which pages only the next step', (labels) => {
-    const desk = withHeld().append(escalateCommand(labels)).at('20:00');
-    expect([ackOf(desk, H2), ...messages(desk).slice(1)]).toEqual([
+    const scenario = withHeld().append(escalateCommand(labels)).at('20:00');
+    expect([ackOf(scenario, H2), ...messages(scenario).slice(1)]).toEqual([
       undefined,
       '4:00 ben | escalation step | h1 h2',
     ]);
@@ -429,23 +454,27 @@ describe('a hold ends', () => {
 
   it('when its author leaves the configuration', () => {
     const receivers = [...holding().receivers, person('dev')];
-    const desk = ack(new Desk({ config: holding({ receivers }) }).push(H1), H1, 'dev');
-    desk.at('2:00').push(H2).at('4:00').config(holding());
-    expect(messages(desk).at(-1)).toBe('4:00 ana | escalation step | h1 h2');
+    const scenario = ack(new Scenario({ config: holding({ receivers }) }).push(H1), H1, 'dev');
+    scenario.at('2:00').push(H2).at('4:00').config(holding());
+    expect(messages(scenario).at(-1)).toBe('4:00 ana | escalation step | h1 h2');
   });
 
   it('without a page for an alert that somebody has acknowledged by hand', () => {
-    const desk = ack(withHeld(), H2, 'ben').at('50:00');
-    expect(ackOf(desk, H2)).toMatchObject({ author: 'ben', expiresAt: 0 });
-    expect(messages(desk)).toHaveLength(1);
+    const scenario = ack(withHeld(), H2, 'ben').at('50:00');
+    expect(ackOf(scenario, H2)).toMatchObject({ author: 'ben', expiresAt: 0 });
+    expect(messages(scenario)).toHaveLength(1);
   });
 });
 
 describe('a take-over', () => {
   it('moves the alert and its hold, and tells the former author once', () => {
-    const desk = take(withHeld(), H1, 'ben').at('5:00').push(H3).at('20:00');
-    expect([H1, H2, H3].map((each) => ackOf(desk, each)?.author)).toEqual(['ben', 'ben', 'ben']);
-    expect(messages(desk).slice(1)).toEqual([
+    const scenario = take(withHeld(), H1, 'ben').at('5:00').push(H3).at('20:00');
+    expect([H1, H2, H3].map((each) => ackOf(scenario, each)?.author)).toEqual([
+      'ben',
+      'ben',
+      'ben',
+    ]);
+    expect(messages(scenario).slice(1)).toEqual([
       '4:00 ana | taken over | h1',
       '6:00 ben | covered | h1 h2 h3',
     ]);
@@ -456,20 +485,20 @@ describe('a take-over', () => {
       ...each,
       integrations: each.integrations.map((one) => ({ ...one, sendAcknowledged: true })),
     }));
-    const desk = take(withHeld(holding({ receivers })), H1, 'ben');
-    const told = desk.notifications
-      .filter(({ at }) => at === desk.now)
+    const scenario = take(withHeld(holding({ receivers })), H1, 'ben');
+    const told = scenario.notifications
+      .filter(({ at }) => at === scenario.now)
       .map((each) => `${each.integration} ${each.reason}`);
     expect(told.sort()).toEqual(['ana/webhook[0] taken over', 'team/webhook[0] acknowledged']);
   });
 
   it('of an alert that nobody has is a plain acknowledgement', () => {
-    const desk = take(new Desk({ config: holding() }).push(H1), H1, 'ben').at('50:00');
-    expect([ackOf(desk, H1)?.author, ...messages(desk)]).toEqual(['ben']);
+    const scenario = take(new Scenario({ config: holding() }).push(H1), H1, 'ben').at('50:00');
+    expect([ackOf(scenario, H1)?.author, ...messages(scenario)]).toEqual(['ben']);
   });
 
   it('does not happen before reducer version 10', () => {
-    const desk = ack(new Desk({ reducers: 9 }).push(H1), H1);
-    expect(ackOf(take(desk, H1, 'ben'), H1)?.author).toBe('ana');
+    const scenario = ack(new Scenario({ reducers: 9 }).push(H1), H1);
+    expect(ackOf(take(scenario, H1, 'ben'), H1)?.author).toBe('ana');
   });
 });

@@ -7,8 +7,8 @@ import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { matchers } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
-import { A, ack, deskOf, fingerprintOf, MINUTE, onCall, toPeople } from './desk.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { A, ack, scenarioOf, fingerprintOf, MINUTE, onCall, toPeople } from './scenario.ts';
 
 /** The alert `A` gets one policy for each of `timeouts`, which are in minutes. Null is a policy without a timeout. */
 function timed(timeouts: readonly (number | null)[], ofFile?: number): Config {
@@ -28,9 +28,9 @@ function timed(timeouts: readonly (number | null)[], ofFile?: number): Config {
   return onCall({ escalations, route: { ...root, routes }, ...file });
 }
 
-function minutesLeft(desk: Desk, labels: object): number {
-  const { expiresAt = NaN } = get(desk.state.acks, fingerprintOf(labels)) ?? {};
-  return expiresAt === 0 ? Infinity : (expiresAt - desk.now) / MINUTE;
+function minutesLeft(scenario: Scenario, labels: object): number {
+  const { expiresAt = NaN } = get(scenario.state.acks, fingerprintOf(labels)) ?? {};
+  return expiresAt === 0 ? Infinity : (expiresAt - scenario.now) / MINUTE;
 }
 
 it.for([
@@ -43,24 +43,24 @@ it.for([
 ] as const)(
   'under policies with %j and a file with %s, it lasts %d minutes',
   ([own, ofFile, minutes]) => {
-    expect(minutesLeft(ack(deskOf(timed(own, ofFile)).push(A), A), A)).toBe(minutes);
+    expect(minutesLeft(ack(scenarioOf(timed(own, ofFile)).push(A), A), A)).toBe(minutes);
   },
 );
 
 it('gives each alert of one request its own timeout, and an alert without a policy the timeout of the file', () => {
   const all = [A, { ...A, without: 'policy-0' }, { alertname: 'B' }];
-  const desk = deskOf(timed([20, 40], 60));
-  for (const each of all) desk.push(each);
+  const scenario = scenarioOf(timed([20, 40], 60));
+  for (const each of all) scenario.push(each);
   const terms = { author: 'ana', comment: '', durationMs: null, before: 2 ** 40 };
-  desk.append({ kind: 'ack', alerts: all.map(fingerprintOf), ...terms });
-  expect(all.map((each) => minutesLeft(desk, each))).toEqual([20, 40, 60]);
+  scenario.append({ kind: 'ack', alerts: all.map(fingerprintOf), ...terms });
+  expect(all.map((each) => minutesLeft(scenario, each))).toEqual([20, 40, 60]);
 });
 
 it('pages again after the timeout, unless the author has given a longer duration', () => {
   const pagesWith = (durationMs: number | null) =>
     toPeople(
       ack(
-        deskOf(timed([20]))
+        scenarioOf(timed([20]))
           .push(A)
           .at('1:00'),
         A,
@@ -75,17 +75,17 @@ it('pages again after the timeout, unless the author has given a longer duration
 });
 
 it('does not end the acknowledgement of a page by hand', () => {
-  const desk = deskOf(timed([20]));
+  const scenario = scenarioOf(timed([20]));
   const labels = { alertname: 'TocsinPage', id: 'p1', to: 'policy-0' };
   const page = { to: 'policy-0', summary: 'Help', author: 'ana' };
-  desk.append({ kind: 'page', labels: labelsFrom(Object.entries(labels)), ...page });
-  expect(minutesLeft(ack(desk, labels), labels)).toBe(Infinity);
+  scenario.append({ kind: 'page', labels: labelsFrom(Object.entries(labels)), ...page });
+  expect(minutesLeft(ack(scenario, labels), labels)).toBe(Infinity);
 });
 
 it('is refused for a policy until the cluster has reducer version 11', () => {
-  const { command } = configOf(deskOf(timed([20])).state);
+  const { command } = configOf(scenarioOf(timed([20])).state);
   const refusalsAt = (reducers: number) =>
-    heldBackBy({ ...command, kind: 'config' }, new Desk({ config: onCall(), reducers }).state);
+    heldBackBy({ ...command, kind: 'config' }, new Scenario({ config: onCall(), reducers }).state);
   expect(refusalsAt(10)).toEqual([expect.stringContaining('ack_timeout of an escalation')]);
   expect(refusalsAt(11)).toEqual([]);
 });

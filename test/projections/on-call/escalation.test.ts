@@ -3,12 +3,24 @@
 import { describe, expect, it } from 'vitest';
 import { interval, receiver, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
-import type { Desk } from '../../support/scenario.ts';
-import { A, ack, B, deskOf, end, MINUTE, onCall, person, policy, START, toPeople } from './desk.ts';
+import type { Scenario } from '../../support/scenario.ts';
+import {
+  A,
+  ack,
+  B,
+  scenarioOf,
+  end,
+  MINUTE,
+  onCall,
+  person,
+  policy,
+  START,
+  toPeople,
+} from './scenario.ts';
 
 describe('an escalation', () => {
   it('takes its steps between ticks, round after round, and hands over', () => {
-    expect(toPeople(deskOf().push(A).at('1:01:00'))).toEqual([
+    expect(toPeople(scenarioOf().push(A).at('1:01:00'))).toEqual([
       '0:00 ana | escalation step | firing A',
       '10:00 ben | escalation step | firing A',
       '40:00 ana | escalation step | firing A',
@@ -18,22 +30,22 @@ describe('an escalation', () => {
   });
 
   it('ends with an acknowledgement, and only those who were told learn of the end', () => {
-    const desk = ack(deskOf().push(A).at('5:00'), A).at('2:01:00');
-    expect(desk.withheld().at(-1)).toContain('every alert is acknowledged');
-    expect(toPeople(end(desk, A).at('2:10:00'))).toEqual([
+    const scenario = ack(scenarioOf().push(A).at('5:00'), A).at('2:01:00');
+    expect(scenario.withheld().at(-1)).toContain('every alert is acknowledged');
+    expect(toPeople(end(scenario, A).at('2:10:00'))).toEqual([
       '0:00 ana | escalation step | firing A',
       '2:03:00 ana | all alerts resolved | resolved A',
     ]);
-    expect([desk.state.acks.size, desk.state.groups.size]).toEqual([0, 0]);
+    expect([scenario.state.acks.size, scenario.state.groups.size]).toEqual([0, 0]);
   });
 
   it('starts again at step 1 for a new alert, and after an expiry', () => {
-    const desk = ack(deskOf().push(A).at('11:00'), A, 'ana', 20 * MINUTE)
+    const scenario = ack(scenarioOf().push(A).at('11:00'), A, 'ana', 20 * MINUTE)
       .at('13:00')
       .push(B)
       .at('16:00');
-    ack(desk, B).at('35:00');
-    expect(desk.timeline('escalated', 'escalationEnded')).toEqual([
+    ack(scenario, B).at('35:00');
+    expect(scenario.timeline('escalated', 'escalationEnded')).toEqual([
       '0:00 round 1 step 1',
       '10:00 round 1 step 2',
       '11:00 escalation ended: acknowledged',
@@ -44,7 +56,7 @@ describe('an escalation', () => {
   });
 
   it('tells those reached so far of an alert that joins, without moving its clock', () => {
-    expect(toPeople(deskOf().push(A).at('1:00').push(B).at('11:00'))).toEqual([
+    expect(toPeople(scenarioOf().push(A).at('1:00').push(B).at('11:00'))).toEqual([
       '0:00 ana | escalation step | firing A',
       '3:00 ana | new alerts added | firing A B',
       '10:00 ben | escalation step | firing A B',
@@ -52,11 +64,11 @@ describe('an escalation', () => {
   });
 
   it('is not covered by the acknowledgement of an earlier occurrence', () => {
-    const desk = end(ack(deskOf().push(A).at('1:00'), A), A)
+    const scenario = end(ack(scenarioOf().push(A).at('1:00'), A), A)
       .at('2:00')
       .push(A)
       .at('4:00');
-    expect(toPeople(desk)).toEqual([
+    expect(toPeople(scenario)).toEqual([
       '0:00 ana | escalation step | firing A',
       '3:00 ana | escalation step | firing A',
     ]);
@@ -64,22 +76,22 @@ describe('an escalation', () => {
 
   it('climbs a ladder, whatever later steps do', () => {
     const receivers = [receiver('team'), person('ana', 14 * MINUTE), person('ben'), person('cy')];
-    const times = toPeople(deskOf(onCall({ receivers })).push(A).at('20:00')).map(
+    const times = toPeople(scenarioOf(onCall({ receivers })).push(A).at('20:00')).map(
       (line) => line.split(' ')[0],
     );
     expect(times).toEqual(['0:00', '10:00', '14:00']);
   });
 
   it('does not wait after a step that was refused for good, or finds nobody', () => {
-    const refused = deskOf().answers('ana/webhook[0]', 400).push(A).at('0:01');
+    const refused = scenarioOf().answers('ana/webhook[0]', 400).push(A).at('0:01');
     const schedules = [{ name: 'primary', zone: 'UTC', rotations: [] }];
-    const nobody = deskOf(onCall({ schedules })).push(A);
-    for (const desk of [refused, nobody])
-      expect(toPeople(desk).at(-1)).toBe('0:00 ben | escalation step | firing A');
+    const nobody = scenarioOf(onCall({ schedules })).push(A);
+    for (const scenario of [refused, nobody])
+      expect(toPeople(scenario).at(-1)).toBe('0:00 ben | escalation step | firing A');
   });
 
   it('takes one overdue step after an outage, and repeats none after a reload', () => {
-    const desk = deskOf()
+    const scenario = scenarioOf()
       .push(A)
       .at('1:00')
       .config(onCall())
@@ -87,22 +99,22 @@ describe('an escalation', () => {
       .at('45:00')
       .leads('node-2')
       .at('59:00');
-    expect(desk.timeline('escalated')).toEqual(['0:00 round 1 step 1', '45:00 round 1 step 2']);
+    expect(scenario.timeline('escalated')).toEqual(['0:00 round 1 step 1', '45:00 round 1 step 2']);
   });
 
   it('takes no step that an acknowledgement has overtaken', () => {
-    const desk = deskOf().push(A).at('9:59');
-    desk.decidesWhile(() => ack(desk, A)).at('20:00');
-    expect(toPeople(desk)).toHaveLength(1);
+    const scenario = scenarioOf().push(A).at('9:59');
+    scenario.decidesWhile(() => ack(scenario, A)).at('20:00');
+    expect(toPeople(scenario)).toHaveLength(1);
   });
 
   it('uses up no step while muted, and people still learn of the end', () => {
-    const desk = deskOf()
+    const scenario = scenarioOf()
       .push(A)
       .at('1:00')
       .silence('s', ['alertname=A'], { until: '5:00:00' })
       .at('30:00');
-    expect(end(desk, A).at('40:00').notified().slice(2)).toEqual([
+    expect(end(scenario, A).at('40:00').notified().slice(2)).toEqual([
       '33:00 ana | all alerts resolved | resolved A',
     ]);
   });
@@ -112,34 +124,34 @@ describe('a step', () => {
   const ladder = [receiver('team'), person('ana', 14 * MINUTE), person('ben'), person('cy')];
 
   it('notifies an integration with a running attempt when that has ended', () => {
-    const desk = deskOf(onCall(policy(['ana']))).answers('ana', 'ok', 'hangs');
-    desk.push(A).at('8:00').push(B).at('10:05').answersNow('ana', 'ok').at('19:00');
-    expect(toPeople(desk).slice(1)).toEqual([
+    const scenario = scenarioOf(onCall(policy(['ana']))).answers('ana', 'ok', 'hangs');
+    scenario.push(A).at('8:00').push(B).at('10:05').answersNow('ana', 'ok').at('19:00');
+    expect(toPeople(scenario).slice(1)).toEqual([
       '10:05 ana | new alerts added | firing A B',
       '10:06 ana | escalation step | firing A B',
     ]);
   });
 
   it('notifies the receiver of the route once, and is tried across ticks', () => {
-    const desk = deskOf(onCall(policy(['team'])))
+    const scenario = scenarioOf(onCall(policy(['team'])))
       .push(A)
       .at('9:00');
-    desk.answers('team', ...Array.from({ length: 22 }, () => 503)).at('19:00');
-    expect(desk.notifications.map(({ reason }) => reason)).toEqual([
+    scenario.answers('team', ...Array.from({ length: 22 }, () => 503)).at('19:00');
+    expect(scenario.notifications.map(({ reason }) => reason)).toEqual([
       'first notification',
       'escalation step',
     ]);
-    expect(desk.notifications[1]?.at).toBeGreaterThan(START + 12 * MINUTE);
+    expect(scenario.notifications[1]?.at).toBeGreaterThan(START + 12 * MINUTE);
   });
 
   describe('after unreadable answers', () => {
     const garbled = (...then: readonly number[]) =>
-      deskOf(onCall(policy(['ana'])))
+      scenarioOf(onCall(policy(['ana'])))
         .answers('ana', 'unreadable', 'unreadable', 'unreadable', ...then)
         .at('1:00')
         .push(A);
     /** For each idempotency key, the minutes of its copies. */
-    const copies = ({ notifications }: Desk) => {
+    const copies = ({ notifications }: Scenario) => {
       const toAna = notifications.filter(({ integration }) => integration.startsWith('ana/'));
       return [...new Set(toAna.map(({ key }) => key))].map((key) =>
         toAna.filter((each) => each.key === key).map(({ at }) => Math.floor((at - START) / MINUTE)),
@@ -151,19 +163,19 @@ describe('a step', () => {
     });
 
     it('is sent when the escalation starts again', () => {
-      const desk = ack(garbled().at('2:00'), A, 'ana', MINUTE);
-      expect(copies(desk.at('9:00'))).toEqual([[1, 1, 1], [3]]);
+      const scenario = ack(garbled().at('2:00'), A, 'ana', MINUTE);
+      expect(copies(scenario.at('9:00'))).toEqual([[1, 1, 1], [3]]);
     });
 
     it('is still tried when a tick has decided it again', () => {
-      const desk = garbled(...Array.from({ length: 14 }, () => 503));
-      expect(copies(desk.at('19:00'))).toEqual([[1, 1, 1], [13]]);
+      const scenario = garbled(...Array.from({ length: 14 }, () => 503));
+      expect(copies(scenario.at('19:00'))).toEqual([[1, 1, 1], [13]]);
     });
   });
 
   it('hands over to somebody whom only an earlier round has reached', () => {
-    const desk = deskOf(onCall(policy(['primary'], ['cy'])));
-    expect(toPeople(desk.at('35:00').push(A).at('1:04:00')).slice(2)).toEqual([
+    const scenario = scenarioOf(onCall(policy(['primary'], ['cy'])));
+    expect(toPeople(scenario.at('35:00').push(A).at('1:04:00')).slice(2)).toEqual([
       '55:00 ana | escalation step | firing A',
       '1:00:00 cy | hand-over | firing A',
     ]);
@@ -172,7 +184,7 @@ describe('a step', () => {
   it('has a ladder that ends with the shift, unless a later step names the person', () => {
     const calls = (second: string) =>
       toPeople(
-        deskOf(onCall({ ...policy(['primary'], [second]), receivers: ladder }))
+        scenarioOf(onCall({ ...policy(['primary'], [second]), receivers: ladder }))
           .at('48:00')
           .push(A)
           .at('1:07:00'),
@@ -182,7 +194,7 @@ describe('a step', () => {
   });
 
   it('comes from the new file at the old time, and not at all without the policy', () => {
-    const running = () => deskOf().push(A).at('1:00');
+    const running = () => scenarioOf().push(A).at('1:00');
     const changed = running().config(onCall(policy(['ben'], ['cy'])));
     expect(toPeople(changed.at('11:00')).slice(1)).toEqual([
       '1:00 ben | hand-over | firing A',
@@ -197,13 +209,16 @@ describe('a step', () => {
   });
 
   it('is the first again after a silence or a time interval', () => {
-    const silenced = deskOf().push(A).at('9:30').silence('s', ['alertname=A'], { until: '14:00' });
+    const silenced = scenarioOf()
+      .push(A)
+      .at('9:30')
+      .silence('s', ['alertname=A'], { until: '14:00' });
     const timeIntervals = [interval('pause', { times: [[10, 14]] })];
-    const paused = deskOf(
+    const paused = scenarioOf(
       onCall({ timeIntervals, route: { ...onCall().route, muteIntervals: ['pause'] } }),
     ).push(A);
-    for (const desk of [silenced, paused]) {
-      expect(desk.at('20:00').timeline('escalated', 'escalationEnded')).toEqual([
+    for (const scenario of [silenced, paused]) {
+      expect(scenario.at('20:00').timeline('escalated', 'escalationEnded')).toEqual([
         '0:00 round 1 step 1',
         '10:00 escalation ended: muted',
         '15:00 round 1 step 1',
@@ -215,13 +230,17 @@ describe('a step', () => {
 it('a state that is restored at any entry of an escalation folds as the running one', () => {
   const receivers = [receiver('team'), person('ana', 4 * MINUTE), person('ben'), person('cy')];
   const model = onCall({ ...policy(['cy', 'ben', 'ana'], ['team', 'primary']), receivers });
-  const desk = deskOf(model).answers('cy', 503, 503).answers('ben', 503, 503).push(B).push(A);
-  ack(ack(desk, B, 'ana', 2 * MINUTE), A)
+  const scenario = scenarioOf(model)
+    .answers('cy', 503, 503)
+    .answers('ben', 503, 503)
+    .push(B)
+    .push(A);
+  ack(ack(scenario, B, 'ana', 2 * MINUTE), A)
     .at('4:00')
     .config(model)
     .answers('ben', 400);
-  end(desk.at('14:00'), B).config(onCall({ route: route(), escalations: [] }));
-  const { log, state } = end(desk, A).at('20:00');
+  end(scenario.at('14:00'), B).config(onCall({ route: route(), escalations: [] }));
+  const { log, state } = end(scenario, A).at('20:00');
   for (let from = 1; from < log.length; from++) {
     const restored = reloaded(fold(log.slice(0, from)).state);
     expect(pageBytes(fold(log, from, restored).state)).toEqual(pageBytes(state));

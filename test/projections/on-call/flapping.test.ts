@@ -4,18 +4,30 @@ import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { inhibit, receiver, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
-import { A, ack, B, deskOf, end, MINUTE, onCall, person, policy, START, toPeople } from './desk.ts';
+import { Scenario } from '../../support/scenario.ts';
+import {
+  A,
+  ack,
+  B,
+  scenarioOf,
+  end,
+  MINUTE,
+  onCall,
+  person,
+  policy,
+  START,
+  toPeople,
+} from './scenario.ts';
 
 const C = { alertname: 'C' };
-const course = (desk: Desk) =>
-  desk.timeline('escalated', 'escalationPaused', 'escalationResumed', 'escalationEnded');
-const steps = (desk: Desk) => desk.timeline('escalated');
-const to = (desk: Desk, name: string) =>
-  desk.notified().filter((line) => line.includes(` ${name} `));
+const course = (scenario: Scenario) =>
+  scenario.timeline('escalated', 'escalationPaused', 'escalationResumed', 'escalationEnded');
+const steps = (scenario: Scenario) => scenario.timeline('escalated');
+const to = (scenario: Scenario, name: string) =>
+  scenario.notified().filter((line) => line.includes(` ${name} `));
 
 /** A fires from 0:00 to 4:00, and its end is notified at 6:00. */
-const inDip = (model = onCall()) => end(deskOf(model).push(A).at('4:00'), A).at('7:00');
+const inDip = (model = onCall()) => end(scenarioOf(model).push(A).at('4:00'), A).at('7:00');
 
 const resumingWithin = (resumeWithinMs: number): Config =>
   onCall({
@@ -32,10 +44,15 @@ function withCalls(more: Partial<Config> = {}): Config {
   return onCall({ receivers: [receiver('team'), person('ben'), ...called], ...more });
 }
 
-function override(desk: Desk, name: string, fromMinute: number, toMinute: number): Desk {
+function override(
+  scenario: Scenario,
+  name: string,
+  fromMinute: number,
+  toMinute: number,
+): Scenario {
   const [startsAt, endsAt] = [START + fromMinute * MINUTE, START + toMinute * MINUTE];
   const terms = { author: name, comment: '', forgetAt: endsAt + 600 * MINUTE };
-  return desk.append({
+  return scenario.append({
     kind: 'override',
     id: 'o',
     schedule: 'primary',
@@ -48,14 +65,14 @@ function override(desk: Desk, name: string, fromMinute: number, toMinute: number
 
 describe('an escalation whose alert dips', () => {
   it('stops its clock, and tells those who were told of the end', () => {
-    const desk = inDip().push(A).at('14:00');
-    expect(course(desk)).toEqual([
+    const scenario = inDip().push(A).at('14:00');
+    expect(course(scenario)).toEqual([
       '0:00 round 1 step 1',
       '4:00 escalation paused: resolved',
       '7:00 escalation resumed',
       '13:00 round 1 step 2',
     ]);
-    expect(desk.notified()).toEqual([
+    expect(scenario.notified()).toEqual([
       '0:00 ana | escalation step | firing A',
       '0:00 team | first notification | firing A',
       '6:00 team | all alerts resolved | resolved A',
@@ -67,8 +84,8 @@ describe('an escalation whose alert dips', () => {
   });
 
   it('tells nobody of a dip between two ticks', () => {
-    const desk = end(deskOf().push(A).at('4:00'), A).at('4:30').push(A).at('11:00');
-    expect(toPeople(desk)).toEqual([
+    const scenario = end(scenarioOf().push(A).at('4:00'), A).at('4:30').push(A).at('11:00');
+    expect(toPeople(scenario)).toEqual([
       '0:00 ana | escalation step | firing A',
       '10:30 ben | escalation step | firing A',
     ]);
@@ -76,30 +93,30 @@ describe('an escalation whose alert dips', () => {
 
   it('counts group_wait as firing, and announces the return after it', () => {
     const waiting = { ...onCall().route, groupWaitMs: 30_000 };
-    const desk = inDip(onCall({ route: waiting }))
+    const scenario = inDip(onCall({ route: waiting }))
       .push(A)
       .at('14:00');
-    expect(toPeople(desk).slice(2)).toEqual([
+    expect(toPeople(scenario).slice(2)).toEqual([
       '7:30 ana | new alerts added | firing A',
       '13:30 ben | escalation step | firing A',
     ]);
   });
 
   it('rings a delayed call after that much firing, and from then on at each return', () => {
-    const desk = end(inDip(withCalls()).push(A).at('9:00'), A).at('11:00').push(A).at('20:00');
-    expect(to(desk, 'ana/webhook[1]')).toEqual([
+    const scenario = end(inDip(withCalls()).push(A).at('9:00'), A).at('11:00').push(A).at('20:00');
+    expect(to(scenario, 'ana/webhook[1]')).toEqual([
       '8:00 ana/webhook[1] | escalation step | firing A',
       '11:00 ana/webhook[1] | new alerts added | firing A',
     ]);
   });
 
   it('goes on with an alert that is open by the next tick, and starts anew for a later one', () => {
-    const replaced = end(deskOf().push(A).at('4:00'), A).at('4:20').push(B).at('11:00');
+    const replaced = end(scenarioOf().push(A).at('4:00'), A).at('4:20').push(B).at('11:00');
     expect(toPeople(replaced).slice(1)).toEqual([
       '6:00 ana | new alerts added | firing B | resolved A',
       '10:20 ben | escalation step | firing B',
     ]);
-    const overlapping = end(deskOf().push(A).at('4:00').push(B).at('4:20'), A).at('11:00');
+    const overlapping = end(scenarioOf().push(A).at('4:00').push(B).at('4:20'), A).at('11:00');
     expect(steps(overlapping).at(-1)).toBe('10:00 round 1 step 2');
     expect(steps(inDip().push(B).at('16:00'))).toEqual([
       '0:00 round 1 step 1',
@@ -108,7 +125,7 @@ describe('an escalation whose alert dips', () => {
   });
 
   it('goes on with an alert that replaces its alert within group_interval, across a tick', () => {
-    const replacedAt = (time: string) => end(deskOf().push(A).at('5:30'), A).at(time).push(B);
+    const replacedAt = (time: string) => end(scenarioOf().push(A).at('5:30'), A).at(time).push(B);
     expect(toPeople(replacedAt('6:30').at('12:00')).slice(1)).toEqual([
       '6:00 ana | all alerts resolved | resolved A',
       '6:30 ana | new alerts added | firing B',
@@ -118,13 +135,15 @@ describe('an escalation whose alert dips', () => {
   });
 
   it('climbs when two alerts take turns', () => {
-    const desk = end(inDip().push(B).at('11:00'), B).at('14:00').push(A).at('21:00');
-    expect(steps(desk).at(-1)).toBe('20:00 round 1 step 2');
+    const scenario = end(inDip().push(B).at('11:00'), B).at('14:00').push(A).at('21:00');
+    expect(steps(scenario).at(-1)).toBe('20:00 round 1 step 2');
   });
 
   it('climbs beside an alert that was acknowledged long ago', () => {
-    const desk = ack(deskOf().push(B).at('1:00'), B).push(A).at('8:00');
-    expect(steps(end(desk, A).at('10:00').push(A).at('16:00')).at(-1)).toBe('15:00 round 1 step 2');
+    const scenario = ack(scenarioOf().push(B).at('1:00'), B).push(A).at('8:00');
+    expect(steps(end(scenario, A).at('10:00').push(A).at('16:00')).at(-1)).toBe(
+      '15:00 round 1 step 2',
+    );
   });
 
   it('resumes only within resume_within, and leaves nothing behind', () => {
@@ -136,30 +155,30 @@ describe('an escalation whose alert dips', () => {
       .push(A)
       .at('1:57:00');
     expect(steps(long).at(-1)).toBe('1:56:00 round 1 step 2');
-    const desk = inDip();
-    const entries = desk.log.length;
-    expect(course(desk.at('50:00')).at(-1)).toBe('34:00 escalation ended: resolved');
-    expect([desk.state.groups.size, desk.state.alerts.size]).toEqual([0, 0]);
-    expect(desk.log.length - entries).toBeLessThan(5);
+    const scenario = inDip();
+    const entries = scenario.log.length;
+    expect(course(scenario.at('50:00')).at(-1)).toBe('34:00 escalation ended: resolved');
+    expect([scenario.state.groups.size, scenario.state.alerts.size]).toEqual([0, 0]);
+    expect(scenario.log.length - entries).toBeLessThan(5);
   });
 
   it('sends a step that the pause has interrupted', () => {
-    const desk = deskOf()
+    const scenario = scenarioOf()
       .answers('ana', ...Array.from({ length: 99 }, () => 503))
       .push(A)
       .at('1:00');
-    end(desk, A).answers('ana').at('2:00').push(A);
-    expect(toPeople(desk)).toEqual(['2:00 ana | escalation step | firing A']);
+    end(scenario, A).answers('ana').at('2:00').push(A);
+    expect(toPeople(scenario)).toEqual(['2:00 ana | escalation step | firing A']);
   });
 
   it('resumes after a failover', () => {
-    const desk = inDip().dies().at('8:00').restarts().leads('node-2').push(A).at('15:00');
-    expect(steps(desk).at(-1)).toBe('14:00 round 1 step 2');
+    const scenario = inDip().dies().at('8:00').restarts().leads('node-2').push(A).at('15:00');
+    expect(steps(scenario).at(-1)).toBe('14:00 round 1 step 2');
   });
 
   it('resumes with whoever is on call by then', () => {
-    const desk = override(inDip(withCalls()), 'cy', 7, 50).at('8:00').push(A).at('13:30');
-    expect(toPeople(desk).slice(2)).toEqual([
+    const scenario = override(inDip(withCalls()), 'cy', 7, 50).at('8:00').push(A).at('13:30');
+    expect(toPeople(scenario).slice(2)).toEqual([
       '8:00 cy | hand-over | firing A',
       '13:00 cy/webhook[1] | escalation step | firing A',
     ]);
@@ -180,8 +199,8 @@ describe('an escalation whose alert dips', () => {
   });
 
   it('starts at step 1 until an upgrade is finalized', () => {
-    const desk = end(new Desk({ config: onCall(), reducers: 8 }).push(A).at('4:00'), A);
-    expect(course(desk.at('7:00').push(A))).toEqual([
+    const scenario = end(new Scenario({ config: onCall(), reducers: 8 }).push(A).at('4:00'), A);
+    expect(course(scenario.at('7:00').push(A))).toEqual([
       '0:00 round 1 step 1',
       '4:00 escalation ended: resolved',
       '7:00 round 1 step 1',
@@ -195,18 +214,18 @@ it('an inhibition pauses an escalation until the inhibitor resolves', () => {
     inhibitRules: [inhibit('alertname=B', 'alertname=A')],
     route: { ...onCall().route, routes: [quiet] },
   });
-  const desk = deskOf(model).push(A).at('2:50').push(B, { until: '4:00' }).at('12:00');
-  expect(course(desk).slice(1)).toEqual([
+  const scenario = scenarioOf(model).push(A).at('2:50').push(B, { until: '4:00' }).at('12:00');
+  expect(course(scenario).slice(1)).toEqual([
     '3:00 escalation paused: inhibited',
     '4:00 escalation resumed',
     '11:00 round 1 step 2',
   ]);
-  expect(to(desk, 'ana')).toHaveLength(1);
+  expect(to(scenario, 'ana')).toHaveLength(1);
 });
 
 describe('an acknowledgement with a duration', () => {
   const taken = (minutes: number) =>
-    end(ack(deskOf().push(A).at('1:00'), A, 'ana', minutes * MINUTE).at('4:00'), A);
+    end(ack(scenarioOf().push(A).at('1:00'), A, 'ana', minutes * MINUTE).at('4:00'), A);
 
   it('outlasts a dip of less than 30 minutes', () => {
     expect(steps(taken(480).at('33:00').push(A).at('2:00:00'))).toHaveLength(1);
@@ -219,29 +238,34 @@ describe('an acknowledgement with a duration', () => {
   });
 
   it('can be given during a dip', () => {
-    const desk = ack(inDip(), A, 'ana', 60 * MINUTE)
+    const scenario = ack(inDip(), A, 'ana', 60 * MINUTE)
       .at('8:00')
       .push(A)
       .at('1:00:00');
-    expect([steps(desk).length, desk.state.acks.size]).toEqual([1, 1]);
+    expect([steps(scenario).length, scenario.state.acks.size]).toEqual([1, 1]);
   });
 
   it('does not outlast a dip if ack_timeout has given it', () => {
-    const desk = ack(
-      deskOf(onCall({ ackTimeoutMs: 480 * MINUTE }))
+    const scenario = ack(
+      scenarioOf(onCall({ ackTimeoutMs: 480 * MINUTE }))
         .push(A)
         .at('1:00'),
       A,
     );
-    expect(steps(end(desk, A).at('7:00').push(A)).at(-1)).toBe('7:00 round 1 step 1');
+    expect(steps(end(scenario, A).at('7:00').push(A)).at(-1)).toBe('7:00 round 1 step 1');
   });
 });
 
 describe('a change of the person on call', () => {
   it('hands over at its time, and the former person gets only resolutions', () => {
-    const desk = deskOf(withCalls()).at('53:00').push(A).at('1:01:00').push(B).at('1:02:30');
-    end(desk, A).at('1:05:30');
-    expect(toPeople(desk).filter((line) => !line.includes(' ben '))).toEqual([
+    const scenario = scenarioOf(withCalls())
+      .at('53:00')
+      .push(A)
+      .at('1:01:00')
+      .push(B)
+      .at('1:02:30');
+    end(scenario, A).at('1:05:30');
+    expect(toPeople(scenario).filter((line) => !line.includes(' ben '))).toEqual([
       '53:00 ana | escalation step | firing A',
       '58:00 ana/webhook[1] | escalation step | firing A',
       '1:00:00 cy | hand-over | firing A',
@@ -253,8 +277,8 @@ describe('a change of the person on call', () => {
   });
 
   it('runs the ladder of somebody who comes back after a short override', () => {
-    const desk = override(deskOf(withCalls()).push(A).at('1:00'), 'cy', 1, 2).at('9:00');
-    expect(toPeople(desk).slice(1)).toEqual([
+    const scenario = override(scenarioOf(withCalls()).push(A).at('1:00'), 'cy', 1, 2).at('9:00');
+    expect(toPeople(scenario).slice(1)).toEqual([
       '1:00 cy | hand-over | firing A',
       '2:00 ana | hand-over | firing A',
       '7:00 ana/webhook[1] | escalation step | firing A',
@@ -262,36 +286,36 @@ describe('a change of the person on call', () => {
   });
 
   it('follows an override that begins later, and its cancellation', () => {
-    const desk = override(deskOf().push(A).at('1:00'), 'cy', 2, 50).at('4:00');
-    desk.append({ kind: 'cancelOverride', id: 'o', schedule: 'primary' });
-    expect(toPeople(desk).slice(1)).toEqual([
+    const scenario = override(scenarioOf().push(A).at('1:00'), 'cy', 2, 50).at('4:00');
+    scenario.append({ kind: 'cancelOverride', id: 'o', schedule: 'primary' });
+    expect(toPeople(scenario).slice(1)).toEqual([
       '2:00 cy | hand-over | firing A',
       '4:00 ana | hand-over | firing A',
     ]);
   });
 
   it('drops a hand-over that the cancellation of its override has overtaken', () => {
-    const desk = override(deskOf().push(A).at('1:00'), 'cy', 2, 50).at('1:59');
-    const cancel = () => desk.commit({ kind: 'cancelOverride', id: 'o', schedule: 'primary' });
-    expect(toPeople(desk.decidesWhile(cancel).at('2:30'))).toEqual([
+    const scenario = override(scenarioOf().push(A).at('1:00'), 'cy', 2, 50).at('1:59');
+    const cancel = () => scenario.commit({ kind: 'cancelOverride', id: 'o', schedule: 'primary' });
+    expect(toPeople(scenario.decidesWhile(cancel).at('2:30'))).toEqual([
       '0:00 ana | escalation step | firing A',
     ]);
   });
 
   it('gives up what is not delivered to the former person', () => {
-    const desk = deskOf()
+    const scenario = scenarioOf()
       .answers('ana', ...Array.from({ length: 99 }, () => 503))
       .push(A)
       .at('1:00');
-    expect(to(override(desk, 'cy', 1, 50).answers('ana').at('9:00'), 'ana')).toEqual([]);
+    expect(to(override(scenario, 'cy', 1, 50).answers('ana').at('9:00'), 'ana')).toEqual([]);
   });
 
   it('keeps telling a person whom a step has named directly, until a reload removes them', () => {
-    const desk = deskOf(onCall(policy(['primary', 'ana'], ['ben'])))
+    const scenario = scenarioOf(onCall(policy(['primary', 'ana'], ['ben'])))
       .push(A)
       .at('1:00');
-    override(desk, 'cy', 1, 50).push(B).at('4:00').config(onCall()).push(C).at('9:00');
-    expect(to(desk, 'ana').slice(1)).toEqual(['3:00 ana | new alerts added | firing A B']);
+    override(scenario, 'cy', 1, 50).push(B).at('4:00').config(onCall()).push(C).at('9:00');
+    expect(to(scenario, 'ana').slice(1)).toEqual(['3:00 ana | new alerts added | firing A B']);
   });
 });
 
@@ -306,34 +330,37 @@ describe('the deadline of a fallback', () => {
     escalations: [],
   });
   /** A fires for 110 seconds in every five minutes. */
-  function flap(desk: Desk, times: number): Desk {
-    for (let i = 0; i < times; i++) end(desk.push(A).wait('110s'), A).wait('190s');
-    return desk;
+  function flap(scenario: Scenario, times: number): Scenario {
+    for (let i = 0; i < times; i++) end(scenario.push(A).wait('110s'), A).wait('190s');
+    return scenario;
   }
-  const dead = () => deskOf(model).answers('team', ...Array.from({ length: 999 }, () => 503));
-  const fallbacks = (desk: Desk) => desk.notified().filter((line) => line.includes('| fallback |'));
+  const dead = () => scenarioOf(model).answers('team', ...Array.from({ length: 999 }, () => 503));
+  const fallbacks = (scenario: Scenario) =>
+    scenario.notified().filter((line) => line.includes('| fallback |'));
 
   it('adds up over short occurrences, and stays passed until the integration delivers', () => {
-    const desk = flap(dead(), 4);
-    flap(desk.answers('team'), 1);
-    expect(fallbacks(desk)).toEqual([
+    const scenario = flap(dead(), 4);
+    flap(scenario.answers('team'), 1);
+    expect(fallbacks(scenario)).toEqual([
       '11:20 mail | fallback | firing A',
       '15:02 mail | fallback | firing A',
     ]);
-    expect(desk.state.groups.size).toBe(0);
+    expect(scenario.state.groups.size).toBe(0);
   });
 
   it('has its full length again after 30 quiet minutes', () => {
-    const desk = flap(dead(), 2).wait('30m');
-    expect(desk.state.groups.size).toBe(0);
-    expect(fallbacks(flap(desk, 2))).toEqual([]);
+    const scenario = flap(dead(), 2).wait('30m');
+    expect(scenario.state.groups.size).toBe(0);
+    expect(fallbacks(flap(scenario, 2))).toEqual([]);
   });
 });
 
 it('a state that is restored at any entry of a flapping escalation folds as the running one', () => {
-  const desk = override(inDip(withCalls()).push(A).at('9:00'), 'cy', 10, 11).push(B).at('12:00');
-  end(ack(desk, B, 'ana', 9 * MINUTE), B).at('13:00');
-  const { log, state } = end(desk, A).at('17:00').push(B).push(A).at('25:00');
+  const scenario = override(inDip(withCalls()).push(A).at('9:00'), 'cy', 10, 11)
+    .push(B)
+    .at('12:00');
+  end(ack(scenario, B, 'ana', 9 * MINUTE), B).at('13:00');
+  const { log, state } = end(scenario, A).at('17:00').push(B).push(A).at('25:00');
   for (let from = 1; from < log.length; from += 2) {
     const restored = reloaded(fold(log.slice(0, from)).state);
     expect(pageBytes(fold(log, from, restored).state)).toEqual(pageBytes(state));

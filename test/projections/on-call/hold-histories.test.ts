@@ -8,9 +8,9 @@ import { get } from '../../../src/projections/state/store/table.ts';
 import { check, route } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
-import { end, holding, MINUTE } from './desk.ts';
+import { end, holding, MINUTE } from './scenario.ts';
 
 const HOLD_MS = 12 * MINUTE;
 const INTERVAL_MS = holding().route.groupIntervalMs;
@@ -111,7 +111,7 @@ interface Stretch {
 
 /** Plays a history, and checks the laws after each action and each minute. */
 class History {
-  readonly desk: Desk;
+  readonly scenario: Scenario;
   /** How often a held alert has become open. */
   releases = 0;
   /** The fingerprint of the alert that each host had last. */
@@ -122,18 +122,18 @@ class History {
   readonly #pagedAt = new Map<Host, number>();
   /** When each host was last seen firing. */
   readonly #firedAt = new Map<Host, number>();
-  /** The number of the desk's notifications that were read. */
+  /** The number of the scenario's notifications that were read. */
   #readCount = 0;
   /** The time of the last acknowledgement by hand. */
   #answeredAt = -Infinity;
   #jumpedMs = 0;
 
   constructor(config: Config) {
-    this.desk = new Desk({ config }).append(define(DEFINITIONS.plain));
+    this.scenario = new Scenario({ config }).append(define(DEFINITIONS.plain));
   }
 
   get #now(): number {
-    return this.desk.now - this.#jumpedMs;
+    return this.scenario.now - this.#jumpedMs;
   }
 
   play(action: Action): void {
@@ -141,37 +141,37 @@ class History {
       this.#observe();
       this.#act(action);
     };
-    if (action.isDuringDecision && action.kind !== 'jump') this.desk.decidesWhile(act);
+    if (action.isDuringDecision && action.kind !== 'jump') this.scenario.decidesWhile(act);
     else act();
     this.wait(action.minutesAfter * MINUTE);
   }
 
   wait(spanMs: number): void {
     for (let ms = 0; ms <= spanMs; ms += MINUTE) {
-      if (ms > 0) this.desk.wait('1m');
+      if (ms > 0) this.scenario.wait('1m');
       this.#observe();
       for (const [host, stretch] of this.#stretches) this.#check(host, stretch);
     }
   }
 
-  #act({ author, definition, file, host, kind }: Action): Desk {
-    const { desk } = this;
+  #act({ author, definition, file, host, kind }: Action): Scenario {
+    const { scenario } = this;
     const series = `hosts.${host}`;
     const labels = { alertname: 'Down', series, ...(host === 'critical' && { severity: host }) };
     const isOfCheck = host === 'c1' || host === 'c2';
     const alerts = [this.#alerts.get(host) ?? '0'.repeat(16)];
-    const answer = { alerts, author, before: desk.log.length + 1 };
+    const answer = { alerts, author, before: scenario.log.length + 1 };
     switch (kind) {
       case 'fire':
-        return isOfCheck ? desk.reading(series, 1) : desk.push(labels);
+        return isOfCheck ? scenario.reading(series, 1) : scenario.push(labels);
       case 'end':
-        return isOfCheck ? desk.reading(series, -1) : end(desk, labels);
+        return isOfCheck ? scenario.reading(series, -1) : end(scenario, labels);
       case 'ack':
       case 'timed ack':
       case 'take': {
         this.#answeredAt = this.#now;
         const durationMs = kind === 'timed ack' ? 7 * MINUTE : null;
-        return desk.append({
+        return scenario.append({
           kind: 'ack',
           ...answer,
           comment: '',
@@ -180,24 +180,24 @@ class History {
         });
       }
       case 'unack':
-        return desk.append({ kind, alerts });
+        return scenario.append({ kind, alerts });
       case 'escalate':
-        return desk.append({ kind, ...answer });
+        return scenario.append({ kind, ...answer });
       case 'silence':
-        return desk.silence(`s${desk.log.length}`, [`series="${series}"`], {
-          until: desk.clock(desk.now + 8 * MINUTE),
+        return scenario.silence(`s${scenario.log.length}`, [`series="${series}"`], {
+          until: scenario.clock(scenario.now + 8 * MINUTE),
         });
       case 'reload':
-        return desk.config(FILES[file]);
+        return scenario.config(FILES[file]);
       case 'define':
-        return desk.append(define(DEFINITIONS[definition]));
+        return scenario.append(define(DEFINITIONS[definition]));
       case 'restart':
-        return desk.dies().restarts().leads('node-2');
+        return scenario.dies().restarts().leads('node-2');
       case 'jump': {
-        const previousAt = desk.now;
+        const previousAt = scenario.now;
         this.#jumpedMs += JUMP_MS;
-        desk.dies().until(previousAt + JUMP_MS);
-        return desk
+        scenario.dies().until(previousAt + JUMP_MS);
+        return scenario
           .append({ kind: 'lead', node: 'node-3', previousAt, stepMs: JUMP_MS })
           .leads('node-3');
       }
@@ -206,7 +206,7 @@ class History {
 
   /** Reads the new messages to people, and the status of each firing alert. */
   #observe(): void {
-    const { notifications, state } = this.desk;
+    const { notifications, state } = this.scenario;
     for (const { alerts, at, integration, reason } of notifications.slice(this.#readCount)) {
       if (integration.startsWith('team/')) continue;
       for (const { labels } of alerts.filter(({ resolved }) => !resolved)) {
@@ -218,12 +218,12 @@ class History {
     this.#readCount = notifications.length;
     const before = this.#stretches;
     this.#stretches = new Map();
-    for (const { causes, fingerprint, labels } of this.desk.firing()) {
+    for (const { causes, fingerprint, labels } of this.scenario.firing()) {
       const [host, ack] = [hostOf(labels['series']), get(state.acks, fingerprint)];
       let status: Stretch['status'] = ack === undefined ? 'open' : 'held';
       if (causes.length > 0 || (ack !== undefined && ack.isHeld !== true)) status = 'dealt with';
       // A person who acknowledges at the instant at which a hold ends begins a new hold.
-      const isHeldAnew = ack?.at === this.desk.now && this.#answeredAt === this.#now;
+      const isHeldAnew = ack?.at === this.scenario.now && this.#answeredAt === this.#now;
       const stretch = isHeldAnew ? undefined : before.get(host);
       if (stretch?.status === 'held' && status === 'open') this.releases++;
       this.#alerts.set(host, fingerprint);
@@ -243,7 +243,7 @@ class History {
     const now = this.#now;
     const fail = (problem: string): never => {
       throw new Error(
-        [`${this.desk.clock()} ${host} ${problem}`, ...this.desk.notified()].join('\n'),
+        [`${this.scenario.clock()} ${host} ${problem}`, ...this.scenario.notified()].join('\n'),
       );
     };
     if (status === 'held' && now - Math.min(since, this.#answeredAt) > HOLD_MS)
@@ -269,7 +269,7 @@ it('every held alert is announced and released in time, and every open alert pag
     for (const action of rest) history.play(action);
     history.wait(HOLD_MS + INTERVAL_MS + WAIT_MS + 2 * MINUTE);
     // A member that has never restarted must have the same state.
-    expect(pageBytes(fold(history.desk.log).state)).toEqual(pageBytes(history.desk.state));
+    expect(pageBytes(fold(history.scenario.log).state)).toEqual(pageBytes(history.scenario.state));
     releases += history.releases;
   });
   fc.assert(property, { numRuns: thorough(500, 10) });

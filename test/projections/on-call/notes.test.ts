@@ -3,23 +3,23 @@
 import { expect, it } from 'vitest';
 import { NOTES_SIZE_MAX, notesOf } from '../../../src/projections/alerting/on-call/work/notes.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import {
   A,
   ack,
-  deskOf,
+  scenarioOf,
   end,
   escalateCommand,
   fingerprintOf,
   holding,
   MINUTE,
   START,
-} from './desk.ts';
+} from './scenario.ts';
 
-const note = (desk: Desk, text: string, alerts = [fingerprintOf(A)]) =>
-  desk.append({ kind: 'note', alerts, text, author: 'ana', before: 2 ** 40 });
-const comment = (desk: Desk, author: string, text: string) =>
-  desk.append({
+const note = (scenario: Scenario, text: string, alerts = [fingerprintOf(A)]) =>
+  scenario.append({ kind: 'note', alerts, text, author: 'ana', before: 2 ** 40 });
+const comment = (scenario: Scenario, author: string, text: string) =>
+  scenario.append({
     kind: 'ack',
     alerts: [fingerprintOf(A)],
     author,
@@ -27,25 +27,32 @@ const comment = (desk: Desk, author: string, text: string) =>
     durationMs: null,
     before: 2 ** 40,
   });
-const texts = (desk: Desk) =>
-  notesOf(desk.state, fingerprintOf(A)).map(({ author, text }) => `${author}: ${text}`);
+const texts = (scenario: Scenario) =>
+  notesOf(scenario.state, fingerprintOf(A)).map(({ author, text }) => `${author}: ${text}`);
 
 it('pages nobody', () => {
-  const run = (act: (desk: Desk) => Desk) =>
-    act(deskOf().push(A).at('1:00')).at('1:00:00').notified();
-  expect(run((desk) => note(desk, 'looking'))).toEqual(run((desk) => desk));
+  const run = (act: (scenario: Scenario) => Scenario) =>
+    act(scenarioOf().push(A).at('1:00')).at('1:00:00').notified();
+  expect(run((scenario) => note(scenario, 'looking'))).toEqual(run((scenario) => scenario));
 });
 
 it('keeps the comment of an acknowledgement once, after Escalate, and also if somebody else was quicker', () => {
-  const desk = deskOf().push(A).at('1:00');
-  comment(comment(comment(desk, 'ana', 'the disk'), 'ana', 'the disk'), 'ben', 'no, the network');
-  expect(texts(desk.append(escalateCommand(A)))).toEqual(['ana: the disk', 'ben: no, the network']);
+  const scenario = scenarioOf().push(A).at('1:00');
+  comment(
+    comment(comment(scenario, 'ana', 'the disk'), 'ana', 'the disk'),
+    'ben',
+    'no, the network',
+  );
+  expect(texts(scenario.append(escalateCommand(A)))).toEqual([
+    'ana: the disk',
+    'ben: no, the network',
+  ]);
 });
 
 it('lasts across a dip, and ends with the firing', () => {
   const after = (clock: string) =>
     texts(
-      end(ack(note(deskOf().push(A).at('1:00'), 'looking'), A), A)
+      end(ack(note(scenarioOf().push(A).at('1:00'), 'looking'), A), A)
         .at(clock)
         .push(A),
     );
@@ -54,26 +61,29 @@ it('lasts across a dip, and ends with the firing', () => {
 });
 
 it('ends with the firing although its sender keeps repeating the resolution', () => {
-  const desk = note(deskOf().push(A).at('1:00'), 'looking');
-  for (let i = 0; i < 8; i++) end(desk, A).wait('5m');
-  expect(texts(desk.push(A))).toEqual([]);
+  const scenario = note(scenarioOf().push(A).at('1:00'), 'looking');
+  for (let i = 0; i < 8; i++) end(scenario, A).wait('5m');
+  expect(texts(scenario.push(A))).toEqual([]);
 });
 
 it('can be written just after the resolution, and leaves the state with its alert', () => {
-  const desk = note(end(deskOf().push(A).at('1:00'), A).at('5:00'), 'a restart fixed it');
-  expect(texts(desk)).toEqual(['ana: a restart fixed it']);
-  expect([desk.at('2:00:00').state.notes.size, desk.state.facts.notesSize]).toEqual([0, undefined]);
+  const scenario = note(end(scenarioOf().push(A).at('1:00'), A).at('5:00'), 'a restart fixed it');
+  expect(texts(scenario)).toEqual(['ana: a restart fixed it']);
+  expect([scenario.at('2:00:00').state.notes.size, scenario.state.facts.notesSize]).toEqual([
+    0,
+    undefined,
+  ]);
 });
 
 it('keeps the newest 20 of an alert', () => {
-  const desk = deskOf().push(A);
-  for (let i = 1; i <= 25; i++) note(desk, String(i));
-  expect([texts(desk).length, texts(desk)[0]]).toEqual([20, 'ana: 6']);
+  const scenario = scenarioOf().push(A);
+  for (let i = 1; i <= 25; i++) note(scenario, String(i));
+  expect([texts(scenario).length, texts(scenario)[0]]).toEqual([20, 'ana: 6']);
 });
 
 it('drops the notes on a storm first when the budget is full', () => {
   const storm = Array.from({ length: 300 }, (_, i) => ({ alertname: 'Storm', host: String(i) }));
-  const desk = note(deskOf().push(A), 'the oldest');
+  const scenario = note(scenarioOf().push(A), 'the oldest');
   const pushed = storm.map((each) => ({
     labels: Object.entries(each).flat(),
     annotations: [],
@@ -81,18 +91,18 @@ it('drops the notes on a storm first when the budget is full', () => {
     endsAt: 0,
     generatorUrl: '',
   }));
-  desk.append({ kind: 'alerts', source: 'test', alerts: pushed });
+  scenario.append({ kind: 'alerts', source: 'test', alerts: pushed });
   for (let i = 0; i < 14; i++)
-    note(desk.wait('1s'), String(i).padEnd(1_024, 'x'), storm.map(fingerprintOf));
-  expect(desk.state.facts.notesSize).toBeLessThanOrEqual(NOTES_SIZE_MAX);
-  expect(texts(desk)).toEqual(['ana: the oldest']);
-  expect(notesOf(desk.state, fingerprintOf(storm[0]!)).at(-1)?.text).toMatch(/^13x/);
+    note(scenario.wait('1s'), String(i).padEnd(1_024, 'x'), storm.map(fingerprintOf));
+  expect(scenario.state.facts.notesSize).toBeLessThanOrEqual(NOTES_SIZE_MAX);
+  expect(texts(scenario)).toEqual(['ana: the oldest']);
+  expect(notesOf(scenario.state, fingerprintOf(storm[0]!)).at(-1)?.text).toMatch(/^13x/);
 });
 
 it('withdraws a comment from the notes, the acknowledgement and the hold, and changes no page', () => {
   const run = (withdraws: boolean) => {
-    const desk = deskOf(holding()).push(A).at('1:00');
-    comment(note(desk, 'looking'), 'ana', 'the disk')
+    const scenario = scenarioOf(holding()).push(A).at('1:00');
+    comment(note(scenario, 'looking'), 'ana', 'the disk')
       .at('2:00')
       .push({ ...A, instance: 'db-2' })
       .at('3:00');
@@ -103,19 +113,19 @@ it('withdraws a comment from the notes, the acknowledgement and the hold, and ch
     };
     const written = { text: 'the disk', writtenBy: 'ana', writtenOn: fingerprintOf(A) };
     if (withdraws)
-      desk.append({
+      scenario.append({
         kind: 'withdrawNote',
         labels: ['alertname', 'A'],
         author: 'ana',
         ...times,
         ...written,
       });
-    const { acks, groups, notes } = desk.state;
+    const { acks, groups, notes } = scenario.state;
     const rows = JSON.stringify([...entries(acks), ...entries(groups), ...entries(notes)]);
     return {
       copies: rows.split('the disk').length - 1,
-      notes: texts(desk),
-      sent: desk.at('3:00:00').notified(),
+      notes: texts(scenario),
+      sent: scenario.at('3:00:00').notified(),
     };
   };
   const [kept, withdrawn] = [run(false), run(true)];

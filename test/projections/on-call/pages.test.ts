@@ -6,10 +6,10 @@ import { labelsFrom } from '../../../src/commands/labels.ts';
 import { lacksLinkKey } from '../../../src/projections/alerting/on-call/acks.ts';
 import { longIt } from '../../support/long.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import {
   ack,
-  deskOf,
+  scenarioOf,
   end,
   escalateCommand,
   fingerprintOf,
@@ -17,20 +17,21 @@ import {
   onCall,
   person,
   START,
-} from './desk.ts';
+} from './scenario.ts';
 
 const labelsOf = (to: string) => ({ alertname: 'TocsinPage', id: '1', to });
 
-function page(desk: Desk, to: string): Desk {
+function page(scenario: Scenario, to: string): Scenario {
   const labels = labelsFrom(Object.entries(labelsOf(to)));
-  return desk.append({ kind: 'page', labels, to, summary: 'help', author: 'dee' });
+  return scenario.append({ kind: 'page', labels, to, summary: 'help', author: 'dee' });
 }
 
-const close = (desk: Desk, to: string) =>
-  desk.append({ kind: 'closePage', fingerprint: fingerprintOf(labelsOf(to)) });
+const close = (scenario: Scenario, to: string) =>
+  scenario.append({ kind: 'closePage', fingerprint: fingerprintOf(labelsOf(to)) });
 
 /** What receivers got, without the labels of the page. */
-const sent = (desk: Desk) => desk.notified().map((line) => line.replace(/ TocsinPage\S*/, ''));
+const sent = (scenario: Scenario) =>
+  scenario.notified().map((line) => line.replace(/ TocsinPage\S*/, ''));
 
 /** A configuration without any escalation policy, whose route waits five minutes. */
 function onlyPeople(names: Readonly<Record<string, string>>): Config {
@@ -43,15 +44,15 @@ function onlyPeople(names: Readonly<Record<string, string>>): Config {
 
 describe('a page by hand', () => {
   it('goes to a person at once, and every ten minutes until it is acknowledged', () => {
-    const desk = page(deskOf(onlyPeople({ ben: '{}' })), 'ben').at('15:00');
-    expect(sent(ack(desk, labelsOf('ben'), 'ben').at('5:00:00'))).toEqual([
+    const scenario = page(scenarioOf(onlyPeople({ ben: '{}' })), 'ben').at('15:00');
+    expect(sent(ack(scenario, labelsOf('ben'), 'ben').at('5:00:00'))).toEqual([
       '0:00 ben | escalation step | firing',
       '10:00 ben | escalation step | firing',
     ]);
   });
 
   it('stays acknowledged after ack_timeout, but not after a duration that its author gave', () => {
-    const paged = () => page(deskOf(onCall({ ackTimeoutMs: 60 * MINUTE })), 'ben').at('1:00');
+    const paged = () => page(scenarioOf(onCall({ ackTimeoutMs: 60 * MINUTE })), 'ben').at('1:00');
     expect(sent(ack(paged(), labelsOf('ben'), 'ben').at('5:00:00'))).toHaveLength(1);
     expect(sent(ack(paged(), labelsOf('ben'), 'ben', 30 * MINUTE).at('35:00'))).toEqual([
       '0:00 ben | escalation step | firing',
@@ -60,22 +61,22 @@ describe('a page by hand', () => {
   });
 
   it('has a link although the configuration has no policy', () => {
-    expect(lacksLinkKey(deskOf(onlyPeople({ ben: '{}' })).state)).toBe(true);
-    expect(lacksLinkKey(deskOf(onlyPeople({})).state)).toBe(false);
+    expect(lacksLinkKey(scenarioOf(onlyPeople({ ben: '{}' })).state)).toBe(true);
+    expect(lacksLinkKey(scenarioOf(onlyPeople({})).state)).toBe(false);
   });
 
   it('follows the steps of a policy, and can be escalated', () => {
-    const desk = page(deskOf(), 'ops')
+    const scenario = page(scenarioOf(), 'ops')
       .at('2:00')
       .append(escalateCommand(labelsOf('ops')));
-    expect(sent(desk.at('20:00'))).toEqual([
+    expect(sent(scenario.at('20:00'))).toEqual([
       '0:00 ana | escalation step | firing',
       '2:00 ben | escalation step | firing',
     ]);
   });
 
   it('is handed over with the shift of its schedule', () => {
-    expect(sent(page(deskOf().at('55:00'), 'primary').at('1:01:00'))).toEqual([
+    expect(sent(page(scenarioOf().at('55:00'), 'primary').at('1:01:00'))).toEqual([
       '55:00 ana | escalation step | firing',
       '1:00:00 cy | hand-over | firing',
     ]);
@@ -86,7 +87,7 @@ describe('a page by hand', () => {
       const rotations = primary.rotations.map((each) => ({ ...each, people: ['ben'] }));
       return [primary, { ...primary, name: 'secondary', rotations, backsUp: 'primary' }];
     });
-    expect(sent(page(deskOf(onCall({ schedules })), 'primary').at('15:00'))).toEqual([
+    expect(sent(page(scenarioOf(onCall({ schedules })), 'primary').at('15:00'))).toEqual([
       '0:00 ana | escalation step | firing',
       '10:00 ben | escalation step | firing',
     ]);
@@ -97,43 +98,43 @@ describe('a page by hand', () => {
       ...each,
       rotations: each.rotations.map((one) => ({ ...one, start: START + 30 * MINUTE })),
     }));
-    expect(sent(page(deskOf(onCall({ schedules })), 'primary').at('35:00'))).toEqual([
+    expect(sent(page(scenarioOf(onCall({ schedules })), 'primary').at('35:00'))).toEqual([
       '30:00 ana | escalation step | firing',
     ]);
   });
 
   it('resolves at once when it is closed, and then leaves the state', () => {
-    const desk = close(close(page(deskOf(), 'ben').at('0:30'), 'ben'), 'ben').wait('2d');
-    expect(sent(desk)).toEqual([
+    const scenario = close(close(page(scenarioOf(), 'ben').at('0:30'), 'ben'), 'ben').wait('2d');
+    expect(sent(scenario)).toEqual([
       '0:00 ben | escalation step | firing',
       '0:30 ben | all alerts resolved | resolved',
     ]);
-    expect([desk.state.alerts.size, desk.state.groups.size]).toEqual([0, 0]);
+    expect([scenario.state.alerts.size, scenario.state.groups.size]).toEqual([0, 0]);
   });
 
   longIt('resolves after a day', () => {
-    const desk = ack(page(deskOf(), 'ben'), labelsOf('ben')).at('24:02:00');
-    expect(desk.timeline('resolved')).toEqual([
+    const scenario = ack(page(scenarioOf(), 'ben'), labelsOf('ben')).at('24:02:00');
+    expect(scenario.timeline('resolved')).toEqual([
       '24:00:00 resolved TocsinPage(1,ben): page expired',
     ]);
-    expect(sent(desk).at(-1)).toMatch(/^24:0[01]:00 ben \| all alerts resolved/);
+    expect(sent(scenario).at(-1)).toMatch(/^24:0[01]:00 ben \| all alerts resolved/);
   });
 
   it('is withheld during a silence, and goes out afterwards', () => {
-    const desk = deskOf().silence('s', ['to=ben'], { until: '4:30' });
-    expect(sent(page(desk, 'ben').at('9:00'))).toEqual(['5:00 ben | escalation step | firing']);
+    const scenario = scenarioOf().silence('s', ['to=ben'], { until: '4:30' });
+    expect(sent(page(scenario, 'ben').at('9:00'))).toEqual(['5:00 ben | escalation step | firing']);
   });
 
   it('is sent once after a failover, also if its command arrives twice', () => {
-    const desk = page(deskOf().dies(), 'ben').at('0:20').restarts().leads('node-2');
-    expect(sent(page(desk, 'ben').at('9:00'))).toEqual(['0:20 ben | escalation step | firing']);
+    const scenario = page(scenarioOf().dies(), 'ben').at('0:20').restarts().leads('node-2');
+    expect(sent(page(scenario, 'ben').at('9:00'))).toEqual(['0:20 ben | escalation step | firing']);
   });
 
   it('follows the new name of its person, and repeats nothing at a reload', () => {
-    const desk = page(deskOf(onlyPeople({ ben: '{"url":"b"}' })), 'ben').at('1:00');
-    desk.config(onlyPeople({ ben: '{"url":"b"}' })).at('2:00');
-    desk.config(onlyPeople({ benno: '{"url":"b"}' })).at('11:30');
-    expect(sent(close(desk, 'ben'))).toEqual([
+    const scenario = page(scenarioOf(onlyPeople({ ben: '{"url":"b"}' })), 'ben').at('1:00');
+    scenario.config(onlyPeople({ ben: '{"url":"b"}' })).at('2:00');
+    scenario.config(onlyPeople({ benno: '{"url":"b"}' })).at('11:30');
+    expect(sent(close(scenario, 'ben'))).toEqual([
       '0:00 ben | escalation step | firing',
       '10:00 benno | escalation step | firing',
       '11:30 benno | all alerts resolved | resolved',
@@ -142,34 +143,34 @@ describe('a page by hand', () => {
 
   it.each(['ops', 'primary'])('follows the new name of %s', (to) => {
     const renamed = JSON.stringify(onCall()).replaceAll(`"${to}"`, '"other"');
-    const desk = page(deskOf(), to).at('1:00');
-    expect(sent(desk.config(JSON.parse(renamed) as Config).at('11:00'))).toEqual(
-      sent(page(deskOf(), to).at('11:00')),
+    const scenario = page(scenarioOf(), to).at('1:00');
+    expect(sent(scenario.config(JSON.parse(renamed) as Config).at('11:00'))).toEqual(
+      sent(page(scenarioOf(), to).at('11:00')),
     );
   });
 
   it('takes the routing tree if its person is removed, and returns with the person', () => {
     const [before, after] = [onlyPeople({ ben: '{"url":"b"}' }), onlyPeople({})];
-    const desk = page(deskOf(before), 'ben').at('1:00').config(after).at('20:00');
-    expect(sent(desk.config(before).at('21:00'))).toEqual([
+    const scenario = page(scenarioOf(before), 'ben').at('1:00').config(after).at('20:00');
+    expect(sent(scenario.config(before).at('21:00'))).toEqual([
       '0:00 ben | escalation step | firing',
       expect.stringMatching(/^\d:00 team \| first notification \| firing$/),
       '20:00 ben | escalation step | firing',
     ]);
-    expect(close(desk, 'ben').wait('2d').state.groups.size).toBe(0);
+    expect(close(scenario, 'ben').wait('2d').state.groups.size).toBe(0);
   });
 });
 
 describe('a pushed alert with the labels of a page', () => {
   it('takes the routing tree, and cannot be closed as a page', () => {
-    const desk = deskOf(onlyPeople({ ben: '{}' }));
-    close(desk.push(labelsOf('ben'), { until: '1:00:00' }), 'ben').at('20:00');
-    expect(sent(desk)).toEqual(['5:00 team | first notification | firing']);
+    const scenario = scenarioOf(onlyPeople({ ben: '{}' }));
+    close(scenario.push(labelsOf('ben'), { until: '1:00:00' }), 'ben').at('20:00');
+    expect(sent(scenario)).toEqual(['5:00 team | first notification | firing']);
   });
 
   it('neither resolves nor revives the page', () => {
-    const desk = end(page(deskOf(), 'ben').at('1:00'), labelsOf('ben'));
-    expect(desk.firing()).toHaveLength(1);
-    expect(close(desk, 'ben').push(labelsOf('ben')).firing()).toEqual([]);
+    const scenario = end(page(scenarioOf(), 'ben').at('1:00'), labelsOf('ben'));
+    expect(scenario.firing()).toHaveLength(1);
+    expect(close(scenario, 'ben').push(labelsOf('ben')).firing()).toEqual([]);
   });
 });

@@ -4,9 +4,9 @@ import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { quietedAlertWarnings } from '../../../src/io/service/queries/on-call/quieted-alerts.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
-import { Desk } from '../../support/scenario.ts';
-import { A, ack } from './desk.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { A, ack } from './scenario.ts';
 
 function file({
   policy = 'urgent',
@@ -31,11 +31,11 @@ escalations:
   return result.command.config;
 }
 
-const firing = (config = file()) => new Desk({ config }).push(A).at('1:00');
+const firing = (config = file()) => new Scenario({ config }).push(A).at('1:00');
 
-function warningsOf(desk: Desk, edited: Config): readonly string[] {
-  const before = desk.state;
-  return runToCompletion(quietedAlertWarnings(before, desk.config(edited).state));
+function warningsOf(scenario: Scenario, edited: Config): readonly string[] {
+  const before = scenario.state;
+  return runToCompletion(quietedAlertWarnings(before, scenario.config(edited).state));
 }
 
 it.each([{ policy: 'daytime' }, { urgency: 'low' }])(
@@ -52,8 +52,8 @@ it('an alert that had low urgency before the edit causes no warning', () => {
 });
 
 it('an edit that ends a firing alert, such as a typo in its pattern, says so', () => {
-  const desk = new Desk({ config: file() }).reading('db.disk', 95).at('1:00');
-  expect(warningsOf(desk, file({ series: '*.dsik' }))).toEqual([
+  const scenario = new Scenario({ config: file() }).reading('db.disk', 95).at('1:00');
+  expect(warningsOf(scenario, file({ series: '*.dsik' }))).toEqual([
     expect.stringMatching(/ends 1 firing alert that had the policy "urgent", .*: DiskFull/),
   ]);
 });

@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import {
   A,
   ack,
   B,
-  deskOf,
+  scenarioOf,
   end,
   escalateCommand,
   fingerprintOf,
@@ -19,7 +19,7 @@ import {
   person,
   START,
   toPeople,
-} from './desk.ts';
+} from './scenario.ts';
 
 const steps = (...names: readonly string[]) =>
   names.map((name) => ({ notify: [name], waitMs: 10 * MINUTE }));
@@ -37,23 +37,24 @@ function withTeams(base: Config = onCall(), pay: object = {}): Config {
   };
 }
 
-const reassign = (desk: Desk, labels: object, to = 'pay') =>
-  desk.append({
+const reassign = (scenario: Scenario, labels: object, to = 'pay') =>
+  scenario.append({
     kind: 'reassign',
     alerts: [fingerprintOf(labels)],
     to,
     author: 'ana',
     before: 2 ** 40,
   });
-const fireAgain = (desk: Desk, labels: Record<string, string>) =>
-  desk.push(labels, { from: desk.clock() });
-const toTeam = (desk: Desk) => desk.notified().filter((line) => line.includes(' team '));
-const reassigned = (config = withTeams()) => reassign(deskOf(config).push(A).at('2:00'), A);
+const fireAgain = (scenario: Scenario, labels: Record<string, string>) =>
+  scenario.push(labels, { from: scenario.clock() });
+const toTeam = (scenario: Scenario) =>
+  scenario.notified().filter((line) => line.includes(' team '));
+const reassigned = (config = withTeams()) => reassign(scenarioOf(config).push(A).at('2:00'), A);
 
 describe('a reassigned alert', () => {
   it('pages the new policy at once, and the first no more; all who were paged get the resolution', () => {
-    const desk = reassign(ack(deskOf(withTeams()).push(A).at('1:00'), A).at('2:00'), A);
-    expect(toPeople(end(desk.at('15:00'), A).at('1:30:00'))).toMatchInlineSnapshot(`
+    const scenario = reassign(ack(scenarioOf(withTeams()).push(A).at('1:00'), A).at('2:00'), A);
+    expect(toPeople(end(scenario.at('15:00'), A).at('1:30:00'))).toMatchInlineSnapshot(`
       [
         "0:00 ana | escalation step | firing A",
         "2:00 gita | escalation step | firing A",
@@ -66,24 +67,24 @@ describe('a reassigned alert', () => {
   });
 
   it('tells whoever has acknowledged it of its resolution only once', () => {
-    const desk = end(ack(reassigned().at('3:00'), A, 'gita').at('14:30'), A).at('30:00');
-    expect(toPeople(desk).filter((line) => line.includes(' gita '))).toEqual([
+    const scenario = end(ack(reassigned().at('3:00'), A, 'gita').at('14:30'), A).at('30:00');
+    expect(toPeople(scenario).filter((line) => line.includes(' gita '))).toEqual([
       '2:00 gita | escalation step | firing A',
       '17:00 gita | all alerts resolved | resolved A',
     ]);
   });
 
   it('is told to the receiver of its route as if it were not reassigned', () => {
-    const run = (act: (desk: Desk) => Desk) =>
+    const run = (act: (scenario: Scenario) => Scenario) =>
       toTeam(
-        end(act(deskOf(withTeams()).push(A).push(B).at('2:00')).at('3:00:00'), A).at('4:00:00'),
+        end(act(scenarioOf(withTeams()).push(A).push(B).at('2:00')).at('3:00:00'), A).at('4:00:00'),
       );
-    expect(run((desk) => reassign(desk, A))).toEqual(run((desk) => desk));
+    expect(run((scenario) => reassign(scenario, A))).toEqual(run((scenario) => scenario));
   });
 
   it('leaves an escalation that goes on for its other alerts', () => {
-    const desk = reassign(deskOf(withTeams()).push(A).push(B).at('4:00'), A);
-    expect(toPeople(desk.at('11:00'))).toMatchInlineSnapshot(`
+    const scenario = reassign(scenarioOf(withTeams()).push(A).push(B).at('4:00'), A);
+    expect(toPeople(scenario.at('11:00'))).toMatchInlineSnapshot(`
       [
         "0:00 ana | escalation step | firing A",
         "3:00 ana | new alerts added | firing A B",
@@ -91,7 +92,7 @@ describe('a reassigned alert', () => {
         "10:00 ben | escalation step | firing B",
       ]
     `);
-    expect(toPeople(ack(desk, B).at('20:00')).at(-1)).toBe(
+    expect(toPeople(ack(scenario, B).at('20:00')).at(-1)).toBe(
       '14:00 hugo | escalation step | firing A',
     );
   });
@@ -102,27 +103,27 @@ describe('a reassigned alert', () => {
       { ...A, host: '2' },
     ];
     const held = () =>
-      ack(deskOf(withTeams(holding())).push(one).at('1:00'), one)
+      ack(scenarioOf(withTeams(holding())).push(one).at('1:00'), one)
         .push(two)
         .at('2:00');
-    const desk = reassign(held(), two).at('2:30');
-    expect(get(desk.state.acks, fingerprintOf(two))).toBeUndefined();
-    expect(get(desk.state.acks, fingerprintOf(one))).toBeDefined();
+    const scenario = reassign(held(), two).at('2:30');
+    expect(get(scenario.state.acks, fingerprintOf(two))).toBeUndefined();
+    expect(get(scenario.state.acks, fingerprintOf(one))).toBeDefined();
     const other = reassign(held(), one).at('2:30');
     expect(other.state.acks.size).toBe(0);
   });
 
   it('takes the next step of the new policy alone at Escalate', () => {
-    const desk = reassigned().at('3:00').append(escalateCommand(A)).at('4:00');
-    expect(toPeople(desk).slice(1)).toEqual([
+    const scenario = reassigned().at('3:00').append(escalateCommand(A)).at('4:00');
+    expect(toPeople(scenario).slice(1)).toEqual([
       '2:00 gita | escalation step | firing A',
       '3:00 hugo | escalation step | firing A',
     ]);
   });
 
   it('can go on to a third policy, and a repeated request pages nobody again', () => {
-    const desk = reassign(reassign(reassigned().at('3:00'), A).at('4:00'), A, 'db');
-    expect(toPeople(end(desk.at('13:00'), A).at('30:00'))).toMatchInlineSnapshot(`
+    const scenario = reassign(reassign(reassigned().at('3:00'), A).at('4:00'), A, 'db');
+    expect(toPeople(end(scenario.at('13:00'), A).at('30:00'))).toMatchInlineSnapshot(`
       [
         "0:00 ana | escalation step | firing A",
         "2:00 gita | escalation step | firing A",
@@ -135,8 +136,8 @@ describe('a reassigned alert', () => {
   });
 
   it('is ignored if the policy would lower its urgency', () => {
-    const desk = reassigned(withTeams(onCall(), { urgency: 'low' })).at('11:00');
-    expect(toPeople(desk).at(-1)).toBe('10:00 ben | escalation step | firing A');
+    const scenario = reassigned(withTeams(onCall(), { urgency: 'low' })).at('11:00');
+    expect(toPeople(scenario).at(-1)).toBe('10:00 ben | escalation step | firing A');
   });
 
   it('stays with the new policy across a dip, also if it was acknowledged, but not after resume_within', () => {
@@ -177,13 +178,13 @@ describe('the routes apply again, from step 1,', () => {
     ['deleted', without(withTeams())],
     ['lowered', withTeams(onCall(), { urgency: 'low' })],
   ] as const)('if the policy is %s', ([, config]) => {
-    const desk = end(reassigned().at('5:00').config(config).at('16:00'), A).at('30:00');
-    expect(toPeople(desk).slice(1, 4)).toEqual([
+    const scenario = end(reassigned().at('5:00').config(config).at('16:00'), A).at('30:00');
+    expect(toPeople(scenario).slice(1, 4)).toEqual([
       '2:00 gita | escalation step | firing A',
       '5:00 ana | escalation step | firing A',
       '15:00 ben | escalation step | firing A',
     ]);
-    expect(toPeople(desk).filter((line) => line.includes('resolved A'))).toHaveLength(3);
+    expect(toPeople(scenario).filter((line) => line.includes('resolved A'))).toHaveLength(3);
   });
 
   it('if the last shift of the policy ends', () => {
@@ -194,8 +195,8 @@ describe('the routes apply again, from step 1,', () => {
       zone: 'UTC',
       rotations: [{ ...rotation!, people: ['gita'], end: START + 7 * MINUTE }],
     };
-    const desk = reassigned({ ...base, schedules: [...base.schedules!, short] }).at('8:00');
-    expect(toPeople(desk).slice(1)).toEqual([
+    const scenario = reassigned({ ...base, schedules: [...base.schedules!, short] }).at('8:00');
+    expect(toPeople(scenario).slice(1)).toEqual([
       '2:00 gita | escalation step | firing A',
       '7:00 ana | escalation step | firing A',
     ]);
@@ -227,22 +228,22 @@ it('pages somebody for every open alert, and only the policy that has it, in any
   fc.assert(
     fc.property(history, fc.boolean(), (acts, hasHold) => {
       const base = hasHold ? holding() : onCall();
-      const desk = deskOf(withTeams(base));
-      const policyOf = (key: string) => get(desk.state.alerts, key)?.reassigned?.to ?? 'ops';
+      const scenario = scenarioOf(withTeams(base));
+      const policyOf = (key: string) => get(scenario.state.alerts, key)?.reassigned?.to ?? 'ops';
       for (const [what, labels, pause] of acts) {
-        if (what === 'fire') fireAgain(desk, labels);
-        else if (what === 'end') end(desk, labels);
+        if (what === 'fire') fireAgain(scenario, labels);
+        else if (what === 'end') end(scenario, labels);
         else if (what === 'ack' || what === 'snooze')
-          ack(desk, labels, 'ana', what === 'ack' ? null : 15 * MINUTE);
-        else if (what === 'escalate') desk.append(escalateCommand(labels));
-        else if (what === 'reload') desk.config(withTeams(base));
-        else if (what === 'lower') desk.config(withTeams(base, { urgency: 'low' }));
-        else if (what === 'restart') desk.restarts();
-        else reassign(desk, labels, what);
-        desk.wait(pause);
+          ack(scenario, labels, 'ana', what === 'ack' ? null : 15 * MINUTE);
+        else if (what === 'escalate') scenario.append(escalateCommand(labels));
+        else if (what === 'reload') scenario.config(withTeams(base));
+        else if (what === 'lower') scenario.config(withTeams(base, { urgency: 'low' }));
+        else if (what === 'restart') scenario.restarts();
+        else reassign(scenario, labels, what);
+        scenario.wait(pause);
       }
-      const from = desk.wait('31m').notifications.length;
-      const pages = desk
+      const from = scenario.wait('31m').notifications.length;
+      const pages = scenario
         .wait('45m')
         .notifications.slice(from)
         .filter(({ reason }) => reason === 'escalation step');
@@ -253,16 +254,16 @@ it('pages somebody for every open alert, and only the policy that has it, in any
         const names = paged.map(({ integration }) => integration.split('/')[0]);
         expect(names.filter((name) => !PEOPLE[policyOf(key)].includes(name))).toEqual([]);
         const isOpen =
-          get(desk.state.alerts, key)?.resolved === false &&
-          get(desk.state.acks, key) === undefined;
+          get(scenario.state.alerts, key)?.resolved === false &&
+          get(scenario.state.acks, key) === undefined;
         expect(isOpen && names.length === 0).toBe(false);
       }
-      for (const labels of alerts) end(desk, labels);
+      for (const labels of alerts) end(scenario, labels);
       const last = new Map<string, boolean>();
-      for (const { alerts: listed, integration } of desk.wait('2h').notifications)
+      for (const { alerts: listed, integration } of scenario.wait('2h').notifications)
         for (const each of listed) last.set(`${integration} ${each.fingerprint}`, each.resolved);
       expect([...last].filter(([, isResolved]) => !isResolved)).toEqual([]);
-      expect([desk.state.groups.size, desk.state.alerts.size]).toEqual([0, 0]);
+      expect([scenario.state.groups.size, scenario.state.alerts.size]).toEqual([0, 0]);
     }),
     { seed: 75, numRuns: 30 },
   );

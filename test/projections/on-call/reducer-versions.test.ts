@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { config } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
-import { A, ack, fingerprintOf, MINUTE, onCall, START } from './desk.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { A, ack, fingerprintOf, MINUTE, onCall, START } from './scenario.ts';
 
-const rowOf = (desk: Desk) => get(desk.state.alerts, fingerprintOf(A));
+const rowOf = (scenario: Scenario) => get(scenario.state.alerts, fingerprintOf(A));
 const END = START + 60 * MINUTE;
 
 it.each([
@@ -17,14 +17,14 @@ it.each([
 ])('an alert that is pushed with only an end starts %s', (_, setup, startsAt) => {
   const labels = labelsFrom(Object.entries(A));
   const alerts = [{ labels, annotations: [], startsAt: 0, endsAt: END, generatorUrl: '' }];
-  const desk = new Desk(setup).append({ kind: 'alerts', source: 'script', alerts });
-  expect(rowOf(desk)?.startsAt).toBe(startsAt);
+  const scenario = new Scenario(setup).append({ kind: 'alerts', source: 'script', alerts });
+  expect(rowOf(scenario)?.startsAt).toBe(startsAt);
 });
 
 it.each([
   [9, undefined],
   [10, 'ben'],
 ])('in reducer version %i, the author of an expired acknowledgement is %s', (reducers, author) => {
-  const desk = new Desk({ config: onCall(), reducers }).push(A).at('1:00');
-  expect(rowOf(ack(desk, A, 'ben', MINUTE).at('3:00'))?.expiredAck?.author).toBe(author);
+  const scenario = new Scenario({ config: onCall(), reducers }).push(A).at('1:00');
+  expect(rowOf(ack(scenario, A, 'ben', MINUTE).at('3:00'))?.expiredAck?.author).toBe(author);
 });

@@ -5,9 +5,9 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import type { OnCallSchedule } from '../../../src/commands/on-call/schedules.ts';
 import { config, route } from '../../support/scenario-config.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
-import { deskOf, MINUTE, START } from './desk.ts';
+import { scenarioOf, MINUTE, START } from './scenario.ts';
 
 const HOUR = 60 * MINUTE;
 const UNTIL_TEN = rotation({ start: START, end: START + 10 * HOUR, shiftMs: HOUR });
@@ -23,20 +23,20 @@ function watched(more: Partial<OnCallSchedule> = {}): Config {
   });
 }
 
-const changes = (desk: Desk) => desk.timeline('firing', 'resolved');
+const changes = (scenario: Scenario) => scenario.timeline('firing', 'resolved');
 const FIRES = '7:00:00 firing TocsinScheduleGap(primary)';
 
 describe('the alert for a gap', () => {
   it('fires warn_before ahead of the gap, names its times, and resolves at its end', () => {
-    const desk = deskOf(watched()).at('11:00:00');
-    expect(labelValue(desk.firing()[0]?.texts.annotations ?? [], 'summary')).toBe(
+    const scenario = scenarioOf(watched()).at('11:00:00');
+    expect(labelValue(scenario.firing()[0]?.texts.annotations ?? [], 'summary')).toBe(
       'Nobody is on call in the schedule primary from Mon 2026-01-05 10:00 until Mon 2026-01-05 12:00 (UTC)',
     );
-    expect(changes(desk.at('20:00:00'))).toEqual([
+    expect(changes(scenario.at('20:00:00'))).toEqual([
       FIRES,
       '12:00:00 resolved TocsinScheduleGap(primary): recovered',
     ]);
-    expect(desk.notifications).toHaveLength(2);
+    expect(scenario.notifications).toHaveLength(2);
   });
 
   it('fires for a time in which all rotations are on an empty turn', () => {
@@ -49,24 +49,24 @@ describe('the alert for a gap', () => {
         together: true,
       }),
     ];
-    expect(changes(deskOf(watched({ rotations })).at('13:00:00'))).toEqual([
+    expect(changes(scenarioOf(watched({ rotations })).at('13:00:00'))).toEqual([
       FIRES,
       '12:00:00 resolved TocsinScheduleGap(primary): recovered',
     ]);
   });
 
   it('fires for an override with nobody', () => {
-    const desk = deskOf(watched({ rotations: [rotation({ start: START })] }));
-    desk.append(override('a', [], START + 10 * HOUR, START + 12 * HOUR));
-    expect(changes(desk.at('8:00:00'))).toEqual([FIRES]);
+    const scenario = scenarioOf(watched({ rotations: [rotation({ start: START })] }));
+    scenario.append(override('a', [], START + 10 * HOUR, START + 12 * HOUR));
+    expect(changes(scenario.at('8:00:00'))).toEqual([FIRES]);
   });
 
   it('resolves when overrides fill the gap, and fires again when one of them is cancelled', () => {
-    const desk = deskOf(watched()).at('8:00:00');
-    desk.append(override('a', 'cy', START + 10 * HOUR, START + 11 * HOUR)).at('8:10:00');
-    desk.append(override('b', 'cy', START + 11 * HOUR, START + 12 * HOUR)).at('8:20:00');
-    desk.append({ kind: 'cancelOverride', schedule: 'primary', id: 'a' });
-    expect(changes(desk)).toEqual([
+    const scenario = scenarioOf(watched()).at('8:00:00');
+    scenario.append(override('a', 'cy', START + 10 * HOUR, START + 11 * HOUR)).at('8:10:00');
+    scenario.append(override('b', 'cy', START + 11 * HOUR, START + 12 * HOUR)).at('8:20:00');
+    scenario.append({ kind: 'cancelOverride', schedule: 'primary', id: 'a' });
+    expect(changes(scenario)).toEqual([
       FIRES,
       '8:10:00 resolved TocsinScheduleGap(primary): recovered',
       '8:20:00 firing TocsinScheduleGap(primary)',
@@ -74,28 +74,33 @@ describe('the alert for a gap', () => {
   });
 
   it('goes on through a long outage, a restart and a reload', () => {
-    const desk = deskOf(watched()).at('7:10:00').dies().at('9:00:00').leads('node-2').restarts();
-    expect(changes(desk.config(watched()).at('11:00:00'))).toEqual([FIRES]);
-    expect(desk.notifications).toHaveLength(1);
+    const scenario = scenarioOf(watched())
+      .at('7:10:00')
+      .dies()
+      .at('9:00:00')
+      .leads('node-2')
+      .restarts();
+    expect(changes(scenario.config(watched()).at('11:00:00'))).toEqual([FIRES]);
+    expect(scenario.notifications).toHaveLength(1);
   });
 
   it('goes on if another gap is near when the first gap ends', () => {
     const rotations = [UNTIL_TEN, { ...FROM_TWELVE, end: START + 13 * HOUR }];
-    expect(changes(deskOf(watched({ rotations })).wait('1d'))).toEqual([FIRES]);
+    expect(changes(scenarioOf(watched({ rotations })).wait('1d'))).toEqual([FIRES]);
   });
 
   it('is not notified as resolved when its schedule is renamed', () => {
-    const desk = deskOf(watched()).at('8:00:00');
-    desk.config(watched({ name: 'first' })).at('11:00:00');
-    expect(desk.firing().map(({ labels }) => labels['schedule'])).toEqual(['first']);
-    expect(desk.notified().filter((line) => line.includes('resolved'))).toEqual([]);
+    const scenario = scenarioOf(watched()).at('8:00:00');
+    scenario.config(watched({ name: 'first' })).at('11:00:00');
+    expect(scenario.firing().map(({ labels }) => labels['schedule'])).toEqual(['first']);
+    expect(scenario.notified().filter((line) => line.includes('resolved'))).toEqual([]);
   });
 
   it('ends as an edit, not as a recovery, when the key is removed', () => {
-    const desk = deskOf(watched()).at('8:00:00');
+    const scenario = scenarioOf(watched()).at('8:00:00');
     const schedules = [{ name: 'primary', zone: 'UTC', rotations: [UNTIL_TEN, FROM_TWELVE] }];
-    desk.config({ ...watched(), schedules });
-    expect(changes(desk)[1]).toBe('8:00:00 resolved TocsinScheduleGap(primary): check changed');
-    expect(desk.state.scheduleWatches.size).toBe(0);
+    scenario.config({ ...watched(), schedules });
+    expect(changes(scenario)[1]).toBe('8:00:00 resolved TocsinScheduleGap(primary): check changed');
+    expect(scenario.state.scheduleWatches.size).toBe(0);
   });
 });

@@ -5,7 +5,7 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import type { Turn } from '../../../src/commands/on-call/schedules.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { override, rotation } from '../../support/schedules.ts';
-import { A, deskOf, MINUTE, onCall, person, START, toPeople } from './desk.ts';
+import { A, scenarioOf, MINUTE, onCall, person, START, toPeople } from './scenario.ts';
 
 /** Returns a configuration with shifts of an hour and a single step. Everybody has a second integration after 5m. */
 function shared(...people: readonly Turn[]): Config {
@@ -19,8 +19,8 @@ function shared(...people: readonly Turn[]): Config {
 
 describe('a shared shift', () => {
   it('pages all its people, each with their own ladder', () => {
-    const desk = deskOf(shared(['ana', 'ben'], 'cy'));
-    expect(toPeople(desk.push(A).at('30:00')).sort()).toEqual([
+    const scenario = scenarioOf(shared(['ana', 'ben'], 'cy'));
+    expect(toPeople(scenario.push(A).at('30:00')).sort()).toEqual([
       '0:00 ana | escalation step | firing A',
       '0:00 ben | escalation step | firing A',
       '5:00 ana/webhook[1] | escalation step | firing A',
@@ -29,8 +29,8 @@ describe('a shared shift', () => {
   });
 
   it('hands over only to the person who comes, and ends only the ladder of the person who goes', () => {
-    const desk = deskOf(shared(['ana', 'ben'], ['ben', 'cy']));
-    expect(toPeople(desk.at('58:00').push(A).at('1:30:00')).slice(2)).toEqual([
+    const scenario = scenarioOf(shared(['ana', 'ben'], ['ben', 'cy']));
+    expect(toPeople(scenario.at('58:00').push(A).at('1:30:00')).slice(2)).toEqual([
       '1:00:00 cy | hand-over | firing A',
       '1:03:00 ben/webhook[1] | escalation step | firing A',
       '1:05:00 cy/webhook[1] | escalation step | firing A',
@@ -38,9 +38,9 @@ describe('a shared shift', () => {
   });
 
   it('is replaced as a whole by an override, and returns after it', () => {
-    const desk = deskOf(shared(['ana', 'ben']));
-    desk.append(override('o', 'ben', START, START + 10 * MINUTE));
-    expect(toPeople(desk.push(A).at('12:00'))).toEqual([
+    const scenario = scenarioOf(shared(['ana', 'ben']));
+    scenario.append(override('o', 'ben', START, START + 10 * MINUTE));
+    expect(toPeople(scenario.push(A).at('12:00'))).toEqual([
       '0:00 ben | escalation step | firing A',
       '5:00 ben/webhook[1] | escalation step | firing A',
       '10:00 ana | hand-over | firing A',
@@ -48,11 +48,11 @@ describe('a shared shift', () => {
   });
 
   it('pages nobody again when its people are reordered', () => {
-    const desk = deskOf(shared(['ana', 'ben']))
+    const scenario = scenarioOf(shared(['ana', 'ben']))
       .push(A)
       .at('10:00');
-    desk.config(shared(['ben', 'ana']));
-    expect(toPeople(desk.at('50:00'))).toHaveLength(4);
+    scenario.config(shared(['ben', 'ana']));
+    expect(toPeople(scenario.at('50:00'))).toHaveLength(4);
   });
 });
 
@@ -67,11 +67,11 @@ describe('a person who stays on call', () => {
       rotation({ people: [[], 'ben', 'cy', []], start: START, shiftMs: 20 * MINUTE }),
       rotation({ people: ['ana'], start: START, together: true }),
     ];
-    const desk = deskOf({
+    const scenario = scenarioOf({
       ...shared('ana'),
       schedules: [{ name: 'primary', zone: 'UTC', rotations }],
     });
-    expect(toPeople(desk.push(A).at('1:30:00'))).toEqual([
+    expect(toPeople(scenario.push(A).at('1:30:00'))).toEqual([
       ...LADDER,
       '20:00 ben | hand-over | firing A',
       '25:00 ben/webhook[1] | escalation step | firing A',
@@ -81,8 +81,8 @@ describe('a person who stays on call', () => {
   });
 
   it('is not paged again when an override adds a colleague', () => {
-    const desk = deskOf(shared('ana')).push(A).at('10:00');
-    desk.append(override('o', ['ben', 'ana'], desk.now, desk.now + 2 * MINUTE));
-    expect(toPeople(desk.at('50:00'))).toEqual([...LADDER, '10:00 ben | hand-over | firing A']);
+    const scenario = scenarioOf(shared('ana')).push(A).at('10:00');
+    scenario.append(override('o', ['ben', 'ana'], scenario.now, scenario.now + 2 * MINUTE));
+    expect(toPeople(scenario.at('50:00'))).toEqual([...LADDER, '10:00 ben | hand-over | firing A']);
   });
 });

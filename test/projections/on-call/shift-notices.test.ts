@@ -8,9 +8,9 @@ import { periodText } from '../../../src/projections/alerting/on-call/schedules/
 import { get } from '../../../src/projections/state/store/table.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { define, put } from '../../support/scenario-definitions.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { override, rotation } from '../../support/schedules.ts';
-import { deskOf, MINUTE, onCall, person, START } from './desk.ts';
+import { scenarioOf, MINUTE, onCall, person, START } from './scenario.ts';
 
 const HOUR = 60 * MINUTE;
 
@@ -36,9 +36,9 @@ function roster(
   });
 }
 
-function texts(desk: Desk): readonly string[] {
-  return desk.notifications.map(({ id }) => {
-    const { person: name, schedule, shift } = get(desk.state.notifications, id)?.onCall ?? {};
+function texts(scenario: Scenario): readonly string[] {
+  return scenario.notifications.map(({ id }) => {
+    const { person: name, schedule, shift } = get(scenario.state.notifications, id)?.onCall ?? {};
     return shift === undefined
       ? ''
       : noticeText(shift, name, schedule).replaceAll('Mon 2026-01-05 ', '');
@@ -47,16 +47,16 @@ function texts(desk: Desk): readonly string[] {
 
 describe('the notice of a shift', () => {
   it('goes to the integrations without after, once before each shift', () => {
-    const desk = deskOf(roster()).at('9:00:00');
-    expect(desk.notified()).toEqual(['3:00:00 ben | shift', '7:00:00 ana | shift']);
-    expect(texts(desk)[0]).toBe(
+    const scenario = scenarioOf(roster()).at('9:00:00');
+    expect(scenario.notified()).toEqual(['3:00:00 ben | shift', '7:00:00 ana | shift']);
+    expect(texts(scenario)[0]).toBe(
       'Upcoming shift: ben is on call in primary from 04:00 until 08:00 (UTC).',
     );
   });
 
   it('goes to each person who comes on call in a shared shift, and not to a person who stays', () => {
-    const desk = deskOf(roster({ people: ['ana', ['ana', 'ben', 'cy']] })).at('5:00:00');
-    expect(desk.notified()).toEqual(['3:00:00 ben | shift', '3:00:00 cy | shift']);
+    const scenario = scenarioOf(roster({ people: ['ana', ['ana', 'ben', 'cy']] })).at('5:00:00');
+    expect(scenario.notified()).toEqual(['3:00:00 ben | shift', '3:00:00 cy | shift']);
   });
 
   it('covers the whole shift of a person in a chain, whose colleagues come and go', () => {
@@ -69,8 +69,11 @@ describe('the notice of a shift', () => {
         together: true,
       }),
     ];
-    const desk = deskOf({ ...roster(), schedules: [{ name: 'primary', zone: 'UTC', rotations }] });
-    expect(texts(desk.at('10:00:00'))).toEqual([
+    const scenario = scenarioOf({
+      ...roster(),
+      schedules: [{ name: 'primary', zone: 'UTC', rotations }],
+    });
+    expect(texts(scenario.at('10:00:00'))).toEqual([
       'Upcoming shift: ana is on call in primary from 04:00 until 08:00 (UTC).',
       'Upcoming shift: ben is on call in primary from 06:00 until 08:00 (UTC).',
       'Upcoming shift: cy is on call in primary from 08:00 until 10:00 (UTC).',
@@ -78,44 +81,52 @@ describe('the notice of a shift', () => {
   });
 
   it('is not repeated by a failover, a restart, a reload or a rename', () => {
-    const desk = deskOf(roster()).at('3:10:00').dies().at('3:11:00').leads('node-2').restarts();
-    desk.config(roster());
+    const scenario = scenarioOf(roster())
+      .at('3:10:00')
+      .dies()
+      .at('3:11:00')
+      .leads('node-2')
+      .restarts();
+    scenario.config(roster());
     const people = [reminded('ana'), reminded('benno', 'ben'), reminded('cy')];
-    desk.config(roster({ people: ['ana', 'benno'] }, people));
-    desk.config(roster({ people: ['ana', 'benno'] }, people, 'first'));
-    expect(desk.at('5:00:00').notified()).toEqual(['3:00:00 ben | shift']);
+    scenario.config(roster({ people: ['ana', 'benno'] }, people));
+    scenario.config(roster({ people: ['ana', 'benno'] }, people, 'first'));
+    expect(scenario.at('5:00:00').notified()).toEqual(['3:00:00 ben | shift']);
   });
 
   it('is sent late after an outage, unless the shift has begun', () => {
-    const desk = deskOf(roster()).dies().at('3:30:00').leads('node-2');
-    desk.at('6:00:00').dies().at('8:30:00').leads('node-3').at('9:00:00');
-    expect(desk.notified()).toEqual(['3:30:00 ben | shift']);
+    const scenario = scenarioOf(roster()).dies().at('3:30:00').leads('node-2');
+    scenario.at('6:00:00').dies().at('8:30:00').leads('node-3').at('9:00:00');
+    expect(scenario.notified()).toEqual(['3:30:00 ben | shift']);
   });
 
   it('is marked as a possible duplicate if the leader died while sending it', () => {
-    const desk = deskOf(roster()).answers('ben', 'dies after').at('3:01:00').leads('node-2');
-    const [first, second, ...more] = desk.at('5:00:00').notifications;
+    const scenario = scenarioOf(roster())
+      .answers('ben', 'dies after')
+      .at('3:01:00')
+      .leads('node-2');
+    const [first, second, ...more] = scenario.at('5:00:00').notifications;
     expect([second?.key, second?.uncertain, more]).toEqual([first?.key, true, []]);
   });
 
   it('is retried until the shift begins, and never uses the fallback', () => {
     const fallback = { receiver: 'team', afterMs: MINUTE };
-    const desk = deskOf(roster({}, [reminded('ana'), { ...reminded('ben'), fallback }]));
-    desk.answers('ben', ...Array<number>(1_000).fill(503)).at('4:10:00');
-    expect(desk.answers('ben').at('6:00:00').notified()).toEqual([]);
-    expect(desk.timeline('notification').at(-1)).toMatch(/^4:0\d:.* ben replaced/);
+    const scenario = scenarioOf(roster({}, [reminded('ana'), { ...reminded('ben'), fallback }]));
+    scenario.answers('ben', ...Array<number>(1_000).fill(503)).at('4:10:00');
+    expect(scenario.answers('ben').at('6:00:00').notified()).toEqual([]);
+    expect(scenario.timeline('notification').at(-1)).toMatch(/^4:0\d:.* ben replaced/);
   });
 
   it('is withdrawn if a reload gives the shift to another person before the delivery', () => {
-    const desk = deskOf(roster()).answers('ben', 503).at('3:00:00');
-    desk.config(roster({ people: ['ana', 'cy'] }));
-    expect(desk.at('5:00:00').notified()).toEqual(['3:00:00 cy | shift']);
+    const scenario = scenarioOf(roster()).answers('ben', 503).at('3:00:00');
+    scenario.config(roster({ people: ['ana', 'cy'] }));
+    expect(scenario.at('5:00:00').notified()).toEqual(['3:00:00 cy | shift']);
   });
 
   it('is sent again if a reload moves the shift', () => {
-    const desk = deskOf(roster()).at('3:10:00');
-    desk.config(roster({ start: START - 30 * MINUTE })).at('5:00:00');
-    expect(desk.notified()).toEqual(['3:00:00 ben | shift', '3:10:00 ben | shift']);
+    const scenario = scenarioOf(roster()).at('3:10:00');
+    scenario.config(roster({ start: START - 30 * MINUTE })).at('5:00:00');
+    expect(scenario.notified()).toEqual(['3:00:00 ben | shift', '3:10:00 ben | shift']);
   });
 
   it('is neither a call nor an incident', () => {
@@ -126,14 +137,14 @@ describe('the notice of a shift', () => {
       { type: 'pagerduty', position: 0, sendResolved: true, settings: '{}' },
     ];
     const config = roster({}, [reminded('ana'), { ...ben, integrations: others }]);
-    const desk = new Desk({ config, integrationTypes: ['webhook', 'twilio', 'pagerduty'] });
-    expect(desk.at('5:00:00').notified()).toEqual(['3:00:00 ben/twilio[1] | shift']);
+    const scenario = new Scenario({ config, integrationTypes: ['webhook', 'twilio', 'pagerduty'] });
+    expect(scenario.at('5:00:00').notified()).toEqual(['3:00:00 ben/twilio[1] | shift']);
   });
 
   it('writes nothing to the log while nobody has shift_notice', () => {
-    const desk = deskOf(roster({}, [person('ana'), person('ben')]));
-    const { length } = desk.log;
-    expect(desk.wait('2d').log).toHaveLength(length);
+    const scenario = scenarioOf(roster({}, [person('ana'), person('ben')]));
+    const { length } = scenario.log;
+    expect(scenario.wait('2d').log).toHaveLength(length);
   });
 });
 
@@ -141,10 +152,10 @@ describe('an edit that moves the running shift', () => {
   const edited = roster({ people: ['cy', 'ben'] });
 
   it('is told once to the person who gains the shift and to the person who loses it', () => {
-    const desk = deskOf(roster()).at('9:00:00');
+    const scenario = scenarioOf(roster()).at('9:00:00');
     const appended = roster({ people: ['ana', 'ben', 'cy'] });
-    desk.config(appended).dies().at('9:01:00').leads('node-2').restarts().config(appended);
-    expect(texts(desk.at('10:00:00')).slice(2)).toEqual([
+    scenario.config(appended).dies().at('9:01:00').leads('node-2').restarts().config(appended);
+    expect(texts(scenario.at('10:00:00')).slice(2)).toEqual([
       'Schedule changed: cy is now on call in primary from 09:00 until 12:00 (UTC).',
       'Schedule changed: ana is no longer on call in primary from 09:00 until 12:00 (UTC).',
     ]);
@@ -159,8 +170,8 @@ describe('an edit that moves the running shift', () => {
           rotations: [rotation({ start: START, people: [name] })],
         }),
       );
-    const desk = deskOf(roster()).append(second('ben')).at('10:00');
-    expect(texts(desk.append({ ...second('cy'), request: 'edit' }))).toEqual([
+    const scenario = scenarioOf(roster()).append(second('ben')).at('10:00');
+    expect(texts(scenario.append({ ...second('cy'), request: 'edit' }))).toEqual([
       'Schedule changed: cy is now on call in second from 00:10 on (UTC).',
       'Schedule changed: ben is no longer on call in second from 00:10 on (UTC).',
     ]);
@@ -168,43 +179,47 @@ describe('an edit that moves the running shift', () => {
 
   it('is told by the next leader, under the names of a later rename', () => {
     const people = [reminded('anna', 'ana'), reminded('ben'), reminded('cy')];
-    const desk = deskOf(roster()).dies().config(edited);
-    desk
+    const scenario = scenarioOf(roster()).dies().config(edited);
+    scenario
       .config(roster({ people: ['cy', 'ben'] }, people))
       .at('1:00')
       .leads('node-2');
-    expect(desk.at('10:00').notified()).toEqual(['1:00 cy | shift', '1:00 anna | shift']);
+    expect(scenario.at('10:00').notified()).toEqual(['1:00 cy | shift', '1:00 anna | shift']);
   });
 
   it('is told neither to a person who stays on call nor to a person without shift_notice', () => {
     const people = [reminded('ana'), reminded('ben'), person('cy')];
-    const desk = deskOf(roster({ people: [['ana', 'ben']] }, people));
-    desk.config(roster({ people: [['cy', 'ana']] }, people));
-    expect(desk.notified()).toEqual(['0:00 ben | shift']);
+    const scenario = scenarioOf(roster({ people: [['ana', 'ben']] }, people));
+    scenario.config(roster({ people: [['cy', 'ana']] }, people));
+    expect(scenario.notified()).toEqual(['0:00 ben | shift']);
   });
 
   it('withdraws an undelivered notice when the edit is undone', () => {
-    const desk = deskOf(roster()).answers('cy', 503).config(edited).config(roster()).at('10:00');
-    expect(texts(desk).filter((text) => text.includes('cy is'))).toEqual([
+    const scenario = scenarioOf(roster())
+      .answers('cy', 503)
+      .config(edited)
+      .config(roster())
+      .at('10:00');
+    expect(texts(scenario).filter((text) => text.includes('cy is'))).toEqual([
       'Schedule changed: cy is no longer on call in primary from 00:00 until 04:00 (UTC).',
     ]);
   });
 
   it('is not told while an override covers the time', () => {
-    const desk = deskOf(roster()).append(override('o', 'ben', START, START + 2 * HOUR));
-    expect(desk.at('10:00').config(edited).at('20:00').notified().slice(2)).toEqual([]);
+    const scenario = scenarioOf(roster()).append(override('o', 'ben', START, START + 2 * HOUR));
+    expect(scenario.at('10:00').config(edited).at('20:00').notified().slice(2)).toEqual([]);
   });
 
   it('is not confused with a rename or with a regular change of shifts', () => {
     const people = [reminded('anna', 'ana'), reminded('ben'), reminded('cy')];
-    const desk = deskOf(roster()).config(roster({ people: ['anna', 'ben'] }, people));
-    desk.dies().config(roster({ people: ['anna', 'ben', 'cy'] }, people));
-    expect(desk.at('4:10:00').leads('node-2').at('5:00:00').notified()).toEqual([]);
+    const scenario = scenarioOf(roster()).config(roster({ people: ['anna', 'ben'] }, people));
+    scenario.dies().config(roster({ people: ['anna', 'ben', 'cy'] }, people));
+    expect(scenario.at('4:10:00').leads('node-2').at('5:00:00').notified()).toEqual([]);
   });
 
   it('is not told before reducer version 10', () => {
-    const desk = new Desk({ config: roster(), reducers: 9 });
-    expect(desk.config(edited).at('10:00').notified()).toEqual([]);
+    const scenario = new Scenario({ config: roster(), reducers: 9 });
+    expect(scenario.config(edited).at('10:00').notified()).toEqual([]);
   });
 });
 
@@ -212,15 +227,15 @@ describe('an override', () => {
   const cover = override('o', 'cy', START + 5 * HOUR, START + 6 * HOUR);
 
   it('is told at once to its person and to the person whom it replaces, and so is its cancellation', () => {
-    const desk = deskOf(roster()).append(cover).at('10:00');
-    desk.append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
-    expect(desk.notified().map((line) => line.split(' |')[0])).toEqual([
+    const scenario = scenarioOf(roster()).append(cover).at('10:00');
+    scenario.append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
+    expect(scenario.notified().map((line) => line.split(' |')[0])).toEqual([
       '0:00 cy',
       '0:00 ben',
       '10:00 cy',
       '10:00 ben',
     ]);
-    expect(texts(desk)).toEqual([
+    expect(texts(scenario)).toEqual([
       'New override: cy is on call in primary from 05:00 until 06:00 (UTC).',
       'New override: cy takes over in primary from 05:00 until 06:00 (UTC). The shifts of ben in that time do not apply.',
       'Override cancelled: cy no longer takes over in primary from 05:00 until 06:00 (UTC).',
@@ -229,11 +244,11 @@ describe('an override', () => {
   });
 
   it('with several people tells a person who stays on call that their own shift applies again', () => {
-    const desk = deskOf(roster()).append(
+    const scenario = scenarioOf(roster()).append(
       override('o', ['ben', 'cy'], cover.startsAt, cover.endsAt),
     );
-    desk.at('10:00').append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
-    expect(texts(desk)).toEqual([
+    scenario.at('10:00').append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
+    expect(texts(scenario)).toEqual([
       'New override: ben is on call in primary from 05:00 until 06:00 (UTC), together with cy.',
       'New override: cy is on call in primary from 05:00 until 06:00 (UTC), together with ben.',
       'Override cancelled: cy no longer takes over in primary from 05:00 until 06:00 (UTC).',
@@ -242,9 +257,9 @@ describe('an override', () => {
   });
 
   it('with nobody is told to the person whom it replaces, and so is its cancellation', () => {
-    const desk = deskOf(roster()).append(override('o', [], cover.startsAt, cover.endsAt));
-    desk.at('10:00').append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
-    expect(texts(desk)).toEqual([
+    const scenario = scenarioOf(roster()).append(override('o', [], cover.startsAt, cover.endsAt));
+    scenario.at('10:00').append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
+    expect(texts(scenario)).toEqual([
       'New override: nobody is on call in primary from 05:00 until 06:00 (UTC). The shifts of ben in that time do not apply.',
       'Override cancelled: the shifts of ben apply again in primary from 05:00 until 06:00 (UTC).',
     ]);
@@ -256,31 +271,36 @@ describe('an override', () => {
         {},
         ['ana', 'ben', ...more].map((name) => reminded(name)),
       );
-    const desk = deskOf(withPeople('cy', 'dan'));
-    desk.append(override('o', ['cy', 'dan'], cover.startsAt, cover.endsAt)).at('10:00');
-    desk.config(withPeople('dan')).at('20:00').config(withPeople()).at('30:00');
-    expect(desk.notified().slice(3)).toEqual(['20:00 ben | shift']);
+    const scenario = scenarioOf(withPeople('cy', 'dan'));
+    scenario.append(override('o', ['cy', 'dan'], cover.startsAt, cover.endsAt)).at('10:00');
+    scenario.config(withPeople('dan')).at('20:00').config(withPeople()).at('30:00');
+    expect(scenario.notified().slice(3)).toEqual(['20:00 ben | shift']);
   });
 
   it('is told by the next leader if the leader dies first', () => {
-    const desk = deskOf(roster()).dies().append(cover).at('1:00').leads('node-2').at('10:00');
-    expect(desk.notified()).toEqual(['1:00 cy | shift', '1:00 ben | shift']);
+    const scenario = scenarioOf(roster())
+      .dies()
+      .append(cover)
+      .at('1:00')
+      .leads('node-2')
+      .at('10:00');
+    expect(scenario.notified()).toEqual(['1:00 cy | shift', '1:00 ben | shift']);
   });
 
   it('is told only to people with shift_notice', () => {
-    const desk = deskOf(roster({}, [reminded('ana'), reminded('ben'), person('cy')]));
-    expect(desk.append(cover).notified()).toEqual(['0:00 ben | shift']);
+    const scenario = scenarioOf(roster({}, [reminded('ana'), reminded('ben'), person('cy')]));
+    expect(scenario.append(cover).notified()).toEqual(['0:00 ben | shift']);
   });
 
   it('needs no further reminder if it begins within shift_notice', () => {
-    const desk = deskOf(roster()).at('4:30:00').append(cover).at('4:59:00');
-    expect(desk.notified().slice(1)).toEqual(['4:30:00 cy | shift', '4:30:00 ben | shift']);
+    const scenario = scenarioOf(roster()).at('4:30:00').append(cover).at('4:59:00');
+    expect(scenario.notified().slice(1)).toEqual(['4:30:00 cy | shift', '4:30:00 ben | shift']);
   });
 
   it('takes the reminder from the person whose whole shift it replaces', () => {
     const whole = override('o', 'cy', START + 4 * HOUR, START + 8 * HOUR);
-    const desk = deskOf(roster()).append(whole).at('5:00:00');
-    expect(desk.notified().slice(2)).toEqual(['3:00:00 cy | shift']);
+    const scenario = scenarioOf(roster()).append(whole).at('5:00:00');
+    expect(scenario.notified().slice(2)).toEqual(['3:00:00 cy | shift']);
   });
 });
 

@@ -7,9 +7,9 @@ import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { override, rotation } from '../../support/schedules.ts';
-import { A, ack, deskOf, end, MINUTE, onCall, policy, START } from './desk.ts';
+import { A, ack, scenarioOf, end, MINUTE, onCall, policy, START } from './scenario.ts';
 
 const HOUR = 60 * MINUTE;
 const BOTH = { people: true, receiver: 'team' };
@@ -23,13 +23,13 @@ function announcing(
   return onCall({ schedules: [{ name: 'primary', zone: 'UTC', rotations, announce }] });
 }
 
-const notices = (desk: Desk) =>
-  desk
+const notices = (scenario: Scenario) =>
+  scenario
     .notified()
     .flatMap((line) => (line.endsWith(' | shift') ? line.replace(' | shift', '') : []));
 
-const texts = (desk: Desk) =>
-  [...entries(desk.state.notifications)].flatMap(
+const texts = (scenario: Scenario) =>
+  [...entries(scenario.state.notifications)].flatMap(
     ([, { onCall: { person, schedule, shift } = {} }]) =>
       shift === undefined
         ? []
@@ -37,37 +37,37 @@ const texts = (desk: Desk) =>
   );
 
 it('tells the receiver of each start once, but not of the shift that was already running', () => {
-  const desk = deskOf(announcing()).at('1:00:30').restarts().config(announcing());
-  expect(texts(desk)).toEqual([
+  const scenario = scenarioOf(announcing()).at('1:00:30').restarts().config(announcing());
+  expect(texts(scenario)).toEqual([
     'Shift started: cy is on call in primary from 01:00 until 02:00 (UTC).',
   ]);
-  expect(notices(desk.at('2:30:00'))).toEqual(['1:00:00 team', '2:00:00 team']);
+  expect(notices(scenario.at('2:30:00'))).toEqual(['1:00:00 team', '2:00:00 team']);
 });
 
 it('tells the incoming person only while an acknowledged alert fires', () => {
-  const desk = ack(
-    deskOf(announcing({ people: true, receiver: null }))
+  const scenario = ack(
+    scenarioOf(announcing({ people: true, receiver: null }))
       .push(A)
       .at('1:00'),
     A,
   );
-  expect(notices(end(desk.at('1:30:00'), A).at('2:30:00'))).toEqual(['1:00:00 cy']);
+  expect(notices(end(scenario.at('1:30:00'), A).at('2:30:00'))).toEqual(['1:00:00 cy']);
 });
 
 it.for([
   ['without people: true', announcing({ people: false, receiver: 'team' })],
   ["if the alert's policy does not name the schedule", { ...announcing(), ...policy(['ben']) }],
 ] as const)('tells no person %s', ([, config]) => {
-  expect(notices(ack(deskOf(config).push(A), A).at('1:30:00'))).toEqual(['1:00:00 team']);
+  expect(notices(ack(scenarioOf(config).push(A), A).at('1:30:00'))).toEqual(['1:00:00 team']);
 });
 
 it('names everybody who comes on call in one notice, and nobody who stays or leaves', () => {
   const people = ['ana', ['ana', 'ben', 'cy'], 'ana', [], 'ben'];
-  const desk = ack(deskOf(announcing(BOTH, { people })).push(A), A).at('1:00:30');
-  expect(new Set(texts(desk))).toEqual(
+  const scenario = ack(scenarioOf(announcing(BOTH, { people })).push(A), A).at('1:00:30');
+  expect(new Set(texts(scenario))).toEqual(
     new Set(['Shift started: ben and cy are on call in primary from 01:00 until 02:00 (UTC).']),
   );
-  expect(notices(desk.at('4:30:00')).toSorted()).toEqual([
+  expect(notices(scenario.at('4:30:00')).toSorted()).toEqual([
     '1:00:00 ben',
     '1:00:00 cy',
     '1:00:00 team',
@@ -78,25 +78,30 @@ it('names everybody who comes on call in one notice, and nobody who stays or lea
 
 it('announces the start and the end of an override', () => {
   const cover = override('o', 'ben', START + 10 * MINUTE, START + 20 * MINUTE);
-  const desk = deskOf(announcing()).at('10:00');
-  desk.append(cover);
-  expect(notices(desk.at('30:00'))).toEqual(['10:00 team', '20:00 team']);
+  const scenario = scenarioOf(announcing()).at('10:00');
+  scenario.append(cover);
+  expect(notices(scenario.at('30:00'))).toEqual(['10:00 team', '20:00 team']);
 });
 
 it('announces a start that the cluster has missed, with its real time', () => {
-  const desk = deskOf(announcing()).at('50:00').dies().at('1:10:00').leads('node-1').at('1:11:00');
-  expect(texts(desk)).toEqual([
+  const scenario = scenarioOf(announcing())
+    .at('50:00')
+    .dies()
+    .at('1:10:00')
+    .leads('node-1')
+    .at('1:11:00');
+  expect(texts(scenario)).toEqual([
     expect.stringContaining('cy is on call in primary from 01:00 until'),
   ]);
 });
 
 it('gives up an undelivered notice when its person goes off call', () => {
   const cover = override('o', 'ben', START + 70 * MINUTE, START + 2 * HOUR);
-  const desk = deskOf(announcing())
+  const scenario = scenarioOf(announcing())
     .answers('team', ...Array<number>(500).fill(503))
     .at('1:10:00');
-  desk.append(cover);
-  expect(notices(desk.at('1:11:00').answers('team').at('1:50:00'))).toHaveLength(1);
+  scenario.append(cover);
+  expect(notices(scenario.at('1:11:00').answers('team').at('1:50:00'))).toHaveLength(1);
 });
 
 it('takes a renamed person for the same person', () => {
@@ -108,13 +113,13 @@ it('takes a renamed person for the same person', () => {
   });
   const before = { ...rest, receivers: withOwnUrls };
   const after = JSON.parse(JSON.stringify(before).replaceAll('"ana"', '"anna"')) as Config;
-  expect(notices(deskOf(before).at('10:00').config(after).at('50:00'))).toEqual([]);
+  expect(notices(scenarioOf(before).at('10:00').config(after).at('50:00'))).toEqual([]);
 });
 
 it('is refused until the cluster has reducer version 11', () => {
-  const { command } = configOf(deskOf(announcing()).state);
+  const { command } = configOf(scenarioOf(announcing()).state);
   const refusalsAt = (reducers: number) =>
-    heldBackBy({ ...command, kind: 'config' }, new Desk({ config: onCall(), reducers }).state);
+    heldBackBy({ ...command, kind: 'config' }, new Scenario({ config: onCall(), reducers }).state);
   expect(refusalsAt(10)).toEqual([expect.stringContaining('announce of a schedule')]);
   expect(refusalsAt(11)).toEqual([]);
 });

@@ -13,10 +13,10 @@ import {
   uncutStart,
   type Roster,
 } from '../../../src/projections/alerting/on-call/schedules/shifts.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
 import { config, interval, span } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
 
@@ -224,14 +224,14 @@ it('the listing has no hole, and names the people whom a decision finds at each 
       interval('other', { times: [sketch.other] }, 'Asia/Kathmandu'),
     ];
     const plain = rosterOf(zone, rotations, { timeIntervals });
-    const desk = new Desk({ config: plain.config, startsAt: '2011-01-01T00:00:00Z' });
+    const scenario = new Scenario({ config: plain.config, startsAt: '2011-01-01T00:00:00Z' });
     for (const [i, [person, start, length]] of sketch.overrides.entries()) {
-      desk.append(override(`o${i}`, person, instant(start), instant(start + length)));
+      scenario.append(override(`o${i}`, person, instant(start), instant(start + length)));
     }
-    const roster = { ...plain, overrides: overridesOf(desk.state, 'primary') };
+    const roster = { ...plain, overrides: overridesOf(scenario.state, 'primary') };
     const corrected: LocalTimeIn = (at, name) => localTimeIn(at + clockAheadMs, name);
     const decided = (at: number) =>
-      peopleOnCall(desk.state, roster.schedule, at - clockAheadMs, corrected);
+      peopleOnCall(scenario.state, roster.schedule, at - clockAheadMs, corrected);
 
     const shifts = shiftsOf(roster, instant(-210), instant(210));
     expect([instant(-210), ...shifts.map(({ endsAt }) => endsAt)]).toEqual([

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { isUrgent } from '../../../src/io/connectors/notify/urgency.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
-import { Desk } from '../../support/scenario.ts';
-import { A, ack, end, escalateCommand } from './desk.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { A, ack, end, escalateCommand } from './scenario.ts';
 
 const CALL = `{account_sid: AC${'0'.repeat(32)}, auth_token: t, from: '+15005550006', to: '+15005550009', type: call}`;
 const hook = (name: string, keys = '') =>
@@ -33,15 +33,15 @@ function modelOf(source: string) {
   return result.command.config;
 }
 
-const deskOf = (source: string, options = {}) =>
-  new Desk({ config: modelOf(source), integrationTypes: ['webhook', 'twilio'], ...options });
+const scenarioOf = (source: string, options = {}) =>
+  new Scenario({ config: modelOf(source), integrationTypes: ['webhook', 'twilio'], ...options });
 
-const sent = (desk: Desk) =>
-  desk.notifications
+const sent = (scenario: Scenario) =>
+  scenario.notifications
     .toSorted((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true }))
     .map(({ at, id, integration }) => {
-      const row = get(desk.state.notifications, id);
-      return `${desk.clock(at)} ${integration}${row && isUrgent(row) ? '' : ' quiet'}`;
+      const row = get(scenario.state.notifications, id);
+      return `${scenario.clock(at)} ${integration}${row && isUrgent(row) ? '' : ' quiet'}`;
     });
 
 describe('a digest', () => {
@@ -63,9 +63,10 @@ receivers:
 
   /** Fires two alerts with each name, and returns the digests that report the second alerts. */
   function digestsOf(...names: readonly string[]): readonly string[] {
-    const desk = deskOf(source);
-    for (const host of ['h1', 'h2']) for (const alertname of names) desk.push({ alertname, host });
-    return sent(desk.at('10:00'))
+    const scenario = scenarioOf(source);
+    for (const host of ['h1', 'h2'])
+      for (const alertname of names) scenario.push({ alertname, host });
+    return sent(scenario.at('10:00'))
       .filter((line) => line.startsWith('10:00'))
       .sort();
   }
@@ -81,7 +82,7 @@ receivers:
 
 describe('a policy', () => {
   it('of high urgency leaves out the integrations for low urgency', () => {
-    expect(sent(deskOf(file('urgency: high')).push(A).at('9:00'))).toEqual([
+    expect(sent(scenarioOf(file('urgency: high')).push(A).at('9:00'))).toEqual([
       '0:00 team/webhook[0]',
       '0:00 ana/webhook[0]',
       '5:00 ana/webhook[2]',
@@ -89,7 +90,7 @@ describe('a policy', () => {
   });
 
   it("of low urgency steps and repeats quietly, beside the route's receiver", () => {
-    expect(sent(deskOf(file('urgency: low')).push(A).at('49:00'))).toEqual([
+    expect(sent(scenarioOf(file('urgency: low')).push(A).at('49:00'))).toEqual([
       '0:00 team/webhook[0]',
       '0:00 ana/webhook[1] quiet',
       '10:00 ben/webhook[0] quiet',
@@ -99,7 +100,7 @@ describe('a policy', () => {
 
   it('of low urgency skips a person who has only a call, with a warning', () => {
     const source = file('urgency: low', '{notify: [cy], wait: 1h}, {notify: [ben]}');
-    expect(sent(deskOf(source).push(A)).slice(1)).toEqual(['0:00 ben/webhook[0] quiet']);
+    expect(sent(scenarioOf(source).push(A)).slice(1)).toEqual(['0:00 ben/webhook[0] quiet']);
     expect(JSON.stringify(read(source))).toContain('this step of low urgency skips \\"cy\\"');
   });
 
@@ -109,20 +110,20 @@ describe('a policy', () => {
   ] as const)(
     "of low urgency quietens a person's fallback only: %s fails",
     ([failing, expected]) => {
-      const desk = deskOf(file('urgency: low', '{notify: [ben]}'))
+      const scenario = scenarioOf(file('urgency: low', '{notify: [ben]}'))
         .answers(failing, 400)
         .push(A)
         .at('4:00');
-      expect(sent(desk).filter((line) => line.includes('spare'))).toEqual(expected);
+      expect(sent(scenario).filter((line) => line.includes('spare'))).toEqual(expected);
     },
   );
 
   it('that a reload raises pages from step 1 at once, and only once', () => {
-    const desk = deskOf(file('urgency: low'))
+    const scenario = scenarioOf(file('urgency: low'))
       .push(A)
       .at('11:00')
       .config(modelOf(file('urgency: high')));
-    expect(sent(desk.at('40:00')).slice(3)).toEqual([
+    expect(sent(scenario.at('40:00')).slice(3)).toEqual([
       '11:00 ana/webhook[0]',
       '16:00 ana/webhook[2]',
       '21:00 ben/webhook[0]',
@@ -130,11 +131,11 @@ describe('a policy', () => {
   });
 
   it('that a reload lowers cancels its pending call', () => {
-    const desk = deskOf(file('urgency: high'))
+    const scenario = scenarioOf(file('urgency: high'))
       .push(A)
       .at('1:00')
       .config(modelOf(file('urgency: low')));
-    expect(sent(desk.at('11:00')).slice(2)).toEqual([
+    expect(sent(scenario.at('11:00')).slice(2)).toEqual([
       '1:00 ana/webhook[1] quiet',
       '10:00 ben/webhook[0] quiet',
     ]);
@@ -143,15 +144,15 @@ describe('a policy', () => {
 
 describe('the announcement of a held alert', () => {
   const held = (source: string) =>
-    ack(deskOf(source).push(A), A)
+    ack(scenarioOf(source).push(A), A)
       .at('1:00')
       .push({ ...A, host: 'b' })
       .at('6:00');
-  const later = (desk: Desk) => sent(desk).filter((line) => !/^0:00|team/.test(line));
+  const later = (scenario: Scenario) => sent(scenario).filter((line) => !/^0:00|team/.test(line));
 
   it('spares an integration for high urgency, also after its person has pressed Escalate', () => {
-    const desk = held(file('ack_hold: 1h').replace('urgency: low', ''));
-    expect(later(desk.append(escalateCommand(A)).at('20:00'))).toEqual([
+    const scenario = held(file('ack_hold: 1h').replace('urgency: low', ''));
+    expect(later(scenario.append(escalateCommand(A)).at('20:00'))).toEqual([
       '5:00 ana/webhook[1] quiet',
       '6:00 ben/webhook[0]',
     ]);
@@ -167,11 +168,11 @@ describe('the integration with `after` of a person who presses Escalate', () => 
     'ack_hold: 0s',
     '{notify: [ana], wait: 10m}, {notify: [ana, ben], wait: 30m}',
   );
-  const calls = (desk: Desk) =>
-    sent(desk.at('39:00'))
+  const calls = (scenario: Scenario) =>
+    sent(scenario.at('39:00'))
       .filter((line) => line.endsWith('[2]'))
       .map((line) => line.split(' ')[0]);
-  const paged = (options = {}) => deskOf(source, options).push(A).at('1:00');
+  const paged = (options = {}) => scenarioOf(source, options).push(A).at('1:00');
 
   it('is silent until the next round', () => {
     expect(calls(paged().append(escalateCommand(A)))).toEqual(['36:00']);

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { trigger } from '../../support/intake-commands.ts';
-import { keyOf } from '../life-cycle/desk.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, hook, Site } from '../reload/site.ts';
 
 const A = critical('A', { team: 'payments' });

@@ -8,11 +8,11 @@ import { checkState } from '../../support/invariants/state.ts';
 import { isOver } from '../../../src/projections/alerting/life-cycle/successors.ts';
 import { evaluationCommands } from '../../../src/projections/views/prometheus/changes.ts';
 import { ruleIndexOf } from '../../../src/projections/sources/prometheus/definitions.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { span } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
-import { acknowledge, fileOf, firing, keyOf, resolutions } from '../life-cycle/desk.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { acknowledge, fileOf, firing, keyOf, resolutions } from '../life-cycle/scenario.ts';
 
 type Pairs = Readonly<Record<string, string>>;
 
@@ -65,7 +65,7 @@ function monitorOf(sketches: readonly Sketch[]): Monitor {
   };
 }
 
-class RuleDesk extends Desk {
+class RuleScenario extends Scenario {
   constructor(...rules: readonly Sketch[]) {
     super({ config: { ...fileOf(''), monitors: [monitorOf(rules)] } });
   }
@@ -143,93 +143,96 @@ describe.each<[string, Sketch, readonly Pairs[]]>([
   ],
 ])('a rule with %s', (_, edit, samples) => {
   it('goes on firing with its start, and each alert is resolved once at the recovery', () => {
-    const desk = new RuleDesk({}).has([A], 4);
-    const [{ startsAt } = { startsAt: 0 }] = desk.firing();
-    desk.edits({ ...edit, for: '1h' }).evaluates(() => 'timeout');
-    expect(desk.firing()).toHaveLength(1);
-    desk.has(samples);
-    expect(desk.firing().map((each) => each.startsAt)).toEqual(samples.map(() => startsAt));
-    expect(resolutions(desk.has(samples, 3))).toEqual([]);
-    const resolved = resolutions(desk.has([], 4));
+    const scenario = new RuleScenario({}).has([A], 4);
+    const [{ startsAt } = { startsAt: 0 }] = scenario.firing();
+    scenario.edits({ ...edit, for: '1h' }).evaluates(() => 'timeout');
+    expect(scenario.firing()).toHaveLength(1);
+    scenario.has(samples);
+    expect(scenario.firing().map((each) => each.startsAt)).toEqual(samples.map(() => startsAt));
+    expect(resolutions(scenario.has(samples, 3))).toEqual([]);
+    const resolved = resolutions(scenario.has([], 4));
     expect(
       resolved.filter((each) => each === 'team {alertname="Down", host="a", severity="page"}'),
     ).toHaveLength(1);
     expect(new Set(resolved).size).toBe(resolved.length);
-    expect(desk.causes().at(-1)).toBe('recovered');
-    expect([...entries(desk.state.alerts)].every(([, alert]) => isOver(alert))).toBe(true);
+    expect(scenario.causes().at(-1)).toBe('recovered');
+    expect([...entries(scenario.state.alerts)].every(([, alert]) => isOver(alert))).toBe(true);
   });
 
   it('keeps the time of a pending alert', () => {
-    const desk = new RuleDesk({ for: '40s' }).has([A], 3).edits({ ...edit, for: '40s' });
-    expect(desk.has(samples).firing()).toEqual([]);
-    expect(desk.has(samples).firing()).toHaveLength(samples.length);
-    expect(desk.state.labelSets.size).toBe(samples.length);
+    const scenario = new RuleScenario({ for: '40s' }).has([A], 3).edits({ ...edit, for: '40s' });
+    expect(scenario.has(samples).firing()).toEqual([]);
+    expect(scenario.has(samples).firing()).toHaveLength(samples.length);
+    expect(scenario.state.labelSets.size).toBe(samples.length);
   });
 });
 
 it('passes each alert to its own successor only, with its acknowledgement', () => {
-  const desk = new RuleDesk({}).has([A, B, { host: 'c' }], 4);
-  acknowledge(desk, { alertname: 'Down', ...A, severity: 'page' });
-  desk.edits({ name: 'Dead' }).has([A, B, { host: 'd' }]);
-  expect(firing(desk).map((each) => /host="(.)"/.exec(each)?.[1])).toEqual(['a', 'b']);
-  expect(desk.causes().toSorted()).toEqual(['check changed', 'replaced', 'replaced']);
+  const scenario = new RuleScenario({}).has([A, B, { host: 'c' }], 4);
+  acknowledge(scenario, { alertname: 'Down', ...A, severity: 'page' });
+  scenario.edits({ name: 'Dead' }).has([A, B, { host: 'd' }]);
+  expect(firing(scenario).map((each) => /host="(.)"/.exec(each)?.[1])).toEqual(['a', 'b']);
+  expect(scenario.causes().toSorted()).toEqual(['check changed', 'replaced', 'replaced']);
   const isAcknowledged = (sample: Pairs) =>
-    get(desk.state.acks, keyOf({ alertname: 'Dead', ...sample, severity: 'page' })) !== undefined;
+    get(scenario.state.acks, keyOf({ alertname: 'Dead', ...sample, severity: 'page' })) !==
+    undefined;
   expect([A, B].map(isAcknowledged)).toEqual([true, false]);
 });
 
 it('survives two edits before a result, and an edit that is taken back', () => {
-  const desk = new RuleDesk({}).has([A], 4);
-  desk
+  const scenario = new RuleScenario({}).has([A], 4);
+  scenario
     .edits({ labels: { severity: 'ticket' } })
     .edits({ labels: { severity: 'ticket' }, name: 'Dead' })
     .has([A], 2);
-  desk.edits({}).has([A], 2).edits({ name: 'Dead' }).edits({}).has([A], 2);
-  expect(firing(desk)).toEqual(['{alertname="Down", host="a", severity="page"}']);
-  expect(desk.causes()).toEqual(['replaced', 'replaced']);
-  expect(resolutions(desk)).toEqual([]);
+  scenario.edits({}).has([A], 2).edits({ name: 'Dead' }).edits({}).has([A], 2);
+  expect(firing(scenario)).toEqual(['{alertname="Down", host="a", severity="page"}']);
+  expect(scenario.causes()).toEqual(['replaced', 'replaced']);
+  expect(resolutions(scenario)).toEqual([]);
 });
 
 it('changes nothing when rules that differ only in their queries change places, or the first is removed', () => {
   const results = (expr: string) => [{ host: expr }, { host: 'both' }];
-  const desk = new RuleDesk({ expr: 'x' }, { expr: 'y' })
+  const scenario = new RuleScenario({ expr: 'x' }, { expr: 'y' })
     .evaluates(results)
     .evaluates(results)
     .evaluates(results);
-  desk.edits({ expr: 'y' }, { expr: 'x' }).evaluates(results);
-  expect(desk.causes()).toEqual([]);
-  desk.edits({ expr: 'x' }).evaluates(results);
-  expect(desk.causes()).toEqual(['check changed']);
-  expect(firing(desk).map((each) => /host="(\w+)"/.exec(each)?.[1])).toEqual(['both', 'x']);
+  scenario.edits({ expr: 'y' }, { expr: 'x' }).evaluates(results);
+  expect(scenario.causes()).toEqual([]);
+  scenario.edits({ expr: 'x' }).evaluates(results);
+  expect(scenario.causes()).toEqual(['check changed']);
+  expect(firing(scenario).map((each) => /host="(\w+)"/.exec(each)?.[1])).toEqual(['both', 'x']);
 });
 
 it('finds the successor that comes while keep_firing_for or a failing replica holds the alert', () => {
   const edit = { name: 'Dead', keep: '1m' };
-  const kept = new RuleDesk({}).has([A], 4).edits(edit).has([], 2).has([A]);
+  const kept = new RuleScenario({}).has([A], 4).edits(edit).has([], 2).has([A]);
   const replicas = [
     { id: 'aa', failures: 0 },
     { id: 'bb', failures: 1 },
   ];
-  const held = new RuleDesk({})
+  const held = new RuleScenario({})
     .has([A], 4)
     .edits({ name: 'Dead' })
     .evaluates(() => [], replicas)
     .has([A]);
-  for (const desk of [kept, held]) {
-    expect(desk.causes()).toEqual(['replaced']);
-    expect([...entries(desk.state.alertingRules)].map(([, row]) => row.edit)).toEqual([undefined]);
+  for (const scenario of [kept, held]) {
+    expect(scenario.causes()).toEqual(['replaced']);
+    expect([...entries(scenario.state.alertingRules)].map(([, row]) => row.edit)).toEqual([
+      undefined,
+    ]);
   }
 });
 
 it('links many alerts to many successors without their product', () => {
   const samples = (label: string) => Array.from({ length: 40 }, (_, i) => ({ [label]: String(i) }));
-  const desk = new RuleDesk({ for: '0s' })
+  const scenario = new RuleScenario({ for: '0s' })
     .has(samples('host'))
     .edits({ expr: 'other' })
     .has(samples('pod'));
-  expect(desk.firing()).toHaveLength(40);
+  expect(scenario.firing()).toHaveLength(40);
   expect(
-    [...entries(desk.state.alerts)].flatMap(([, { replacedBy = [] }]) => replacedBy),
+    [...entries(scenario.state.alerts)].flatMap(([, { replacedBy = [] }]) => replacedBy),
   ).toHaveLength(40);
 });
 
@@ -271,14 +274,14 @@ describe('a rule goes on as the rule that is most like it', () => {
   };
   it.for(Object.entries(cases))('%s', ([, [before, after]]) => {
     for (const edited of [after, after.toReversed()]) {
-      const desk = new RuleDesk(...before);
-      for (let i = 0; i < 4; i++) desk.evaluates(results);
-      desk.edits(...edited).evaluates(results);
-      expect(desk.firing()).toHaveLength(before.length);
-      expect(desk.causes().filter((cause) => cause !== 'replaced')).toEqual([]);
-      expect(resolutions(desk.evaluates(results).evaluates(results))).toEqual([]);
-      desk.has([], 4);
-      expect([...entries(desk.state.alerts)].every(([, alert]) => isOver(alert))).toBe(true);
+      const scenario = new RuleScenario(...before);
+      for (let i = 0; i < 4; i++) scenario.evaluates(results);
+      scenario.edits(...edited).evaluates(results);
+      expect(scenario.firing()).toHaveLength(before.length);
+      expect(scenario.causes().filter((cause) => cause !== 'replaced')).toEqual([]);
+      expect(resolutions(scenario.evaluates(results).evaluates(results))).toEqual([]);
+      scenario.has([], 4);
+      expect([...entries(scenario.state.alerts)].every(([, alert]) => isOver(alert))).toBe(true);
     }
   });
 });
@@ -289,9 +292,9 @@ it.for([
 ] as const)(
   'an alert ends as %s if a replica loses it after %i failures of the other',
   ([cause, lostAt]) => {
-    const desk = new RuleDesk({}).has([A], 4);
+    const scenario = new RuleScenario({}).has([A], 4);
     for (let failures = 1; failures <= 5; failures++) {
-      desk.evaluates(
+      scenario.evaluates(
         () => (failures < lostAt ? [A] : []),
         [
           { id: 'aa', failures: 0 },
@@ -299,12 +302,12 @@ it.for([
         ],
       );
     }
-    expect(desk.causes()).toEqual([cause]);
+    expect(scenario.causes()).toEqual([cause]);
   },
 );
 
 it('finds the successor of a rule that reads ALERTS and is edited during a restart', () => {
-  const desk = new RuleDesk({ expr: 'ALERTS' }).has([A], 4);
-  desk.dies().wait('5s').leads('node-1').edits({ expr: 'ALERTS', name: 'Dead' });
-  expect(desk.has([]).has([A], 14).causes()).toEqual(['replaced']);
+  const scenario = new RuleScenario({ expr: 'ALERTS' }).has([A], 4);
+  scenario.dies().wait('5s').leads('node-1').edits({ expr: 'ALERTS', name: 'Dead' });
+  expect(scenario.has([]).has([A], 14).causes()).toEqual(['replaced']);
 });

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { confirmedAlerts } from '../../../src/projections/alerting/notifications/followed.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
-import { keyOf } from '../life-cycle/desk.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 
 const [A, B] = [critical('A'), critical('B')];

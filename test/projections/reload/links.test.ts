@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import { coverageOf } from '../../../src/io/daemon/answers/coverage.ts';
 import { nameHash } from '../../../src/io/base/lib/ack-links.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
-import { keyOf } from '../life-cycle/desk.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 
 const [A, B] = [critical('A'), critical('B')];

@@ -5,7 +5,7 @@ import { strandedOverrideWarnings } from '../../../src/io/daemon/app/config/stra
 import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { define, put, remove } from '../../support/scenario-definitions.ts';
-import { keyOf } from '../life-cycle/desk.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 import {
   CALL,
   critical,

@@ -1,12 +1,12 @@
-/** A desk with the on-call file of a small site. It records who got what by destination, since names and positions change. */
+/** A scenario with the on-call file of a small site. It records who got what by destination, since names and positions change. */
 
 import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
-import { Desk, type ReceivedNotification } from '../../support/scenario.ts';
-import { keyOf } from '../life-cycle/desk.ts';
+import { Scenario, type ReceivedNotification } from '../../support/scenario.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 
 export const hook = (path: string, more = '') => `{url: 'http://127.0.0.1:1/${path}'${more}}`;
 export const [PUSH, CALL] = [hook('ana-push'), hook('ana-call', ', after: 3m')];
@@ -82,7 +82,7 @@ export interface Message extends ReceivedNotification {
   readonly groupKey: string;
 }
 
-export class Site extends Desk {
+export class Site extends Scenario {
   readonly messages: Message[] = [];
 
   constructor(text = FILE, reducers?: number, integrationTypes = ['webhook', 'pagerduty']) {

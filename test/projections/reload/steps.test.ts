@@ -1,7 +1,7 @@
 /** Edits that insert or remove the steps of a policy while it escalates. */
 
 import { describe, expect, it } from 'vitest';
-import { keyOf } from '../life-cycle/desk.ts';
+import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, hook, PAGING_ROUTE, renamed, Site } from './site.ts';
 
 const A = critical('A');

@@ -1,12 +1,12 @@
 /** What a breach takes of the heap does not depend on the place of its check in the configuration. */
 
 import { expect, it } from 'vitest';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { collectGarbage } from '../../support/garbage.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { reloaded } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const SERIES = 5_000;
 /** With the name and the timer. It was over 11,000. */
@@ -16,15 +16,15 @@ it('all series of the 900th check breach: each takes little memory, also after a
   const checks = Array.from({ length: 900 }, (_, i) =>
     check({ name: `C${i}`, series: `team${i}.*`, above: 90, for: '1h' }),
   );
-  const desk = new Desk({ config: config({ checks }) });
-  const projection = new Projection(desk.state);
+  const scenario = new Scenario({ config: config({ checks }) });
+  const projection = new Projection(scenario.state);
   const names = Array.from({ length: SERIES }, (_, i) => `team899.host${i}`);
   const ids = Int32Array.from(names, (_, i) => -1 - i);
   const values = new Float64Array(SERIES).fill(99);
 
   const before = await collectGarbage();
   projection.fold(9, {
-    at: desk.now,
+    at: scenario.now,
     commands: [{ kind: 'observe', source: 'carbon', names, ids, values }],
   });
   const folded = await collectGarbage();

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { nextTimer } from '../../../src/projections/state/store/timers.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 /**
@@ -21,19 +21,20 @@ function watching(series: string, missing = '10m'): Config {
 
 describe('a series that was seen', () => {
   it('fires ten to eleven minutes after its last reading', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    for (let minute = 0; minute < 20; minute++) desk.at(`${minute}:30`).reading('servers.a.up', 1);
-    desk.at('29:30');
-    expect(desk.timeline('firing')).toEqual([]);
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    for (let minute = 0; minute < 20; minute++)
+      scenario.at(`${minute}:30`).reading('servers.a.up', 1);
+    scenario.at('29:30');
+    expect(scenario.timeline('firing')).toEqual([]);
 
-    desk.at('30:30');
-    expect(desk.timeline('firing')).toEqual(['30:30 firing Silent(servers.a.up)']);
+    scenario.at('30:30');
+    expect(scenario.timeline('firing')).toEqual(['30:30 firing Silent(servers.a.up)']);
   });
 
   it('gets readings, is resolved, gets none again, fires again', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).at('30:00').reading('servers.a.up', 1).at('1:00:00');
-    expect(desk.timeline('firing', 'resolved')).toEqual([
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).at('30:00').reading('servers.a.up', 1).at('1:00:00');
+    expect(scenario.timeline('firing', 'resolved')).toEqual([
       '11:00 firing Silent(servers.a.up)',
       '30:00 resolved Silent(servers.a.up): recovered',
       '41:00 firing Silent(servers.a.up)',
@@ -41,56 +42,56 @@ describe('a series that was seen', () => {
   });
 
   it('that is permanently gone does not fire for ever', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).at('1:00:00');
-    expect(nextTimer(desk.state.foldTimers)).toBeGreaterThan(desk.now + 3_600_000);
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).at('1:00:00');
+    expect(nextTimer(scenario.state.foldTimers)).toBeGreaterThan(scenario.now + 3_600_000);
   });
 });
 
 describe('a series that was never seen', () => {
   it('fires if the pattern names it, because then it must exist', () => {
-    const desk = new Desk({ config: watching('backups.nightly.done') });
-    desk.at('20:00');
-    expect(desk.notified()).toEqual([
+    const scenario = new Scenario({ config: watching('backups.nightly.done') });
+    scenario.at('20:00');
+    expect(scenario.notified()).toEqual([
       '11:00 team | first notification | firing Silent(backups.nightly.done)',
     ]);
   });
 
   it('does not fire if the pattern has a wildcard, because its name is unknown', () => {
-    const desk = new Desk({ config: watching('backups.*.done') });
-    desk.reading('something.else', 1).at('1:00:00');
-    expect(desk.notified()).toEqual([]);
+    const scenario = new Scenario({ config: watching('backups.*.done') });
+    scenario.reading('something.else', 1).at('1:00:00');
+    expect(scenario.notified()).toEqual([]);
   });
 
   it('is known by its tags in any order', () => {
-    const desk = new Desk({ config: watching('backup;site=b;host=a') });
+    const scenario = new Scenario({ config: watching('backup;site=b;host=a') });
     for (let minute = 0; minute < 30; minute++) {
-      desk.at(`${minute}:00`).reading('backup;host=a;site=b', 1);
+      scenario.at(`${minute}:00`).reading('backup;host=a;site=b', 1);
     }
-    expect(desk.notified()).toEqual([]);
+    expect(scenario.notified()).toEqual([]);
   });
 });
 
 describe('a time in which no node listened', () => {
   it('does not count as missing readings: the period goes on with the new leader', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).at('1:00').dies().at('20:00').leads('node-2');
-    expect(desk.notified()).toEqual([]);
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).at('1:00').dies().at('20:00').leads('node-2');
+    expect(scenario.notified()).toEqual([]);
 
-    desk.at('29:59');
-    expect(desk.notified()).toEqual([]);
-    desk.at('30:00');
-    expect(desk.notified()).toEqual([
+    scenario.at('29:59');
+    expect(scenario.notified()).toEqual([]);
+    scenario.at('30:00');
+    expect(scenario.notified()).toEqual([
       '30:00 team | first notification | firing Silent(servers.a.up)',
     ]);
   });
 
   it('and a fast fail-over delays the alert only by its length', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).reading('servers.b.up', 1);
-    desk.at('1:00').reading('servers.b.up', 1).dies().at('1:02').leads('node-2');
-    desk.at('11:30');
-    expect(desk.notified()).toEqual([
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).reading('servers.b.up', 1);
+    scenario.at('1:00').reading('servers.b.up', 1).dies().at('1:02').leads('node-2');
+    scenario.at('11:30');
+    expect(scenario.notified()).toEqual([
       '11:02 team | first notification | firing Silent(servers.a.up)',
     ]);
   });
@@ -98,13 +99,15 @@ describe('a time in which no node listened', () => {
 
 describe('a reload that changes no `missing` check', () => {
   it('sets no timer again', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.readings(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`servers.${i}.up`, 1])));
-    const { foldTimers } = desk.at('5:00').state;
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.readings(
+      Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`servers.${i}.up`, 1])),
+    );
+    const { foldTimers } = scenario.at('5:00').state;
 
-    desk.config({ ...watching('servers.*.up'), route: route({ wait: '5s' }) });
+    scenario.config({ ...watching('servers.*.up'), route: route({ wait: '5s' }) });
 
-    expect(desk.state.foldTimers).toBe(foldTimers);
+    expect(scenario.state.foldTimers).toBe(foldTimers);
   });
 
   it('changes no time at which an alert fires or ends, among any other reloads and readings', () => {
@@ -115,13 +118,13 @@ describe('a reload that changes no `missing` check', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const [before, now] = [5, 6].map((reducers) => {
-          const desk = new Desk({ config: watching('servers.*.up'), reducers });
+          const scenario = new Scenario({ config: watching('servers.*.up'), reducers });
           for (const [seconds, step] of all) {
-            desk.wait(`${seconds}s`);
-            if (typeof step === 'string') desk.reading(step, 1);
-            else desk.config(watching(...step));
+            scenario.wait(`${seconds}s`);
+            if (typeof step === 'string') scenario.reading(step, 1);
+            else scenario.config(watching(...step));
           }
-          return desk.wait('20m').timeline('firing', 'resolved');
+          return scenario.wait('20m').timeline('firing', 'resolved');
         });
         expect(now).toEqual(before);
       }),
@@ -132,37 +135,41 @@ describe('a reload that changes no `missing` check', () => {
 
 describe('a reload', () => {
   it('continues the period: a missing series stays missing', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).at('9:00').config(watching('servers.*.up')).at('12:00');
-    expect(desk.timeline('firing')).toEqual(['11:00 firing Silent(servers.a.up)']);
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).at('9:00').config(watching('servers.*.up')).at('12:00');
+    expect(scenario.timeline('firing')).toEqual(['11:00 firing Silent(servers.a.up)']);
   });
 
   it('that shortens the period counts from the last reading', () => {
-    const desk = new Desk({ config: watching('servers.*.up', '1h') });
-    desk.reading('servers.a.up', 1).at('9:00').config(watching('servers.*.up', '10m')).at('12:00');
-    expect(desk.timeline('firing')).toEqual(['11:00 firing Silent(servers.a.up)']);
+    const scenario = new Scenario({ config: watching('servers.*.up', '1h') });
+    scenario
+      .reading('servers.a.up', 1)
+      .at('9:00')
+      .config(watching('servers.*.up', '10m'))
+      .at('12:00');
+    expect(scenario.timeline('firing')).toEqual(['11:00 firing Silent(servers.a.up)']);
   });
 
   it('while it is missing keeps the alert, and its notification is not repeated', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).at('12:00').config(watching('servers.*.up')).at('1:00:00');
-    expect(desk.notified()).toEqual([
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).at('12:00').config(watching('servers.*.up')).at('1:00:00');
+    expect(scenario.notified()).toEqual([
       '11:00 team | first notification | firing Silent(servers.a.up)',
     ]);
-    expect(desk.timeline('firing')).toHaveLength(1);
+    expect(scenario.timeline('firing')).toHaveLength(1);
   });
 
   it('at the time of the check leaves no timer of the old configuration', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).at('5:00').reading('servers.a.up', 1);
-    desk.at('10:59').dies().at('11:00').config(config());
-    expect(desk.state.foldTimers).toEqual({});
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).at('5:00').reading('servers.a.up', 1);
+    scenario.at('10:59').dies().at('11:00').config(config());
+    expect(scenario.state.foldTimers).toEqual({});
   });
 
   it('that drops the check removes the timers', () => {
-    const desk = new Desk({ config: watching('servers.*.up') });
-    desk.reading('servers.a.up', 1).at('5:00').config(config());
-    expect(desk.state.seen).toEqual({});
-    expect(desk.state.foldTimers).toEqual({});
+    const scenario = new Scenario({ config: watching('servers.*.up') });
+    scenario.reading('servers.a.up', 1).at('5:00').config(config());
+    expect(scenario.state.seen).toEqual({});
+    expect(scenario.state.foldTimers).toEqual({});
   });
 });

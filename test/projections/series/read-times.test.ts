@@ -13,8 +13,8 @@ import { Projection } from '../../../src/projections/projection.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { seriesGenerationOf } from '../../../src/projections/sources/series/series-ids.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const MINUTE_MS = 60_000;

@@ -5,7 +5,7 @@ import { gapsSince, listenedSince } from '../../../src/projections/state/time/ga
 import { configOf } from '../../io/config/reading.ts';
 import { World } from '../../io/daemon/node/world.ts';
 import { span } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const ROUTING = `
 route: {receiver: team, group_wait: 0s}
@@ -20,62 +20,67 @@ const WAITS = {
   heartbeat: 'heartbeats: [{name: W, interval: 9m, grace: 1m}]',
 };
 
-function waiting(text: string, value = 1): Desk {
-  return new Desk({ config: configOf(ROUTING + text), reducers: 9 }).reading('a.b', value);
+function waiting(text: string, value = 1): Scenario {
+  return new Scenario({ config: configOf(ROUTING + text), reducers: 9 }).reading('a.b', value);
 }
 
-function changes(desk: Desk): readonly string[] {
-  return desk.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '));
+function changes(scenario: Scenario): readonly string[] {
+  return scenario.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '));
 }
 
 describe.each(Object.entries(WAITS))('%s', (_, text) => {
   it('has the time left that it had', () => {
-    const desk = waiting(text).at('4:00').dies().at('34:00').leads('b').at('59:00');
-    expect(changes(desk)).toEqual(['40:00 firing']);
+    const scenario = waiting(text).at('4:00').dies().at('34:00').leads('b').at('59:00');
+    expect(changes(scenario)).toEqual(['40:00 firing']);
   });
 
   it('leaves senders two minutes after each long gap', () => {
-    const desk = waiting(text).at('9:59').dies().at('20:00').leads('b');
-    desk.at('21:00').dies().at('30:00').leads('c').at('59:00');
-    expect(changes(desk)).toEqual(['32:00 firing']);
+    const scenario = waiting(text).at('9:59').dies().at('20:00').leads('b');
+    scenario.at('21:00').dies().at('30:00').leads('c').at('59:00');
+    expect(changes(scenario)).toEqual(['32:00 firing']);
   });
 
   it('is later only by the length of a short gap', () => {
-    const desk = waiting(text).at('9:59').dies().at('10:04').leads('b').at('59:00');
-    expect(changes(desk)).toEqual(['10:05 firing']);
+    const scenario = waiting(text).at('9:59').dies().at('10:04').leads('b').at('59:00');
+    expect(changes(scenario)).toEqual(['10:05 firing']);
   });
 
   it('goes on firing through a gap', () => {
-    const desk = waiting(text).at('10:30').dies().at('20:00').leads('b');
-    desk
+    const scenario = waiting(text).at('10:30').dies().at('20:00').leads('b');
+    scenario
       .at('20:30')
       .config(configOf(ROUTING + text))
       .at('59:00');
-    expect(changes(desk)).toEqual(['10:00 firing']);
+    expect(changes(scenario)).toEqual(['10:00 firing']);
   });
 });
 
 it('a wait of under two minutes begins again', () => {
-  const desk = waiting("checks: [{name: W, series: 'a.*', missing: 30s}]");
-  desk.at('0:29').dies().at('5:00').leads('b').at('9:00');
-  expect(changes(desk)).toEqual(['5:30 firing']);
+  const scenario = waiting("checks: [{name: W, series: 'a.*', missing: 30s}]");
+  scenario.at('0:29').dies().at('5:00').leads('b').at('9:00');
+  expect(changes(scenario)).toEqual(['5:30 firing']);
 });
 
 it('a window that runs empty just after a gap is no recovery', () => {
   const text =
     "checks: [{name: W, series: {x: 'a.<k>'}, value: 'avg(x, 1m)', above: 5, no_data: resolve}]";
-  const desk = waiting(text, 9).at('0:55').dies().at('5:00').leads('b');
-  desk.at('6:30').reading('a.b', 9).at('7:00');
-  expect(changes(desk)).toEqual(['0:00 firing']);
+  const scenario = waiting(text, 9).at('0:55').dies().at('5:00').leads('b');
+  scenario.at('6:30').reading('a.b', 9).at('7:00');
+  expect(changes(scenario)).toEqual(['0:00 firing']);
 });
 
 it('an outage of long ago does not lengthen a wait that more gaps interrupt than are kept', () => {
-  const desk = new Desk({ reducers: 9 }).wait('1h').dies().wait('7d').leads('b').wait('30d');
-  const since = desk.now;
-  for (let i = 0; i < 100; i++) desk.wait('10m').dies().wait('5s').leads('b');
-  expect(desk.state.facts.gaps).toHaveLength(64);
-  expect(gapsSince(desk.state.facts, since)).toBe(span('500s'));
-  expect(listenedSince(desk.state.facts, desk.now, span('1000m'))).toBe(since);
+  const scenario = new Scenario({ reducers: 9 })
+    .wait('1h')
+    .dies()
+    .wait('7d')
+    .leads('b')
+    .wait('30d');
+  const since = scenario.now;
+  for (let i = 0; i < 100; i++) scenario.wait('10m').dies().wait('5s').leads('b');
+  expect(scenario.state.facts.gaps).toHaveLength(64);
+  expect(gapsSince(scenario.state.facts, since)).toBe(span('500s'));
+  expect(listenedSince(scenario.state.facts, scenario.now, span('1000m'))).toBe(since);
 });
 
 it('a quiet time before a restart is no gap', async () => {

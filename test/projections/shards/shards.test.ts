@@ -5,11 +5,11 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { unmatchedChecks } from '../../../src/projections/sources/conditions/check-census.ts';
 import { owns } from '../../../src/projections/state/match/ownership.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { dueTimers } from '../../../src/projections/state/store/timers.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 // Of a, b and c: a owns h11.x, b owns h2.x and h3.x, c owns h1.x and job2.
 const A = 'shard: {name: a, of: [a, b, c]}';
@@ -18,8 +18,9 @@ const C = 'shard: {name: c, of: [a, b, c]}';
 const STANDBY = 'shard: {name: d, of: [a, b, c], standby: true}';
 
 const fileOf = (shard: string, rest: string): Config => configOf(`${BASE}${shard}\n${rest}`);
-const deskOf = (config: Config): Desk => new Desk({ config });
-const seriesIn = ({ state }: Desk): string[] => [...rowsOf(state.series)].map(([, name]) => name);
+const scenarioOf = (config: Config): Scenario => new Scenario({ config });
+const seriesIn = ({ state }: Scenario): string[] =>
+  [...rowsOf(state.series)].map(([, name]) => name);
 const HIGH = "checks: [{name: High, series: '*.x', above: 1}]";
 
 const LITERAL = [
@@ -32,48 +33,50 @@ const LITERAL = [
 
 describe.each(LITERAL)('%s', (check) => {
   test('fires on its owner only', () => {
-    const desks = [A, B, C, STANDBY].map((shard) => deskOf(fileOf(shard, check)).at('10:00'));
-    expect(desks.map((desk) => desk.firing().length)).toEqual([0, 0, 1, 0]);
-    expect(runToCompletion(unmatchedChecks((desks[0] as Desk).state))).toEqual([]);
+    const scenarios = [A, B, C, STANDBY].map((shard) =>
+      scenarioOf(fileOf(shard, check)).at('10:00'),
+    );
+    expect(scenarios.map((scenario) => scenario.firing().length)).toEqual([0, 0, 1, 0]);
+    expect(runToCompletion(unmatchedChecks((scenarios[0] as Scenario).state))).toEqual([]);
   });
 
   test('waits from the reload that moves it here, and leaves without an end', () => {
-    const desk = deskOf(fileOf(STANDBY, check)).at('10:00').config(fileOf(C, check));
-    expect(desk.at('10:59').firing()).toHaveLength(0);
-    expect(desk.at('12:00').firing()).toHaveLength(1);
-    desk.config(fileOf(A, check)).at('59:00');
-    expect(desk.state.alerts.size + desk.state.groups.size).toBe(0);
-    expect(desk.notifications).toHaveLength(1);
+    const scenario = scenarioOf(fileOf(STANDBY, check)).at('10:00').config(fileOf(C, check));
+    expect(scenario.at('10:59').firing()).toHaveLength(0);
+    expect(scenario.at('12:00').firing()).toHaveLength(1);
+    scenario.config(fileOf(A, check)).at('59:00');
+    expect(scenario.state.alerts.size + scenario.state.groups.size).toBe(0);
+    expect(scenario.notifications).toHaveLength(1);
   });
 });
 
 test('a reload releases what moves, and what stays goes on', () => {
-  const desk = deskOf(fileOf('', HIGH)).readings({ 'h1.x': 2, 'h2.x': 2 }).at('1:00');
-  desk.config(fileOf(B, HIGH));
-  expect(desk.timeline('resolved')).toEqual(['1:00 resolved High(h1.x): released']);
+  const scenario = scenarioOf(fileOf('', HIGH)).readings({ 'h1.x': 2, 'h2.x': 2 }).at('1:00');
+  scenario.config(fileOf(B, HIGH));
+  expect(scenario.timeline('resolved')).toEqual(['1:00 resolved High(h1.x): released']);
   // Both were on their way: one with the old id, and one with the name.
   const late = { kind: 'observe', source: 'carbon', values: Float64Array.of(9, 9) } as const;
-  desk.reading('h3.x', 0).append({ ...late, names: ['h1.x'], ids: Int32Array.of(0, -1) });
-  desk.at('20:00').reading('h2.x', 0).at('30:00');
-  expect(seriesIn(desk)).toEqual(['h3.x', 'h2.x']);
-  expect(desk.notified().map((line) => line.split(' | ').at(-1))).toEqual([
+  scenario.reading('h3.x', 0).append({ ...late, names: ['h1.x'], ids: Int32Array.of(0, -1) });
+  scenario.at('20:00').reading('h2.x', 0).at('30:00');
+  expect(seriesIn(scenario)).toEqual(['h3.x', 'h2.x']);
+  expect(scenario.notified().map((line) => line.split(' | ').at(-1))).toEqual([
     'firing High(h1.x) High(h2.x)',
     'resolved High(h2.x)',
   ]);
 });
 
 test('an alert that moves back is notified again', () => {
-  const desk = deskOf(fileOf('', HIGH)).readings({ 'h1.x': 2, 'h2.x': 2 }).at('1:00');
-  desk.config(fileOf(B, HIGH)).config(fileOf('', HIGH)).reading('h1.x', 2).at('10:00');
-  expect(desk.notifications.map(({ alerts }) => alerts.length)).toEqual([2, 2]);
+  const scenario = scenarioOf(fileOf('', HIGH)).readings({ 'h1.x': 2, 'h2.x': 2 }).at('1:00');
+  scenario.config(fileOf(B, HIGH)).config(fileOf('', HIGH)).reading('h1.x', 2).at('10:00');
+  expect(scenario.notifications.map(({ alerts }) => alerts.length)).toEqual([2, 2]);
 });
 
 test('a monitor makes series on any shard, and a heartbeat is watched where it is pinged', () => {
-  const desk = deskOf(fileOf(A, `${HIGH}\n${LITERAL.at(-1)}`));
+  const scenario = scenarioOf(fileOf(A, `${HIGH}\n${LITERAL.at(-1)}`));
   const reading = { names: ['h1.x'], ids: Int32Array.of(-1), values: Float64Array.of(2) };
-  desk.append({ kind: 'observe', source: 'probe', ...reading });
-  expect(desk.at('5:00').ping('job2').at('5:59').firing()).toHaveLength(1);
-  expect(desk.at('6:01').firing()).toHaveLength(2);
+  scenario.append({ kind: 'observe', source: 'probe', ...reading });
+  expect(scenario.at('5:00').ping('job2').at('5:59').firing()).toHaveLength(1);
+  expect(scenario.at('6:01').firing()).toHaveLength(2);
 });
 
 test.each([1, 2, 3, 4, 5, 6])(
@@ -102,26 +105,32 @@ checks:
 `;
     const shards = ['', A, B, C, STANDBY, 'shard: {name: b, of: [a, b]}'];
     const next = (): Config => configOf(`${rest(pick(['0s', '20s']))}${pick(shards)}`);
-    const desk = deskOf(next());
+    const scenario = scenarioOf(next());
     for (let step = 0; step < 25; step++) {
       const host = (): string => `h${Math.ceil(random.next() * 12)}`;
-      desk.readings({
+      scenario.readings({
         [`${host()}.x`]: 2,
         [`${host()}.x`]: 3,
         [`${host()}.quiet`.replace('h', `s${step}h`)]: 0,
       });
-      desk.answers('team', pick(['ok', 'ok', 500])).wait(pick(['1s', '10s', '45s']));
+      scenario.answers('team', pick(['ok', 'ok', 500])).wait(pick(['1s', '10s', '45s']));
       const config = next();
-      if (step % 3 === 0) desk.decidesWhile(() => desk.config(config));
-      else if (step % 3 === 1) desk.config(config);
-      const { shard } = desk.state.config?.command.config ?? {};
-      expect(seriesIn(desk).filter((name) => !owns(shard, name))).toEqual([]);
+      if (step % 3 === 0) scenario.decidesWhile(() => scenario.config(config));
+      else if (step % 3 === 1) scenario.config(config);
+      const { shard } = scenario.state.config?.command.config ?? {};
+      expect(seriesIn(scenario).filter((name) => !owns(shard, name))).toEqual([]);
     }
-    expect(desk.timeline('resolved').length).toBeGreaterThan(5);
-    desk.config(configOf(rest('0s') + STANDBY)).wait('2d');
-    expect(desk.notified().filter((line) => line.includes('| resolved'))).toEqual([]);
-    expect([desk.state.alerts.size, desk.state.groups.size, seriesIn(desk)]).toEqual([0, 0, []]);
-    const timers = [...dueTimers(desk.state.foldTimers, Infinity, Infinity)].map(({ key }) => key);
+    expect(scenario.timeline('resolved').length).toBeGreaterThan(5);
+    scenario.config(configOf(rest('0s') + STANDBY)).wait('2d');
+    expect(scenario.notified().filter((line) => line.includes('| resolved'))).toEqual([]);
+    expect([scenario.state.alerts.size, scenario.state.groups.size, seriesIn(scenario)]).toEqual([
+      0,
+      0,
+      [],
+    ]);
+    const timers = [...dueTimers(scenario.state.foldTimers, Infinity, Infinity)].map(
+      ({ key }) => key,
+    );
     expect(timers.filter((key) => !key.startsWith('notification:'))).toEqual([]);
   },
 );

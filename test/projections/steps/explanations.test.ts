@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { Watch } from './watch.ts';
 
 const PLAIN_AND_EXPRESSION = ['series: a', 'series: a, value: series', 'series: {x: a}, value: x'];
@@ -14,7 +14,7 @@ describe.each(PLAIN_AND_EXPRESSION)('a check with %s', (keys) => {
 
     watch.live(10, 60, (i) => ({ a: i === 5 ? 91 : 75 }));
     expect(watch.explanation).toMatch(/^pending.*75 has not passed.*`for` goes on counting/);
-    const { now, state } = watch.desk;
+    const { now, state } = watch.scenario;
     const [pending] = runToCompletion(
       explain({ now, state, localTimeIn }, { matchers: [] }, ''),
     ).pending;
@@ -29,7 +29,7 @@ describe.each(PLAIN_AND_EXPRESSION)('a check with %s', (keys) => {
     (loosened) => {
       const watch = new Watch([`${keys}, above: 90`]).live(5, 60, () => ({ a: 95 }));
 
-      watch.desk.wait('10s');
+      watch.scenario.wait('10s');
       watch.reload([`${keys}, ${loosened}`]);
 
       expect(watch.explanation).toMatch(
@@ -53,7 +53,7 @@ describe('a check with `for` on a job that reports once an hour', () => {
   ])('and with the keys "%s" says after %s that it waits', (keys, wait, expected) => {
     const watch = afterFullDisk(keys);
 
-    watch.desk.wait(wait);
+    watch.scenario.wait(wait);
 
     expect(watch.status).toMatchObject({
       pending: 1,
@@ -66,10 +66,10 @@ describe('a check with `for` on a job that reports once an hour', () => {
   it('does not wait with the key that it names', () => {
     const watch = afterFullDisk('stale_after: 2h');
 
-    watch.desk.wait('2m');
+    watch.scenario.wait('2m');
     expect([watch.status.pending, watch.status.notes]).toEqual([1, undefined]);
 
-    watch.desk.wait('6m');
+    watch.scenario.wait('6m');
     expect(watch.events).toEqual(['firing']);
   });
 });

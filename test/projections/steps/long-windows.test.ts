@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
 import { worstTrackBytes } from '../../../src/projections/views/memory/track-bytes.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { SEED } from '../../support/seed.ts';
 import { pagesOf } from './run.ts';
 import { Watch } from './watch.ts';
@@ -87,7 +87,7 @@ it.each(['avg(series, 1h)', 'percentile(series, 95, 10m)', 'median(series + 1, 1
   (value) => {
     const { state } = new Watch([`series: a, value: '${value}', above: 1e9`]).live(450, 1, (i) => ({
       a: i,
-    })).desk;
+    })).scenario;
 
     const [[, [track] = []] = []] = rowsOf(state.tracks);
     const ofSteps = typeof track?.instance === 'object' ? track.instance.stepWindows : [];
@@ -103,7 +103,7 @@ describe('the switch to reducer version 11', () => {
       a: point(i),
     }));
     const before = watch.instance.value;
-    watch.desk.append({ kind: 'reducers', version: 11 });
+    watch.scenario.append({ kind: 'reducers', version: 11 });
     expect(watch.instance.value).toBe(before);
     return watch;
   };
@@ -121,9 +121,9 @@ describe('the switch to reducer version 11', () => {
 
   it('does not let a late point among the summaries look like the reset of a counter', () => {
     const watch = switched('rate(series, 1h)', (i) => 1e6 + 10 * i);
-    const { desk } = watch;
+    const { scenario } = watch;
 
-    desk.points([['a', 1e6 + 1_995, desk.now - 1_995_000]]);
+    scenario.points([['a', 1e6 + 1_995, scenario.now - 1_995_000]]);
     watch.live(2, 10, (i) => ({ a: 1e6 + 10 * i }));
 
     expect([watch.instance.value, watch.events]).toEqual([1, []]);
@@ -133,8 +133,8 @@ describe('the switch to reducer version 11', () => {
 describe('an edit', () => {
   const check = (value: string, above = 1e9): string =>
     `series: a, value: '${value}', above: ${above}`;
-  const lengthsIn = ({ desk }: Watch): readonly number[] =>
-    [...rowsOf(desk.state.tracks)].flatMap(([, tracks]) =>
+  const lengthsIn = ({ scenario }: Watch): readonly number[] =>
+    [...rowsOf(scenario.state.tracks)].flatMap(([, tracks]) =>
       tracks.map(({ samples }) => samples.length),
     );
 

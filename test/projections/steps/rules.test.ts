@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { evaluationLines } from '../../../src/io/base/lib/text/evaluation-text.ts';
 import { Evaluator } from '../../../src/io/service/queries/checks/evaluations.ts';
 import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
 import {
   config,
@@ -14,7 +14,7 @@ import {
   route,
   type ExpressionSketch,
 } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 type Values = Readonly<Record<string, number>>;
@@ -28,18 +28,18 @@ const configWith = (sketch: ExpressionSketch) =>
     expressionChecks: [expressionCheck({ series: 'a', ...sketch })],
   });
 
-/** A desk with one check, and times in seconds. */
+/** A scenario with one check, and times in seconds. */
 class Checked {
-  readonly desk: Desk;
+  readonly scenario: Scenario;
   readonly #start: number;
 
   constructor(sketch: ExpressionSketch, reducers?: number) {
-    this.desk = new Desk({ config: configWith(sketch), ...(reducers && { reducers }) });
-    this.#start = this.desk.now;
+    this.scenario = new Scenario({ config: configWith(sketch), ...(reducers && { reducers }) });
+    this.#start = this.scenario.now;
   }
 
   at(seconds: number): this {
-    this.desk.until(this.#start + Math.round(1_000 * seconds));
+    this.scenario.until(this.#start + Math.round(1_000 * seconds));
     return this;
   }
 
@@ -48,7 +48,7 @@ class Checked {
     points: readonly (readonly [series: string, value: number, stamp: number])[],
     replaces = false,
   ): this {
-    this.desk.points(
+    this.scenario.points(
       points.map(([name, value, stamp]) => [name, value, this.#start + 1_000 * stamp]),
       { replaces },
     );
@@ -70,13 +70,13 @@ class Checked {
   }
 
   get answer() {
-    const { now, state } = this.desk;
+    const { now, state } = this.scenario;
     return runToCompletion(new Evaluator(state, now).of([...instancesOf(state)].find(Boolean)!));
   }
 
   /** Such as `1:00 firing`. */
   get events(): readonly string[] {
-    return this.desk.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '));
+    return this.scenario.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '));
   }
 }
 
@@ -301,7 +301,7 @@ describe('no point, no value', () => {
       const checked = new Checked({ series: FLEET, value, ...threshold }).live(0, 100, {
         'a.x': 9,
       });
-      checked.at(3_600).desk.forgets('a.x');
+      checked.at(3_600).scenario.forgets('a.x');
       expect(checked.at(7_200).events).toEqual(events);
     },
   );
@@ -436,7 +436,7 @@ describe('bounds', () => {
     );
     const checked = new Checked({ value, above: 1e9 }).at(2_000).gets(points);
     expect(Math.abs((checked.answer.value ?? 0) / expected - 1)).toBeLessThan(0.02);
-    const [[, [track] = []] = []] = rowsOf(checked.desk.state.tracks);
+    const [[, [track] = []] = []] = rowsOf(checked.scenario.state.tracks);
     expect(track?.samples.length).toBeLessThan(lengthMax);
   });
 
@@ -454,7 +454,7 @@ describe('bounds', () => {
       .live(0, 100, { a: 1 })
       .at(3_600);
     expect(checked.events).toEqual(['6:40 firing']);
-    const [[, [track] = []] = []] = rowsOf(checked.desk.state.tracks);
+    const [[, [track] = []] = []] = rowsOf(checked.scenario.state.tracks);
     expect(track?.instance).toMatchObject({ wakeAt: 0 });
   });
 });
@@ -467,7 +467,7 @@ describe('the upgrade', () => {
         const checked = new Checked(sketch, version)
           .live(600, 1_500, { a: 1, 'b.x': 1 })
           .live(1_510, 1_630, { a: 9, 'b.x': 9 });
-        checked.at(1_635).desk.append({ kind: 'reducers', version: 10 });
+        checked.at(1_635).scenario.append({ kind: 'reducers', version: 10 });
         return checked.live(1_640, 2_000, { a: 9, 'b.x': 9 }).events;
       };
       expect(eventsOf({ value: 'max(series, 5m)', above: 5 })).toEqual(['25:10 firing']);

@@ -8,49 +8,49 @@ import {
   checksNamed,
   type AnyCheck,
 } from '../../../src/projections/sources/conditions/check-census.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { BASE, configOf } from '../../io/config/reading.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 export class Watch {
-  readonly desk: Desk;
+  readonly scenario: Scenario;
   #rounds = 0;
 
   /** Each item of `checks` has the keys of one check, except its name. */
   constructor(checks: readonly string[], reducers?: number) {
-    this.desk = new Desk({ config: null, ...(reducers && { reducers }) });
+    this.scenario = new Scenario({ config: null, ...(reducers && { reducers }) });
     this.reload(checks);
   }
 
   reload(checks: readonly string[]): this {
     const items = checks.map((keys, i) => `{name: C${i}, ${keys}}`);
     const config = configOf(`${BASE}checks: [${items.join(', ')}]`);
-    this.desk.append({ kind: 'config', origin: 'test', source: '', externalUrl: null, config });
+    this.scenario.append({ kind: 'config', origin: 'test', source: '', externalUrl: null, config });
     return this;
   }
 
   /** Sends `count` rounds of points, each after `interval` seconds. `valuesOf` gets the number of the round. */
   live(count: number, interval: number, valuesOf: (round: number) => Record<string, number>): this {
-    const { desk } = this;
+    const { scenario } = this;
     for (let i = 0; i < count; i++) {
-      desk.until(desk.now + 1_000 * interval);
+      scenario.until(scenario.now + 1_000 * interval);
       const values = Object.entries(valuesOf(this.#rounds++));
-      desk.points(values.map(([series, value]) => [series, value, desk.now]));
+      scenario.points(values.map(([series, value]) => [series, value, scenario.now]));
     }
     return this;
   }
 
   get #check(): AnyCheck {
-    return checksNamed(this.desk.state, 'C0')[0] as AnyCheck;
+    return checksNamed(this.scenario.state, 'C0')[0] as AnyCheck;
   }
 
   get status(): CheckStatus {
-    const { now, state } = this.desk;
+    const { now, state } = this.scenario;
     return runToCompletion(runToCompletion(checkStatuses(state, now))(this.#check));
   }
 
   get instance(): EvaluationAnswer {
-    const { now, state } = this.desk;
+    const { now, state } = this.scenario;
     const query = { text: '', offset: 0, countMax: 1 };
     return runToCompletion(instancesOfCheck(state, this.#check, query, now))
       .items[0] as EvaluationAnswer;
@@ -61,6 +61,6 @@ export class Watch {
   }
 
   get events(): readonly string[] {
-    return this.desk.timeline('firing', 'resolved').map((line) => line.split(' ')[1] ?? '');
+    return this.scenario.timeline('firing', 'resolved').map((line) => line.split(' ')[1] ?? '');
   }
 }

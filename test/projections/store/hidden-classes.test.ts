@@ -7,7 +7,7 @@ import { entries, type Table } from '../../../src/projections/state/store/table.
 import { namesOf } from '../../../src/projections/state/tables.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const GROUPS = 120;
 
@@ -37,21 +37,22 @@ test.each([
   ['refuses them', [404]],
 ])('the rows of a storm share their hidden classes when the receiver %s', (_, statuses) => {
   // given
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({
       route: route({ by: ['series'] }),
       checks: [check({ series: '*', above: 90 })],
     }),
   }).answers('team/webhook[0]', ...statuses.flatMap((each) => Array<number>(GROUPS).fill(each)));
   // when
-  desk.readings(Object.fromEntries(Array.from({ length: GROUPS }, (__, i) => [`s${i}`, 99])));
-  desk.at('0:30');
+  scenario.readings(Object.fromEntries(Array.from({ length: GROUPS }, (__, i) => [`s${i}`, 99])));
+  scenario.at('0:30');
   // then
   const found = new Map<string, object[]>();
   for (const name of namesOf('keyed')) {
-    for (const [, row] of entries(desk.state[name] as Table<unknown>)) addClasses(row, name, found);
+    for (const [, row] of entries(scenario.state[name] as Table<unknown>))
+      addClasses(row, name, found);
   }
-  expect(desk.state.notifications.size).toBe(GROUPS);
+  expect(scenario.state.notifications.size).toBe(GROUPS);
   const many = [...found].filter(([, classes]) => classes.length > GROUPS / 5);
   expect(many.map(([path]) => path)).toEqual([]);
 });

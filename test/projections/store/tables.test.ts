@@ -10,8 +10,8 @@ import {
   changedPages,
   rowAt,
   rowsOf,
-  type Pages,
-} from '../../../src/projections/state/store/pages.ts';
+  type PagedTable,
+} from '../../../src/projections/state/store/paged-table.ts';
 import {
   changedTable,
   emptyTable,
@@ -47,9 +47,9 @@ function tableOf(
 function pagesFrom(
   changes: readonly (readonly [number, number | null])[],
   inOne = true,
-): Pages<number> {
+): PagedTable<number> {
   if (inOne) return changedPages({}, changes);
-  return changes.reduce<Pages<number>>((pages, each) => changedPages(pages, [each]), {});
+  return changes.reduce<PagedTable<number>>((pages, each) => changedPages(pages, [each]), {});
 }
 
 /** What is left after all changes, by key. */

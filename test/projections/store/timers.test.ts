@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { hashOf, Rewrite } from '../../../src/projections/state/store/table.ts';
 import {
   allDue,
   changedTimers,
-  changedTimersInSteps,
+  changedTimersInterruptibly,
   dueTimers,
   hasDue,
   nextTimer,
@@ -110,7 +110,7 @@ it('many changes in steps have the same result, and only one step copies each pa
   }));
   const expected = changedTimers({}, changes);
   const change = vi.spyOn(Rewrite.prototype, 'change');
-  const timers = runToCompletion(changedTimersInSteps({}, changes));
+  const timers = runToCompletion(changedTimersInterruptibly({}, changes));
   const { calls, contexts } = change.mock;
   const stepOfPage = new Map(calls.map(([name], i) => [hashOf(name), contexts[i]]));
   const again = calls.filter(([name], i) => stepOfPage.get(hashOf(name)) !== contexts[i]);

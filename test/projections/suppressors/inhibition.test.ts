@@ -3,13 +3,13 @@
 import { describe, expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { config, inhibit, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const LONG = { until: '23:00:00' };
 const RULE = inhibit('severity="critical"', 'severity="warning"', 'cluster');
 
-function desk(...rules: readonly ReturnType<typeof inhibit>[]): Desk {
-  return new Desk({ config: config({ route: route({ by: 'all' }), inhibitRules: rules }) });
+function scenario(...rules: readonly ReturnType<typeof inhibit>[]): Scenario {
+  return new Scenario({ config: config({ route: route({ by: 'all' }), inhibitRules: rules }) });
 }
 
 const alert = (alertname: string, severity: string, cluster?: string) =>
@@ -17,7 +17,7 @@ const alert = (alertname: string, severity: string, cluster?: string) =>
 
 describe('a firing source', () => {
   it('mutes a target of the same cluster, is named as the cause, and stops when it resolves', () => {
-    const d = desk(RULE);
+    const d = scenario(RULE);
     d.push(alert('Outage', 'critical', 'eu'), LONG).push(alert('Slow', 'warning', 'eu'), LONG);
     d.at('6:00')
       .push(alert('Outage', 'critical', 'eu'), { until: '6:00' })
@@ -33,19 +33,19 @@ describe('a firing source', () => {
   });
 
   it('does not reach another cluster', () => {
-    const d = desk(RULE);
+    const d = scenario(RULE);
     d.push(alert('Outage', 'critical', 'eu'), LONG).push(alert('Slow', 'warning', 'us'), LONG);
     expect(d.at('1:00').notified()).toHaveLength(2);
   });
 
   it('reaches a target if both lack the label', () => {
-    const d = desk(RULE);
+    const d = scenario(RULE);
     d.push(alert('Outage', 'critical'), LONG).push(alert('Slow', 'warning'), LONG).at('1:00');
     expect(d.notified()).toEqual(['0:30 team | first notification | firing Outage(critical)']);
   });
 
   it('that is itself silenced still inhibits', () => {
-    const d = desk(RULE);
+    const d = scenario(RULE);
     d.silence('s1', ['alertname=Outage'], { until: '1:00:00' });
     d.push(alert('Outage', 'critical', 'eu'), LONG).push(alert('Slow', 'warning', 'eu'), LONG);
     expect(d.at('1:00').notified()).toEqual([]);
@@ -56,7 +56,7 @@ describe('an alert that is source and target of one rule', () => {
   const both = inhibit('alertname=~"A|B"', 'alertname=~"A|B|C"');
 
   it('does not inhibit itself, nor another that is both', () => {
-    const d = desk(both);
+    const d = scenario(both);
     d.push({ alertname: 'A' }, LONG).push({ alertname: 'B' }, LONG).at('1:00');
     expect(d.notified()).toEqual([
       '0:30 team | first notification | firing A',
@@ -65,7 +65,7 @@ describe('an alert that is source and target of one rule', () => {
   });
 
   it('inhibits one that is only a target', () => {
-    const d = desk(inhibit('alertname=~"A|B"', 'alertname=~"C"'));
+    const d = scenario(inhibit('alertname=~"A|B"', 'alertname=~"C"'));
     d.push({ alertname: 'A' }, LONG).push({ alertname: 'C' }, LONG).at('1:00');
     expect(d.notified()).toEqual(['0:30 team | first notification | firing A']);
   });
@@ -79,9 +79,12 @@ describe('an alertname that is only the name of an intake', () => {
     host: 'db1',
     severity,
   });
-  const deskWith = (equal: readonly string[], reducers = REDUCERS_MAX) => {
+  const scenarioWith = (equal: readonly string[], reducers = REDUCERS_MAX) => {
     const inhibitRules = [inhibit('severity="critical"', 'severity="warning"', ...equal)];
-    return new Desk({ config: config({ route: route({ by: 'all' }), inhibitRules }), reducers });
+    return new Scenario({
+      config: config({ route: route({ by: 'all' }), inhibitRules }),
+      reducers,
+    });
   };
   const [CRITICAL, WARNING] = [ofIntake('1', 'critical'), ofIntake('2', 'warning')];
   const namesake = (severity: string) => ({ alertname: 'zabbix', host: 'db1', severity });
@@ -92,14 +95,14 @@ describe('an alertname that is only the name of an intake', () => {
     ['a source with that name', namesake('critical'), WARNING],
     ['a target with that name', CRITICAL, namesake('warning')],
   ])('does not make an alert equal to %s', (_, source, target) => {
-    const d = deskWith(['alertname', 'host']).push(source, LONG).push(target, LONG).at('1:00');
+    const d = scenarioWith(['alertname', 'host']).push(source, LONG).push(target, LONG).at('1:00');
     expect(d.notified()).toHaveLength(2);
   });
 
   it('leaves alone a rule that compares other labels, and a name that the sender has given', () => {
-    const byHost = deskWith(['host']).push(CRITICAL, LONG).push(WARNING, LONG);
+    const byHost = scenarioWith(['host']).push(CRITICAL, LONG).push(WARNING, LONG);
     expect(byHost.at('1:00').notified()).toHaveLength(1);
-    const named = deskWith(['alertname']).push(ofIntake('1', 'critical', 'Disk'), LONG);
+    const named = scenarioWith(['alertname']).push(ofIntake('1', 'critical', 'Disk'), LONG);
     expect(
       named
         .push(ofIntake('2', 'warning', 'Disk'), LONG)
@@ -109,7 +112,7 @@ describe('an alertname that is only the name of an intake', () => {
   });
 
   it('is compared like any name until the upgrade is finalized', () => {
-    const d = deskWith(['alertname'], 10).push(CRITICAL, LONG).push(WARNING, LONG).at('1:00');
+    const d = scenarioWith(['alertname'], 10).push(CRITICAL, LONG).push(WARNING, LONG).at('1:00');
     expect(d.notified()).toHaveLength(1);
     d.append({ kind: 'reducers', version: 11 });
     expect(d.at('6:00').notified()).toHaveLength(2);

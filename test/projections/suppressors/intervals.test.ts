@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { intervalHolds } from '../../../src/projections/alerting/suppressors/muting.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { config, interval, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const LONG = { until: '99:00:00' };
 const NINE_TO_FIVE = [[540, 1020]] as const;
@@ -16,37 +16,39 @@ function holds(named: ReturnType<typeof interval>, ...utc: readonly string[]): r
 describe('routes with intervals', () => {
   it('muted at night: the notification comes with the first tick of the morning, and the reason is recorded until then', () => {
     const night = interval('night', { times: [[0, 360]] });
-    const desk = new Desk({
+    const scenario = new Scenario({
       startsAt: '2026-01-05T05:50:00Z',
       config: config({
         route: route({ routes: [route({ when: ['alertname=Down'], mute: ['night'] })] }),
         timeIntervals: [night],
       }),
     });
-    desk.push({ alertname: 'Down' }, LONG).push({ alertname: 'Fire' }, LONG).at('20:00');
-    expect(desk.notified()).toEqual([
+    scenario.push({ alertname: 'Down' }, LONG).push({ alertname: 'Fire' }, LONG).at('20:00');
+    expect(scenario.notified()).toEqual([
       '0:30 team | first notification | firing Fire',
       '10:30 team | first notification | firing Down',
     ]);
-    expect(desk.withheld()[0]).toBe('0:30 team | every alert is muted | interval:night');
+    expect(scenario.withheld()[0]).toBe('0:30 team | every alert is muted | interval:night');
   });
 
   it('active in office hours: outside of them, the reason names the hours', () => {
     const office = interval('office', { times: NINE_TO_FIVE, weekdays: [[1, 5]] });
-    const desk = new Desk({
+    const scenario = new Scenario({
       startsAt: '2026-01-05T08:50:00Z',
       config: config({
         route: route({ routes: [route({ when: ['alertname=Down'], active: ['office'] })] }),
         timeIntervals: [office],
       }),
     });
-    desk.push({ alertname: 'Down' }, LONG).at('20:00');
-    expect(desk.notified()).toEqual(['10:30 team | first notification | firing Down']);
-    expect(desk.withheld()[0]).toBe('0:30 team | every alert is muted | interval:outside office');
+    scenario.push({ alertname: 'Down' }, LONG).at('20:00');
+    expect(scenario.notified()).toEqual(['10:30 team | first notification | firing Down']);
+    expect(scenario.withheld()[0]).toBe(
+      '0:30 team | every alert is muted | interval:outside office',
+    );
   });
 
   it('active in either of two intervals is enough', () => {
-    const desk = new Desk({
+    const scenario = new Scenario({
       startsAt: '2026-01-05T12:00:00Z',
       config: config({
         route: route({ active: ['weekend', 'noon'] }),
@@ -56,8 +58,8 @@ describe('routes with intervals', () => {
         ],
       }),
     });
-    desk.push({ alertname: 'Down' }, LONG).at('1:00');
-    expect(desk.notified()).toHaveLength(1);
+    scenario.push({ alertname: 'Down' }, LONG).at('1:00');
+    expect(scenario.notified()).toHaveLength(1);
   });
 });
 

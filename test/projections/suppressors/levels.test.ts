@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const [FINE, WARNING, CRITICAL, FATAL] = [0, 6, 11, 21];
 const HOOK = { url: 'http://127.0.0.1:1/' };
@@ -41,24 +41,27 @@ function configOf({ above, chat = WEBHOOK, route, sections }: Sketch = {}) {
   return read.command.config;
 }
 
-const deskOf = (sketch?: Sketch) =>
-  new Desk({ config: configOf(sketch), integrationTypes: ['webhook', 'slack'] });
+const scenarioOf = (sketch?: Sketch) =>
+  new Scenario({ config: configOf(sketch), integrationTypes: ['webhook', 'slack'] });
 
-/** Sends the loads of the hosts a and b for one minute each. The desk is then at the start of the next minute. */
-function minutes(desk: Desk, ...loads: readonly (readonly [a: number, b: number])[]): Desk {
-  for (const [a, b] of loads) desk.readings({ 'a.load': a, 'b.load': b }).wait('1m');
-  return desk;
+/** Sends the loads of the hosts a and b for one minute each. The scenario is then at the start of the next minute. */
+function minutes(
+  scenario: Scenario,
+  ...loads: readonly (readonly [a: number, b: number])[]
+): Scenario {
+  for (const [a, b] of loads) scenario.readings({ 'a.load': a, 'b.load': b }).wait('1m');
+  return scenario;
 }
 
 /** Host a warns and turns critical. Then host b warns and recovers. */
-const incident = (desk: Desk) =>
-  minutes(desk, [WARNING, FINE], [CRITICAL, FINE], [CRITICAL, WARNING], [CRITICAL, FINE]);
+const incident = (scenario: Scenario) =>
+  minutes(scenario, [WARNING, FINE], [CRITICAL, FINE], [CRITICAL, WARNING], [CRITICAL, FINE]);
 
 /** Both hosts recover. Checks that nothing is left in the state, and returns the messages to one receiver. */
-function toldAfterRecovery(desk: Desk, receiver = 'chat'): readonly string[] {
-  const { alerts, groups } = minutes(desk, [FINE, FINE]).wait('2h').state;
+function toldAfterRecovery(scenario: Scenario, receiver = 'chat'): readonly string[] {
+  const { alerts, groups } = minutes(scenario, [FINE, FINE]).wait('2h').state;
   expect([alerts.size, groups.size]).toEqual([0, 0]);
-  return desk.notified().filter((line) => line.split(/[ /]/)[1] === receiver);
+  return scenario.notified().filter((line) => line.split(/[ /]/)[1] === receiver);
 }
 
 const DURING_INCIDENT = [
@@ -71,32 +74,36 @@ const allResolvedAt = (clock: string) =>
 
 describe('a warning that was notified before it turned critical', () => {
   it('keeps its group open while another host warns and recovers, and is resolved once', () => {
-    const desk = incident(deskOf());
-    expect(toldAfterRecovery(desk)).toEqual([...DURING_INCIDENT, allResolvedAt('4:10')]);
-    expect(toldAfterRecovery(desk, 'pager')).toEqual([
+    const scenario = incident(scenarioOf());
+    expect(toldAfterRecovery(scenario)).toEqual([...DURING_INCIDENT, allResolvedAt('4:10')]);
+    expect(toldAfterRecovery(scenario, 'pager')).toEqual([
       '1:10 pager | first notification | firing Load(a,critical)',
       '4:10 pager | all alerts resolved | resolved Load(a,critical)',
     ]);
   });
 
   it('is not notified again when the host falls back from critical to warning', () => {
-    const desk = minutes(incident(deskOf()), [WARNING, FINE]);
-    expect(toldAfterRecovery(desk)).toEqual([...DURING_INCIDENT, allResolvedAt('5:10')]);
+    const scenario = minutes(incident(scenarioOf()), [WARNING, FINE]);
+    expect(toldAfterRecovery(scenario)).toEqual([...DURING_INCIDENT, allResolvedAt('5:10')]);
   });
 
   it('causes no repeat, however long the host stays critical', () => {
-    const desk = incident(deskOf()).wait('20m');
-    expect(toldAfterRecovery(desk)).toEqual([...DURING_INCIDENT, allResolvedAt('24:10')]);
+    const scenario = incident(scenarioOf()).wait('20m');
+    expect(toldAfterRecovery(scenario)).toEqual([...DURING_INCIDENT, allResolvedAt('24:10')]);
   });
 
   it('is resolved once if no other host warns', () => {
-    const desk = minutes(deskOf(), [WARNING, FINE], [CRITICAL, FINE], [CRITICAL, FINE]);
-    expect(toldAfterRecovery(desk)).toEqual([DURING_INCIDENT[0], allResolvedAt('3:10')]);
+    const scenario = minutes(scenarioOf(), [WARNING, FINE], [CRITICAL, FINE], [CRITICAL, FINE]);
+    expect(toldAfterRecovery(scenario)).toEqual([DURING_INCIDENT[0], allResolvedAt('3:10')]);
   });
 
   it('causes no message of its own on Slack, which gets no resolutions', () => {
-    const desk = minutes(incident(deskOf({ chat: SLACK })), [WARNING, FINE], [WARNING, WARNING]);
-    expect(toldAfterRecovery(desk)).toEqual([
+    const scenario = minutes(
+      incident(scenarioOf({ chat: SLACK })),
+      [WARNING, FINE],
+      [WARNING, WARNING],
+    );
+    expect(toldAfterRecovery(scenario)).toEqual([
       '0:10 chat/slack[0] | first notification | firing Load(a,warning)',
       '2:10 chat/slack[0] | new alerts added | firing Load(a,warning) Load(b,warning)',
       '5:10 chat/slack[0] | new alerts added | firing Load(a,warning) Load(b,warning)',
@@ -104,15 +111,15 @@ describe('a warning that was notified before it turned critical', () => {
   });
 
   it('is still known after a restart and a failover', () => {
-    const desk = minutes(deskOf(), [WARNING, FINE], [CRITICAL, FINE]).restarts();
-    minutes(desk, [CRITICAL, WARNING]).dies().leads('node-2').restarts();
-    minutes(desk, [CRITICAL, FINE]);
-    expect(toldAfterRecovery(desk)).toEqual([...DURING_INCIDENT, allResolvedAt('4:10')]);
+    const scenario = minutes(scenarioOf(), [WARNING, FINE], [CRITICAL, FINE]).restarts();
+    minutes(scenario, [CRITICAL, WARNING]).dies().leads('node-2').restarts();
+    minutes(scenario, [CRITICAL, FINE]);
+    expect(toldAfterRecovery(scenario)).toEqual([...DURING_INCIDENT, allResolvedAt('4:10')]);
   });
 
   it('is left out of messages that list its critical level', () => {
-    const desk = incident(deskOf({ route: { routes: [] } }));
-    expect(toldAfterRecovery(desk)).toEqual([
+    const scenario = incident(scenarioOf({ route: { routes: [] } }));
+    expect(toldAfterRecovery(scenario)).toEqual([
       '0:10 chat | first notification | firing Load(a,warning)',
       '1:10 chat | new alerts added | firing Load(a,critical)',
       '2:10 chat | new alerts added | firing Load(a,critical) Load(b,warning)',
@@ -122,15 +129,20 @@ describe('a warning that was notified before it turned critical', () => {
   });
 
   it('keeps its group open if the same receiver gets the critical level in another group', () => {
-    const desk = incident(deskOf({ route: { routes: [], group_by: ['severity'] } }));
-    const aboutWarnings = toldAfterRecovery(desk).filter((line) => line.includes('warning'));
+    const scenario = incident(scenarioOf({ route: { routes: [], group_by: ['severity'] } }));
+    const aboutWarnings = toldAfterRecovery(scenario).filter((line) => line.includes('warning'));
     expect(aboutWarnings).toEqual([...DURING_INCIDENT, allResolvedAt('4:10')]);
   });
 
   it('keeps its group open if the next level is in that group, but is inhibited too', () => {
     const above = { warning: 5, major: 10, critical: 20 };
-    const desk = minutes(deskOf({ above }), [WARNING, FINE], [FATAL, FINE], [FATAL, WARNING]);
-    expect(toldAfterRecovery(minutes(desk, [FATAL, FINE]))).toEqual([
+    const scenario = minutes(
+      scenarioOf({ above }),
+      [WARNING, FINE],
+      [FATAL, FINE],
+      [FATAL, WARNING],
+    );
+    expect(toldAfterRecovery(minutes(scenario, [FATAL, FINE]))).toEqual([
       ...DURING_INCIDENT,
       '4:10 chat | all alerts resolved | resolved Load(a,major) Load(a,warning)',
     ]);
@@ -138,27 +150,27 @@ describe('a warning that was notified before it turned critical', () => {
 
   it('is resolved although another source keeps the critical alert firing', () => {
     const critical = { alertname: 'Load', host: 'a', severity: 'critical' };
-    const desk = incident(deskOf()).push(critical, { until: '30:00' });
-    expect(toldAfterRecovery(desk)).toEqual([...DURING_INCIDENT, allResolvedAt('4:10')]);
+    const scenario = incident(scenarioOf()).push(critical, { until: '30:00' });
+    expect(toldAfterRecovery(scenario)).toEqual([...DURING_INCIDENT, allResolvedAt('4:10')]);
   });
 
   it('is resolved under resolved_contract: always if it recovers while the leader decides', () => {
-    const desk = incident(deskOf({ chat: { ...WEBHOOK, resolved_contract: 'always' } }));
-    desk.decidesWhile(() => desk.reading('a.load', FINE));
-    expect(toldAfterRecovery(desk)).toEqual([...DURING_INCIDENT, allResolvedAt('5:10')]);
+    const scenario = incident(scenarioOf({ chat: { ...WEBHOOK, resolved_contract: 'always' } }));
+    scenario.decidesWhile(() => scenario.reading('a.load', FINE));
+    expect(toldAfterRecovery(scenario)).toEqual([...DURING_INCIDENT, allResolvedAt('5:10')]);
   });
 
   it('is resolved under resolved_contract: always if an edit routes it elsewhere', () => {
     const chat = { ...WEBHOOK, resolved_contract: 'always' };
     const routes = [...TO_PAGER, { matchers: ['host="a"'], receiver: 'spare' }];
-    const desk = incident(deskOf({ chat })).config(configOf({ chat, route: { routes } }));
-    expect(toldAfterRecovery(desk).slice(DURING_INCIDENT.length)).toEqual([
+    const scenario = incident(scenarioOf({ chat })).config(configOf({ chat, route: { routes } }));
+    expect(toldAfterRecovery(scenario).slice(DURING_INCIDENT.length)).toEqual([
       expect.stringMatching(/all alerts resolved .*\(a,warning\)/),
     ]);
   });
 
   it('is shown by explain as notified in each message that lists it', async () => {
-    const folder = await recorded(incident(deskOf()));
+    const folder = await recorded(incident(scenarioOf()));
     const { text } = await ask(explainCommand, folder, '{host="a",severity="warning"}', '--full');
     expect(
       text.match(/(?<=was notified by webhook · |nothing was sent to .*: )[a-z ]*[a-z]/g),
@@ -168,8 +180,8 @@ describe('a warning that was notified before it turned critical', () => {
 
 describe('a warning that was inhibited before it was notified', () => {
   it('is in no message until the host falls back to warning', () => {
-    const desk = minutes(deskOf(), [CRITICAL, FINE], [CRITICAL, WARNING], [CRITICAL, FINE]);
-    expect(toldAfterRecovery(minutes(desk, [WARNING, FINE]))).toEqual([
+    const scenario = minutes(scenarioOf(), [CRITICAL, FINE], [CRITICAL, WARNING], [CRITICAL, FINE]);
+    expect(toldAfterRecovery(minutes(scenario, [WARNING, FINE]))).toEqual([
       '1:10 chat | first notification | firing Load(b,warning)',
       '2:10 chat | all alerts resolved | resolved Load(b,warning)',
       '3:10 chat | new alerts added | firing Load(a,warning)',
@@ -178,9 +190,13 @@ describe('a warning that was inhibited before it was notified', () => {
   });
 
   it('reaches an integration that has missed it only when the host falls back to warning', () => {
-    const desk = deskOf({ chat: { ...WEBHOOK, ...SLACK } }).answers('chat/slack[0]', 400, 400);
-    minutes(incident(desk), [WARNING, FINE]);
-    expect(toldAfterRecovery(desk).filter((line) => line.includes('slack'))).toEqual([
+    const scenario = scenarioOf({ chat: { ...WEBHOOK, ...SLACK } }).answers(
+      'chat/slack[0]',
+      400,
+      400,
+    );
+    minutes(incident(scenario), [WARNING, FINE]);
+    expect(toldAfterRecovery(scenario).filter((line) => line.includes('slack'))).toEqual([
       '4:10 chat/slack[0] | first notification | firing Load(a,warning)',
     ]);
   });
@@ -194,36 +210,50 @@ describe('a notified warning that something else mutes', () => {
   ];
 
   it('is left out if it is silenced too', () => {
-    const desk = deskOf().silence('s1', ['host="a"'], { from: '1:00', until: '10:00' });
-    expect(toldAfterRecovery(incident(desk))).toEqual(AS_IN_ALERTMANAGER);
+    const scenario = scenarioOf().silence('s1', ['host="a"'], { from: '1:00', until: '10:00' });
+    expect(toldAfterRecovery(incident(scenario))).toEqual(AS_IN_ALERTMANAGER);
   });
 
   it('is left out if a rule lets another alert inhibit it', () => {
     const rule = { source_matchers: ['alertname="Down"'], target_matchers: ['host="a"'] };
-    const desk = minutes(deskOf({ sections: { inhibit_rules: [rule] } }), [WARNING, FINE]);
-    desk.push({ alertname: 'Down', severity: 'critical' }, { until: '10:00' });
-    minutes(desk, [CRITICAL, FINE], [CRITICAL, WARNING], [CRITICAL, FINE]);
-    expect(toldAfterRecovery(desk)).toEqual(AS_IN_ALERTMANAGER);
+    const scenario = minutes(scenarioOf({ sections: { inhibit_rules: [rule] } }), [WARNING, FINE]);
+    scenario.push({ alertname: 'Down', severity: 'critical' }, { until: '10:00' });
+    minutes(scenario, [CRITICAL, FINE], [CRITICAL, WARNING], [CRITICAL, FINE]);
+    expect(toldAfterRecovery(scenario)).toEqual(AS_IN_ALERTMANAGER);
   });
 });
 
 describe('an inhibited warning and a failing chat', () => {
   const FALLBACK = { ...WEBHOOK, fallback: 'spare', deliver_within: '20s' };
-  const untilRecoveryOfB = (desk: Desk) =>
-    minutes(desk, [WARNING, FINE], [CRITICAL, FINE], [CRITICAL, WARNING]);
+  const untilRecoveryOfB = (scenario: Scenario) =>
+    minutes(scenario, [WARNING, FINE], [CRITICAL, FINE], [CRITICAL, WARNING]);
 
   it('is resolved if the chat may have got it', () => {
-    const desk = deskOf().answers('chat', 'unreadable', 503, 503, 503, 503, 503, 503, 503, 503);
-    minutes(desk, [WARNING, FINE], [CRITICAL, FINE]).answers('chat');
-    minutes(desk, [CRITICAL, WARNING], [CRITICAL, FINE]);
-    expect(toldAfterRecovery(desk).slice(-2)).toEqual([DURING_INCIDENT[2], allResolvedAt('4:10')]);
+    const scenario = scenarioOf().answers(
+      'chat',
+      'unreadable',
+      503,
+      503,
+      503,
+      503,
+      503,
+      503,
+      503,
+      503,
+    );
+    minutes(scenario, [WARNING, FINE], [CRITICAL, FINE]).answers('chat');
+    minutes(scenario, [CRITICAL, WARNING], [CRITICAL, FINE]);
+    expect(toldAfterRecovery(scenario).slice(-2)).toEqual([
+      DURING_INCIDENT[2],
+      allResolvedAt('4:10'),
+    ]);
   });
 
   it('does not page the fallback when only the resolution of another host is late', () => {
-    const desk = untilRecoveryOfB(deskOf({ chat: FALLBACK })).answers('chat', 400, 400);
-    minutes(desk, [CRITICAL, FINE], [CRITICAL, FINE], [CRITICAL, FINE]);
-    expect(toldAfterRecovery(desk, 'spare')).toEqual([]);
-    expect(toldAfterRecovery(desk).slice(2)).toEqual([
+    const scenario = untilRecoveryOfB(scenarioOf({ chat: FALLBACK })).answers('chat', 400, 400);
+    minutes(scenario, [CRITICAL, FINE], [CRITICAL, FINE], [CRITICAL, FINE]);
+    expect(toldAfterRecovery(scenario, 'spare')).toEqual([]);
+    expect(toldAfterRecovery(scenario).slice(2)).toEqual([
       '5:10 chat | some alerts resolved | firing Load(a,warning) | resolved Load(b,warning)',
       allResolvedAt('6:10'),
     ]);
@@ -240,25 +270,25 @@ describe('an inhibited warning and a policy', () => {
     escalations: [{ name: 'ops', steps }],
   };
   const withPolicy = () =>
-    deskOf({
+    scenarioOf({
       sections,
       route: { routes: [...TO_PAGER, { receiver: 'chat', escalation: 'ops' }] },
     });
 
   it('stays open for the person who was paged, and does not climb', () => {
-    const desk = incident(withPolicy()).wait('20m');
-    expect(toldAfterRecovery(desk, 'ana')).toEqual([
+    const scenario = incident(withPolicy()).wait('20m');
+    expect(toldAfterRecovery(scenario, 'ana')).toEqual([
       '0:10 ana | escalation step | firing Load(a,warning)',
       '2:10 ana | new alerts added | firing Load(a,warning) Load(b,warning)',
       '3:10 ana | some alerts resolved | firing Load(a,warning) | resolved Load(b,warning)',
       '24:10 ana | all alerts resolved | resolved Load(a,warning)',
     ]);
-    expect(toldAfterRecovery(desk, 'ben')).toEqual([]);
+    expect(toldAfterRecovery(scenario, 'ben')).toEqual([]);
   });
 
   it('climbs again when the host falls back to warning', () => {
-    const desk = minutes(incident(withPolicy()), [WARNING, FINE]).wait('10m');
-    expect(toldAfterRecovery(desk, 'ben')[0]).toMatch(
+    const scenario = minutes(incident(withPolicy()), [WARNING, FINE]).wait('10m');
+    expect(toldAfterRecovery(scenario, 'ben')[0]).toMatch(
       /escalation step \| firing Load\(a,warning\)$/,
     );
   });

@@ -12,11 +12,11 @@ import { IndexPart, MatcherIndex } from '../../../src/projections/state/match/ma
 import { matchesAll } from '../../../src/projections/state/match/matching.ts';
 import { silenceStatus } from '../../../src/projections/alerting/suppressors/silences.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../src/projections/decisions/suppressors/suppressions.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { config, inhibit } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -103,7 +103,7 @@ function plainly(state: State, now: number, set: Labels): readonly string[] {
   return [...inhibitors, ...silences.map(([id]) => id)];
 }
 
-type Step = (desk: Desk, place: number) => void;
+type Step = (scenario: Scenario, place: number) => void;
 
 const LATE = { until: '23:00:00' };
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -111,16 +111,16 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     weight: 5,
     arbitrary: labels.map(
       (set): Step =>
-        (desk) =>
-          push(desk, set, LATE),
+        (scenario) =>
+          push(scenario, set, LATE),
     ),
   },
   {
     weight: 2,
     arbitrary: labels.map(
       (set): Step =>
-        (desk) =>
-          push(desk, set, { until: desk.clock() }),
+        (scenario) =>
+          push(scenario, set, { until: scenario.clock() }),
     ),
   },
   {
@@ -129,23 +129,23 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       .filter(({ name, op, value }) => !matchesAll([{ name, op, value }], []))
       .map(({ name, op, value }): Step => {
         const text = `${name}${op}${JSON.stringify(value)}`;
-        return (desk, place) => void desk.silence(`s${place}`, [text], LATE);
+        return (scenario, place) => void scenario.silence(`s${place}`, [text], LATE);
       }),
   },
   {
     weight: 1,
     arbitrary: fc.nat(20).map(
       (i): Step =>
-        (desk) =>
-          void desk.unsilence(`s${i}`),
+        (scenario) =>
+          void scenario.unsilence(`s${i}`),
     ),
   },
-  { weight: 1, arbitrary: fc.constant((desk: Desk) => void desk.wait('20m')) },
+  { weight: 1, arbitrary: fc.constant((scenario: Scenario) => void scenario.wait('20m')) },
 );
 
-function push(desk: Desk, set: Labels, times: { readonly until: string }): void {
+function push(scenario: Scenario, set: Labels, times: { readonly until: string }): void {
   const pairs = NAMES.map((name) => [name, labelValue(set, name)] as const);
-  desk.push(
+  scenario.push(
     { alertname: 'A', ...Object.fromEntries(pairs.filter(([, value]) => value !== '')) },
     times,
   );
@@ -155,13 +155,13 @@ describe('suppressions', () => {
   it('are those of a full scan, after any history, also for an earlier state', () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 40 }), (steps) => {
-        const desk = new Desk({ config: config({ inhibitRules: RULES }) });
+        const scenario = new Scenario({ config: config({ inhibitRules: RULES }) });
         const seen: { readonly state: State; readonly now: number }[] = [];
         for (const [place, take] of steps.entries()) {
-          take(desk, place);
-          seen.push({ state: desk.state, now: desk.now });
+          take(scenario, place);
+          seen.push({ state: scenario.state, now: scenario.now });
           // Some are computed at once, and all again when newer states exist.
-          if (place % 3 === 0) compare(desk.state, desk.now);
+          if (place % 3 === 0) compare(scenario.state, scenario.now);
         }
         for (const { state, now } of seen) compare(state, now);
       }),

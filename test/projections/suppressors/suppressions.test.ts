@@ -10,28 +10,30 @@ import {
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { decideGroups } from '../../../src/projections/decisions/decide.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { matchingSilences } from '../../../src/projections/decisions/suppressors/silence.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { config, inhibit, interval, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 test('a decision records every cause that the alert shows', () => {
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({
       route: route({ mute: ['nights', 'always'] }),
       inhibitRules: [inhibit('alertname=Source', 'x=1')],
       timeIntervals: [interval('always', {}), interval('nights', {})],
     }),
   });
-  desk.silence('s1', ['x=1'], { until: '1:00:00' }).silence('s2', ['x=2'], { until: '1:00:00' });
-  desk.push({ alertname: 'Source' }).push({ alertname: 'Target', x: '1' }).at('2:00');
+  scenario
+    .silence('s1', ['x=1'], { until: '1:00:00' })
+    .silence('s2', ['x=2'], { until: '1:00:00' });
+  scenario.push({ alertname: 'Source' }).push({ alertname: 'Target', x: '1' }).at('2:00');
 
-  const target = desk.firing().find(({ labels }) => labels['alertname'] === 'Target');
-  const source = desk.firing().find(({ labels }) => labels['alertname'] === 'Source');
+  const target = scenario.firing().find(({ labels }) => labels['alertname'] === 'Target');
+  const source = scenario.firing().find(({ labels }) => labels['alertname'] === 'Source');
   if (target === undefined || source === undefined) throw new Error('both alerts must fire');
-  const [group] = get(desk.state.alerts, target.fingerprint)?.groups ?? [];
-  const last = get(desk.state.groups, group ?? '')?.last;
+  const [group] = get(scenario.state.alerts, target.fingerprint)?.groups ?? [];
+  const last = get(scenario.state.groups, group ?? '')?.last;
   const recorded = last?.muted.find(({ fingerprint }) => fingerprint === target.fingerprint)?.by;
 
   const shown = target.causes.map(causeText);
@@ -47,34 +49,37 @@ test('a decision records every cause that the alert shows', () => {
 });
 
 test('a decision pauses for each alert whose long labels silences try expressions on', () => {
-  const desk = new Desk({ config: config() });
+  const scenario = new Scenario({ config: config() });
   const count = 30;
-  desk.silence('s1', ['text=~".*x[ab]{400}x"'], { until: '1:00:00' });
+  scenario.silence('s1', ['text=~".*x[ab]{400}x"'], { until: '1:00:00' });
   for (let i = 0; i < count; i++) {
-    desk.push({ alertname: 'Long', i: String(i), text: 'x'.repeat(4_096) });
+    scenario.push({ alertname: 'Long', i: String(i), text: 'x'.repeat(4_096) });
   }
-  const groups = Array.from(entries(desk.state.groups), ([key]) => key);
+  const groups = Array.from(entries(scenario.state.groups), ([key]) => key);
   const integrationTypes = new Set(['webhook']);
-  const steps = decideGroups(desk.state, desk.now, groups, { localTimeIn, integrationTypes });
+  const task = decideGroups(scenario.state, scenario.now, groups, {
+    localTimeIn,
+    integrationTypes,
+  });
   let pauses = 0;
-  while (steps.next().done !== true) pauses++;
+  while (task.next().done !== true) pauses++;
   expect(groups).toHaveLength(1);
   expect(pauses).toBeGreaterThanOrEqual(count);
 });
 
 test('an alert is tried against many silences with pauses between them', () => {
-  const desk = new Desk({ config: config() });
+  const scenario = new Scenario({ config: config() });
   const count = 30;
   const wanted: string[] = [];
   for (let i = 0; i < count; i++) {
     const isMet = i % 3 === 0;
-    desk.silence(`s${i}`, [`text=~"${isMet ? 'x' : '[yz]'}[xy]{${400 + i}}.*"`], {
+    scenario.silence(`s${i}`, [`text=~"${isMet ? 'x' : '[yz]'}[xy]{${400 + i}}.*"`], {
       until: '1:00:00',
     });
     if (isMet) wanted.push(`s${i}`);
   }
   const labels = labelsFrom([['text', 'x'.repeat(4_096)]]);
-  const silences = runToCompletion(matchingSilences(desk.state.silences, desk.now));
+  const silences = runToCompletion(matchingSilences(scenario.state.silences, scenario.now));
   expect(Array.from(silences.lookInto(labels)).length).toBeGreaterThanOrEqual(count);
   expect(
     silences

@@ -28,7 +28,7 @@ it('each command of the manual that calls Tocsin retries a refused connection', 
 
 it('the program builds its commands in one place', () => {
   expect(curlLinesIn('src')).toEqual([
-    expect.stringMatching(/^src\/io\/lib\/text\/curl-line\.ts:/),
+    expect.stringMatching(/^src\/io\/base\/lib\/text\/curl-line\.ts:/),
   ]);
 });
 

@@ -25,5 +25,5 @@ test.each([
   ['schema/configuration.json', () => `${schemaText(CONFIGURATION.schema)}\n`],
   ['schema/web-configuration.json', () => `${schemaText(WEB_CONFIGURATION.schema)}\n`],
 ])('docs/%s is what `npm run docs` writes', async (name, generate) => {
-  await expect(await generate()).toMatchFileSnapshot(`../../docs/${name}`);
+  await expect(await generate()).toMatchFileSnapshot(`../../../docs/${name}`);
 });

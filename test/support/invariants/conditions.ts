@@ -6,11 +6,11 @@
  * fires.
  */
 
-/* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
+/* oxlint-disable walks/interruptible -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../../../src/commands/labels.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { itemsOf } from '../../../src/projections/state/store/sorted-list.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import {

@@ -4,7 +4,7 @@
  * definition uses exists, each check has an id, and each group has a route.
  */
 
-/* oxlint-disable walks/in-steps -- Tests and the simulator call this, and no node does. */
+/* oxlint-disable walks/interruptible -- Tests and the simulator call this, and no node does. */
 
 import { DEFINITION_KINDS, definitionKey } from '../../../src/commands/config/definitions.ts';
 import { expressionCheckKey } from '../../../src/projections/sources/conditions/compiled-checks.ts';

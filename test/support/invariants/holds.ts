@@ -2,7 +2,7 @@
 
 import { labelPairs, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import { escalatesIn, policyOfGroup } from '../../../src/projections/alerting/on-call/directory.ts';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import type { Ack } from '../../../src/projections/state/tables/on-call/acks.ts';

@@ -7,7 +7,7 @@
  * Invariant 20: each alert that a source fires is firing, and its row names exactly the kinds of its sources.
  */
 
-/* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
+/* oxlint-disable walks/interruptible -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { isOver } from '../../../src/projections/alerting/life-cycle/successors.ts';

@@ -5,7 +5,7 @@
  * Tests check the invariants after each entry, and the simulator at the end of a run.
  */
 
-/* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
+/* oxlint-disable walks/interruptible -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
@@ -37,8 +37,8 @@ import {
 } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import { isHeldByGroups } from './holds.ts';
 import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
-import { rowAt, rowsOf } from '../../../src/projections/state/store/pages.ts';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { Group, Notification, State } from '../../../src/projections/state/state.ts';
 import { sizeOf } from '../../../src/projections/alerting/on-call/work/notes.ts';
 import { entries, get, type Table } from '../../../src/projections/state/store/table.ts';

@@ -3,7 +3,7 @@
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { NO_TIME, timesField } from '../../../src/commands/input/observe.ts';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';

@@ -21,7 +21,7 @@ import {
 } from '../../../src/commands/config/definitions.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { wasDefined } from '../../../src/projections/admin/definitions/define.ts';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';

@@ -9,7 +9,7 @@ import type { Digest } from '../../../src/log/disk.ts';
 import { checkState } from '../invariants/state.ts';
 import { pagesOf, storedPage } from '../../../src/projections/state/tables/snapshot-pages.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';

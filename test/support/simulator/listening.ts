@@ -10,7 +10,7 @@ import { fingerprint, labelValue, type Labels } from '../../../src/commands/labe
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { traitsOf } from '../../../src/projections/sources/steps/traits.ts';
 

@@ -22,7 +22,7 @@ import {
   ruleStatus,
 } from '../../../src/projections/views/prometheus/views.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import {
   evaluationCommands,
   type RuleOutcome,

@@ -15,7 +15,7 @@ import { senderOf, withSender, type SenderSignal } from '../../../src/commands/i
 import { SHARD_DOWN } from '../../../src/projections/sources/senders/senders.ts';
 import { owns, shardOf } from '../../../src/projections/state/match/ownership.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import type { Transition } from '../../../src/projections/state/transitions.ts';
 import type { AppliedEntry, NodeHandle } from '../../../src/io/base/ports/node.ts';

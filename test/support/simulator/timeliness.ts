@@ -5,8 +5,8 @@
 
 import type { Batch } from '../../../src/commands/command.ts';
 import { hasMissedTick } from '../../../src/projections/alerting/alerts/missed-ticks.ts';
-import { rowAt } from '../../../src/projections/state/store/pages.ts';
-import { hasRule } from '../../../src/projections/state/rules.ts';
+import { rowAt } from '../../../src/projections/state/store/paged-table.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { seriesGenerationOf } from '../../../src/projections/sources/series/series-ids.ts';

@@ -6,7 +6,7 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { globMatches, parseGlob } from '../../../src/projections/state/match/glob.ts';
 import { BASE, warningsOf } from '../../io/config/reading.ts';
 import { readPage } from '../../repo/reference/markdown.ts';
-import { closedStepOf, deliver, deskWith, valuesOf } from './fold.ts';
+import { closedStepOf, deliver, scenarioWith, valuesOf } from './fold.ts';
 import { pointsAt } from './points.ts';
 import { renderedByGraphite, rounded, type Rendered } from './real-graphite.ts';
 
@@ -94,17 +94,17 @@ async function expectValuesOfGraphite(
 ): Promise<void> {
   const rendered = await allRendered();
   const graphite = cases.map(({ target }) => rendered.get(target));
-  const desk = deskWith(
+  const scenario = scenarioWith(
     cases.map(({ keys }, i) => ({ name: `C${i}`, value: 'series', above: 1e9, ...keys })),
   );
   const numbersOf = (values: readonly (number | null | undefined)[]) =>
     values.flatMap((value) => rounded(value) ?? []).sort((a, b) => a - b);
   for (let step = 0; step < STEPS; step++) {
-    deliver(desk, { points: pointsAt(step), step });
+    deliver(scenario, { points: pointsAt(step), step });
     for (const [i, { target }] of cases.entries()) {
       // `app.errors` has holes, and a step waits for its missing point.
       const shown = /app\.(?:errors|\*)/.test(target)
-        ? (closedStepOf(desk, `C${i}`) ?? step)
+        ? (closedStepOf(scenario, `C${i}`) ?? step)
         : step;
       expect(step - shown, `the delay of ${target}`).toBeLessThanOrEqual(4);
       const expected = numbersOf(Object.values(graphite[i] ?? {}).map((values) => values[shown]));
@@ -112,7 +112,7 @@ async function expectValuesOfGraphite(
       if (step === 0 && expected.length === 0) continue;
       expect(expected, `Graphite has values for ${target}`).not.toEqual([]);
       expect
-        .soft(numbersOf(Object.values(valuesOf(desk, `C${i}`))), `${target} at step ${step}`)
+        .soft(numbersOf(Object.values(valuesOf(scenario, `C${i}`))), `${target} at step ${step}`)
         .toEqual(expected);
     }
   }

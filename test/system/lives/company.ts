@@ -16,8 +16,8 @@ import { ownDefinitions, stepsOf } from '../../../src/io/web/views/setup/own.ts'
 import { newPerson } from '../../../src/io/web/views/setup/person-definition.ts';
 import { selectorFor } from '../../../src/io/web/views/setup/selector.ts';
 import { newTeam, saveTeam, scheduleNames } from '../../../src/io/web/views/setup/team.ts';
-import type { Desk } from '../../io/daemon/http/harness.ts';
-import { KEY } from '../../io/daemon/http/tocsin/intake-desk.ts';
+import type { ApiHarness } from '../../io/daemon/http/harness.ts';
+import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { initialFile } from '../week/guided.ts';
 import { EXTERNAL_URL } from '../week/team.ts';
 import { CATCH_ALL, HOUR, type Life, type Role, type Team } from './life.ts';
@@ -36,26 +36,26 @@ export const scheduleOf = (team: string, role: Role): string =>
   team === CATCH_ALL ? role : `${team}-${role}`;
 
 export class Company {
-  readonly #desk: Desk;
+  readonly #harness: ApiHarness;
   readonly #life: Life;
   /** The definitions that the server has returned, by their kind. They are in the order of their last change. */
   readonly #stored = new Map<string, readonly DefinitionItem[]>();
   #progress: SetupProgress | undefined;
 
-  constructor(desk: Desk, life: Life) {
-    [this.#desk, this.#life] = [desk, life];
+  constructor(harness: ApiHarness, life: Life) {
+    [this.#harness, this.#life] = [harness, life];
   }
 
   async setUp(phones: Phones): Promise<void> {
     const file = `${await initialFile()}\n${phones.providers()}`;
     const read = readConfig(file, { file: 'tocsin.yml', externalUrl: EXTERNAL_URL });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    this.#desk.node.fold([
+    this.#harness.node.fold([
       { kind: 'config', ...read.command },
       { kind: 'linkKey', key: 'the key' },
     ]);
     const reach = reachOf(EXTERNAL_URL, { http: '127.0.0.1:9093', carbon: '' }, []);
-    const progress = (await this.#desk.get('/tocsin/v1/setup')).json() as SetupProgress;
+    const progress = (await this.#harness.get('/tocsin/v1/setup')).json() as SetupProgress;
     this.#progress = { ...progress, reach };
 
     const times = [{ start_time: '09:00', end_time: '17:00' }];
@@ -66,7 +66,7 @@ export class Company {
 
   /** Saves the setup's step Team. The first of `people` takes the running shift. */
   async saveTurns(team: Team, people: readonly string[]): Promise<void> {
-    const [cluster, now] = [this.#clusterOf(team), this.#desk.clock.now()];
+    const [cluster, now] = [this.#clusterOf(team), this.#harness.clock.now()];
     const change = MIDNIGHT + team.changeOfShifts;
     const { turns, wait } = newTeam(cluster, now);
     const shift = { start: now < change ? change - WEEK : change, location: 'UTC' };
@@ -168,7 +168,7 @@ export class Company {
 
   async #write(kind: string, name: string, definition: Definition): Promise<DefinitionItem> {
     const put = { method: 'PUT', body: JSON.stringify(definition) };
-    const answer = await this.#desk.request(`/tocsin/v1/definitions/${kind}/${name}`, put);
+    const answer = await this.#harness.request(`/tocsin/v1/definitions/${kind}/${name}`, put);
     if (answer.status >= 300) throw new Error(`PUT ${kind}/${name}: ${answer.text}`);
     const item = answer.json() as DefinitionItem;
     this.#stored.set(kind, [...this.#items(kind).filter((each) => each.name !== name), item]);

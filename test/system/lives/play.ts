@@ -6,8 +6,8 @@
 import { takeSms } from '../../../src/io/daemon/answers/sms.ts';
 import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
 import { createNotifiers, type Notifiers } from '../../../src/io/connectors/notify/notifiers.ts';
-import { openDesk, type Desk } from '../../io/daemon/http/harness.ts';
-import { KEY } from '../../io/daemon/http/tocsin/intake-desk.ts';
+import { openHarness, type ApiHarness } from '../../io/daemon/http/harness.ts';
+import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { Leader } from '../week/leader.ts';
 import { Company, MIDNIGHT, policyOf, scheduleOf } from './company.ts';
 import {
@@ -34,12 +34,12 @@ const dateOf = (at: number): Date => new Date(MIDNIGHT + at);
 type Action = readonly [at: number, run: () => Promise<unknown>];
 
 export async function play(life: Life, reducerVersion: number): Promise<Ledger> {
-  const desk = await openDesk({}, {}, reducerVersion);
-  desk.clock.advance(MIDNIGHT + life.from - desk.clock.now());
-  const phones = await new Phones(life, () => desk.clock.now() - MIDNIGHT).start();
-  const notifiers = createNotifiers({ version: '1' }, { clock: desk.clock, zones: timeZones });
+  const harness = await openHarness({}, {}, reducerVersion);
+  harness.clock.advance(MIDNIGHT + life.from - harness.clock.now());
+  const phones = await new Phones(life, () => harness.clock.now() - MIDNIGHT).start();
+  const notifiers = createNotifiers({ version: '1' }, { clock: harness.clock, zones: timeZones });
   try {
-    return await new Player(life, desk, phones, notifiers).play();
+    return await new Player(life, harness, phones, notifiers).play();
   } catch (error) {
     throw new Error(`the life of seed ${life.seed} cannot be played`, { cause: error });
   } finally {
@@ -50,7 +50,7 @@ export async function play(life: Life, reducerVersion: number): Promise<Ledger> 
 
 class Player {
   readonly #life: Life;
-  readonly #desk: Desk;
+  readonly #harness: ApiHarness;
   readonly #phones: Phones;
   readonly #notifiers: Notifiers['byType'];
   readonly #company: Company;
@@ -58,10 +58,10 @@ class Player {
   readonly #reassignments: Ledger['reassignments'][number][] = [];
   #leader: Leader;
 
-  constructor(life: Life, desk: Desk, phones: Phones, { byType }: Notifiers) {
-    [this.#life, this.#desk, this.#phones, this.#notifiers] = [life, desk, phones, byType];
-    this.#company = new Company(desk, life);
-    this.#leader = new Leader(desk, 'n1', byType);
+  constructor(life: Life, harness: ApiHarness, phones: Phones, { byType }: Notifiers) {
+    [this.#life, this.#harness, this.#phones, this.#notifiers] = [life, harness, phones, byType];
+    this.#company = new Company(harness, life);
+    this.#leader = new Leader(harness, 'n1', byType);
   }
 
   async play(): Promise<Ledger> {
@@ -88,7 +88,7 @@ class Player {
   }
 
   async #passUntil(at: number): Promise<void> {
-    const { clock } = this.#desk;
+    const { clock } = this.#harness;
     while (clock.now() < MIDNIGHT + at) {
       await this.#leader.work();
       clock.advance(Math.max(1, Math.min(MIDNIGHT + at, this.#leader.wakeAt) - clock.now()));
@@ -129,7 +129,7 @@ class Player {
       ({ id } = JSON.parse(await this.#post(path, body)) as { id: string });
     };
     const cancel = async (): Promise<void> => {
-      const { status, text } = await this.#desk.request(`${path}/${id}`, { method: 'DELETE' });
+      const { status, text } = await this.#harness.request(`${path}/${id}`, { method: 'DELETE' });
       if (status >= 300) throw new Error(`DELETE ${path}/${id}: ${text}`);
     };
     return [
@@ -173,38 +173,38 @@ class Player {
 
   /** Uses the key, the code or the button of a page. Resolves to Tocsin's reply. */
   async #acknowledge(page: Message): Promise<string> {
-    const [desk, phones] = [this.#desk, this.#phones];
+    const [harness, phones] = [this.#harness, this.#phones];
     if (page.channel === 'call')
-      return String(await phones.twilio.press(phones.callOf(page), '1', desk.url));
+      return String(await phones.twilio.press(phones.callOf(page), '1', harness.url));
     if (page.channel === 'SMS') {
       const sms = {
         id: `SM${this.#answers.length}`,
         from: phones.numberOf(page.to),
-        sentAt: desk.clock.now(),
+        sentAt: harness.clock.now(),
         text: /Reply (\d+)/.exec(page.text)?.[1] ?? '',
       };
       return (await takeSms(this.#leader.answerModules, sms))?.text ?? 'no reply';
     }
     const { pathname } = new URL(phones.buttons.get(page) ?? '');
-    return `status ${(await desk.request(pathname, { method: 'POST' })).status}`;
+    return `status ${(await harness.request(pathname, { method: 'POST' })).status}`;
   }
 
   async #reassign(event: Extract<Event, { kind: 'reassignment' }>): Promise<void> {
     const filter = `alertname="${event.problem.name}"`;
     const body = { filter, to: policyOf(event.to), author: 'somebody' };
-    const { status, text } = await this.#desk.post('/tocsin/v1/alerts/reassign', body);
+    const { status, text } = await this.#harness.post('/tocsin/v1/alerts/reassign', body);
     if (status !== 200 && status !== 409) throw new Error(`POST /alerts/reassign: ${text}`);
     this.#reassignments.push({ ...event, isAccepted: status === 200 });
   }
 
   /** Goes on with a new leader, which has only the state of a snapshot. */
   #restart(): void {
-    this.#desk.node.restart('n2');
-    this.#leader = new Leader(this.#desk, 'n2', this.#notifiers);
+    this.#harness.node.restart('n2');
+    this.#leader = new Leader(this.#harness, 'n2', this.#notifiers);
   }
 
   async #post(path: string, body: unknown): Promise<string> {
-    const { status, text } = await this.#desk.post(path, body);
+    const { status, text } = await this.#harness.post(path, body);
     if (status >= 300) throw new Error(`POST ${path}: ${text}`);
     return text;
   }

@@ -21,8 +21,8 @@ import type { Cluster } from '../../../src/io/web/views/setup/cluster.ts';
 import { ownDefinitions } from '../../../src/io/web/views/setup/own.ts';
 import { newPerson } from '../../../src/io/web/views/setup/person-definition.ts';
 import { newTeam, saveTeam, scheduleNames } from '../../../src/io/web/views/setup/team.ts';
-import type { Desk } from '../../io/daemon/http/harness.ts';
-import { KEY } from '../../io/daemon/http/tocsin/intake-desk.ts';
+import type { ApiHarness } from '../../io/daemon/http/harness.ts';
+import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { EXTERNAL_URL, numberOf, PEOPLE, type Setup, type Team } from './team.ts';
 
 /** The rotation begins when the rotation of the usual team begins, so that the same people are on call. */
@@ -42,23 +42,23 @@ export async function initialFile(): Promise<string> {
 }
 
 /** Goes through the steps Phone, Team and Sources. The last step also adds an intake for Zabbix. */
-export async function runGuidedSetup(desk: Desk, team: Team, setup: Setup): Promise<void> {
+export async function runGuidedSetup(harness: ApiHarness, team: Team, setup: Setup): Promise<void> {
   const { hasNoTwilio = false, people = PEOPLE } = setup;
-  const empty = await clusterOf(desk);
+  const empty = await clusterOf(harness);
   for (const name of people) {
     const phone = { server: team.ntfyOrigin, topic: name };
     const fields = { email: '', number: hasNoTwilio ? '' : numberOf(name), phone };
     await empty.write('people', name, newPerson(fields, empty.progress), null);
   }
 
-  const staffed = await clusterOf(desk);
-  const { turns, wait } = newTeam(staffed, desk.clock.now());
+  const staffed = await clusterOf(harness);
+  const { turns, wait } = newTeam(staffed, harness.clock.now());
   await saveTeam({ turns: { ...turns, ...FIRST_SHIFT }, wait }, scheduleNames(staffed), staffed);
 
-  const rotating = await clusterOf(desk);
+  const rotating = await clusterOf(harness);
   await saveChoice(matcherLists(CHOICES[0]), rotating.policy as DefinitionItem, rotating);
 
-  const own = await clusterOf(desk);
+  const own = await clusterOf(harness);
   const escalation = own.policy?.name ?? '';
   const quiet = proposedQuietRoute(escalation, { ...own, own, isDefaultHeard: false });
   const intake = withQuietRoute({ key: KEY, routes: [{ escalation }] }, quiet);
@@ -66,9 +66,9 @@ export async function runGuidedSetup(desk: Desk, team: Team, setup: Setup): Prom
 }
 
 /** Reads what the setup reads in a browser. */
-async function clusterOf(desk: Desk): Promise<Cluster> {
+async function clusterOf(harness: ApiHarness): Promise<Cluster> {
   const read = async <T>(route: string): Promise<T> =>
-    (await desk.get(`/tocsin/v1/${route}`)).json() as T;
+    (await harness.get(`/tocsin/v1/${route}`)).json() as T;
   const itemsOf = async (kind: string) =>
     (await read<DefinitionItem[]>(`definitions/${kind}`)).toSorted((a, b) => a.version - b.version);
   // A person whom a scenario has put into the file is not in the rotation.
@@ -81,7 +81,7 @@ async function clusterOf(desk: Desk): Promise<Cluster> {
   const reach = reachOf(EXTERNAL_URL, { http: '127.0.0.1:9093', carbon: '' }, []);
   const write = async (kind: string, name: string, definition: unknown): Promise<unknown> => {
     const put = { method: 'PUT', body: JSON.stringify(definition) };
-    const answer = await desk.request(`/tocsin/v1/definitions/${kind}/${name}`, put);
+    const answer = await harness.request(`/tocsin/v1/definitions/${kind}/${name}`, put);
     expect([answer.status, answer.text]).toEqual([201, expect.any(String)]);
     expect((answer.json() as DefinitionItem).warnings ?? []).toEqual([]);
     return answer.json();

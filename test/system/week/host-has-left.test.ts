@@ -20,23 +20,23 @@ import {
   expressionCheck,
   type ExpressionSketch,
 } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { onOtherChannels } from './other-channels.ts';
 
-function afterHostLeft(annotations: readonly string[] = []): Desk {
+function afterHostLeft(annotations: readonly string[] = []): Scenario {
   const model = config({ checks: [{ ...check({ above: 90 }), annotations }] });
-  const desk = new Desk({ config: model }).reading('servers.gone.cpu', 95).at('30:00');
-  return desk.reading('other', 1);
+  const scenario = new Scenario({ config: model }).reading('servers.gone.cpu', 95).at('30:00');
+  return scenario.reading('other', 1);
 }
 
-function forget(desk: Desk): Desk {
+function forget(scenario: Scenario): Scenario {
   const actor = { kind: 'token', name: 'deployer' } as const;
   const byHand = { subject: 'servers.gone.*', generation: 0, author: 'anabel', actor };
-  return desk.append({ kind: 'forgetSeries', ids: Int32Array.of(0), knownUntil: 0, byHand });
+  return scenario.append({ kind: 'forgetSeries', ids: Int32Array.of(0), knownUntil: 0, byHand });
 }
 
-/** Renders a notification that is decided now about the desk's alert. */
-async function textsOf({ now, state }: Desk): Promise<readonly string[]> {
+/** Renders a notification that is decided now about the harness's alert. */
+async function textsOf({ now, state }: Scenario): Promise<readonly string[]> {
   const notifiers = createNotifiers(
     { version: '1' },
     { clock: new HandClock(now), zones: timeZones },
@@ -63,10 +63,10 @@ async function textsOf({ now, state }: Desk): Promise<readonly string[]> {
 test.each([[[]], [['summary', 'Too hot']]])(
   'with the annotations %j, every channel says since when there is no data, and who forgot the series',
   async (annotations) => {
-    const desk = afterHostLeft(annotations);
-    for (const text of await textsOf(desk))
+    const scenario = afterHostLeft(annotations);
+    for (const text of await textsOf(scenario))
       expect(text).toContain('No data since 00:05 UTC (25 minutes ago).');
-    for (const text of await textsOf(forget(desk)))
+    for (const text of await textsOf(forget(scenario)))
       expect(text).toContain(
         'Ended by anabel, who told Tocsin to forget its series. The problem may remain.',
       );
@@ -74,16 +74,16 @@ test.each([[[]], [['summary', 'Too hot']]])(
 );
 
 /** Six hosts report every 10 seconds. `web0` stops after two minutes, and `stopping` more hosts stop after four. */
-function fleet(sketch: ExpressionSketch, stopping: number): Desk {
+function fleet(sketch: ExpressionSketch, stopping: number): Scenario {
   const series = { load: 'collectd.<dc>.web*.load' };
-  const desk = new Desk({
+  const scenario = new Scenario({
     config: config({ expressionChecks: [expressionCheck({ series, ...sketch })] }),
   });
   for (let step = 0; step < 42; step++) {
     const hosts = [0, 1, 2, 3, 4, 5].slice(step < 12 ? 0 : step < 24 ? 1 : 1 + stopping);
-    desk.wait('10s').points(hosts.map((i) => [`collectd.eu.web${i}.load`, 9, desk.now]));
+    scenario.wait('10s').points(hosts.map((i) => [`collectd.eu.web${i}.load`, 9, scenario.now]));
   }
-  return desk;
+  return scenario;
 }
 
 test.each([
@@ -109,18 +109,18 @@ async function ask(
   return io.stdout.text + io.stderr.text;
 }
 
-async function recorded(desk: Desk): Promise<string> {
+async function recorded(scenario: Scenario): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log, snapshotsAt: [desk.log.length] });
+  await record(folder, { batches: scenario.log, snapshotsAt: [scenario.log.length] });
   return folder;
 }
 
 test('explain and the timeline have the time, the author and the actor, and a redacted export has no name', async () => {
-  const desk = afterHostLeft();
-  expect(await ask(explainCommand, await recorded(desk), 'series=servers.gone.cpu')).toMatch(
+  const scenario = afterHostLeft();
+  expect(await ask(explainCommand, await recorded(scenario), 'series=servers.gone.cpu')).toMatch(
     /still fires, no data since \S+00:05/,
   );
-  const folder = await recorded(forget(desk).at('31:00').reading('other', 1));
+  const folder = await recorded(forget(scenario).at('31:00').reading('other', 1));
   expect(await ask(explainCommand, folder, 'series=servers.gone.cpu')).toContain(
     'ended without a recovery: anabel (with the token deployer) forgot its series',
   );

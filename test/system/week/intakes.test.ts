@@ -1,7 +1,7 @@
 /** A week on call: other tools open and close alerts through intakes. `week.ts` describes the team and the ledgers. */
 
 import { expect, test } from 'vitest';
-import { KEY } from '../../io/daemon/http/tocsin/intake-desk.ts';
+import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { play } from './week.ts';
 
 const OWN_ROUTE = {

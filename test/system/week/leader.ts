@@ -12,7 +12,7 @@ import { Dispatcher } from '../../../src/io/daemon/node/delivery/dispatcher.ts';
 import { StatusPoller } from '../../../src/io/daemon/node/delivery/status-poller.ts';
 import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
 import { nextCommands, nextWakeAt } from '../../../src/projections/decisions/next-commands.ts';
-import type { Desk } from '../../io/daemon/http/harness.ts';
+import type { ApiHarness } from '../../io/daemon/http/harness.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { EXTERNAL_URL } from './team.ts';
 
@@ -21,7 +21,7 @@ const IDLE_TURNS = 5;
 
 export class Leader {
   readonly answerModules: AnswerModules;
-  readonly #desk: Desk;
+  readonly #harness: ApiHarness;
   readonly #name: string;
   readonly #types: ReadonlySet<string>;
   readonly #dispatcher: Dispatcher;
@@ -32,8 +32,8 @@ export class Leader {
   readonly #requests = new Set<Promise<unknown>>();
   readonly #errors: unknown[] = [];
 
-  constructor(desk: Desk, name: string, byType: ReadonlyMap<string, Notifier>) {
-    const { clock, node } = desk;
+  constructor(harness: ApiHarness, name: string, byType: ReadonlyMap<string, Notifier>) {
+    const { clock, node } = harness;
     const log = (): void => undefined;
     const error = (...line: unknown[]): void => void this.#errors.push(line);
     const externalUrl = (): string => EXTERNAL_URL;
@@ -51,7 +51,7 @@ export class Leader {
       onConnect: log,
     };
     const paced = { ...modules, clock: this.#paceClock, externalUrl, connectionOf: () => 'app' };
-    [this.#desk, this.#name, this.#types] = [desk, name, new Set(byType.keys())];
+    [this.#harness, this.#name, this.#types] = [harness, name, new Set(byType.keys())];
     this.#dispatcher = new Dispatcher({ node: name, clusterId: 'week', externalUrl }, modules);
     this.#poller = new StatusPoller(modules);
     this.#reviewers = [new Sirens(paced), new MessageEditor(paced)];
@@ -59,12 +59,12 @@ export class Leader {
 
   /** The time at which the next timer, decision or attempt is due. */
   get wakeAt(): number {
-    return nextWakeAt(this.#desk.node.view().state, this.#desk.clock.now(), { holdUntil: 0 });
+    return nextWakeAt(this.#harness.node.view().state, this.#harness.clock.now(), { holdUntil: 0 });
   }
 
   /** Does all the work that is due now, and waits for the answers of the services. */
   async work(): Promise<void> {
-    const { node } = this.#desk;
+    const { node } = this.#harness;
     for (let index = -1; index !== node.view().index;) {
       ({ index } = node.view());
       this.#poller.tick();
@@ -79,7 +79,7 @@ export class Leader {
 
   /** Sends one notification at a time, so that the services get them in the same order in every run. */
   async #decideAndSend(): Promise<void> {
-    const { clock, node } = this.#desk;
+    const { clock, node } = this.#harness;
     await this.#idle();
     const { at: appliedAt, state } = node.view();
     const commands = nextCommands(state, clock.now(), {

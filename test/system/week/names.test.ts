@@ -17,7 +17,7 @@ import { Projection } from '../../../src/projections/projection.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { record, temporaryFolder } from '../../io/cli/recording.ts';
-import { KEY } from '../../io/daemon/http/tocsin/intake-desk.ts';
+import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { ask } from '../../io/replay/incident.ts';
 import { InstantNode } from '../../support/instant-node.ts';
 import { Week, type Alert } from './week.ts';

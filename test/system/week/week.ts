@@ -20,11 +20,11 @@ import type { Delivery, Notifier } from '../../../src/io/base/ports/notifier.ts'
 import { lostPolicyWarnings } from '../../../src/io/service/queries/on-call/lost-policies.ts';
 import { movedShiftWarnings } from '../../../src/io/service/queries/on-call/moved-shifts.ts';
 import { movedStepWarnings } from '../../../src/io/service/queries/on-call/moved-steps.ts';
-import { rowsOf } from '../../../src/projections/state/store/pages.ts';
-import { runToCompletion } from '../../../src/projections/state/store/steps.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import type { SlackMessage } from '../../io/daemon/answers/chat/slack-mock.ts';
-import { openDesk, type Desk } from '../../io/daemon/http/harness.ts';
-import { event, type Sketch } from '../../io/daemon/http/tocsin/intake-desk.ts';
+import { openHarness, type ApiHarness } from '../../io/daemon/http/harness.ts';
+import { event, type Sketch } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import type { Call } from '../../io/daemon/answers/phone/twilio-mock.ts';
 import { initialFile, runGuidedSetup } from './guided.ts';
 import { Leader } from './leader.ts';
@@ -132,7 +132,7 @@ function wordsOfPage(page: string): string {
 }
 
 export class Week {
-  readonly #desk: Desk;
+  readonly #harness: ApiHarness;
   readonly #team: Team;
   readonly #setup: Setup;
   readonly #changesLeader: boolean;
@@ -150,10 +150,10 @@ export class Week {
     setup: Setup,
     changesLeader: boolean,
   ): Promise<readonly Line[]> {
-    const desk = await openDesk();
-    desk.clock.advance(timeOf('02:00') - desk.clock.now());
-    const team = await new Team(() => desk.clock.now()).start();
-    const week = new Week(desk, team, setup, changesLeader);
+    const harness = await openHarness();
+    harness.clock.advance(timeOf('02:00') - harness.clock.now());
+    const team = await new Team(() => harness.clock.now()).start();
+    const week = new Week(harness, team, setup, changesLeader);
     await week.#setUp();
     for (const [time, happening] of Object.entries(events)) {
       await week.#passUntil(timeOf(time));
@@ -165,9 +165,14 @@ export class Week {
     return week.#lines;
   }
 
-  private constructor(desk: Desk, team: Team, setup: Setup, changesLeader: boolean) {
-    [this.#desk, this.#team, this.#setup, this.#changesLeader] = [desk, team, setup, changesLeader];
-    const notifiers = createNotifiers({ version: '1' }, { clock: desk.clock, zones: timeZones });
+  private constructor(harness: ApiHarness, team: Team, setup: Setup, changesLeader: boolean) {
+    [this.#harness, this.#team, this.#setup, this.#changesLeader] = [
+      harness,
+      team,
+      setup,
+      changesLeader,
+    ];
+    const notifiers = createNotifiers({ version: '1' }, { clock: harness.clock, zones: timeZones });
     onTestFinished(() => notifiers.close());
     const ntfy = notifiers.byType.get('ntfy') as Notifier;
     const send: Notifier['send'] = async (delivery, signal) => {
@@ -175,19 +180,19 @@ export class Week {
       return ntfy.send(delivery, signal);
     };
     this.#notifiers = new Map(notifiers.byType).set('ntfy', { ...ntfy, send });
-    this.#leader = new Leader(desk, 'n1', this.#notifiers);
+    this.#leader = new Leader(harness, 'n1', this.#notifiers);
   }
 
   async #setUp(): Promise<void> {
-    const [desk, team, setup] = [this.#desk, this.#team, this.#setup];
+    const [harness, team, setup] = [this.#harness, this.#team, this.#setup];
     if (setup.isGuided === true) {
       const provider = setup.hasNoTwilio === true ? '' : team.twilioProvider();
       const file = [await initialFile(), provider, setup.sections ?? ''].join('\n');
       this.#load(setup, () => file);
-      await runGuidedSetup(desk, team, setup);
+      await runGuidedSetup(harness, team, setup);
     } else this.#load(setup);
-    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
-    desk.node.takesRequestedSteps([...this.#notifiers.keys()]);
+    harness.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    harness.node.takesRequestedSteps([...this.#notifiers.keys()]);
   }
 
   fires(...alerts: readonly Alert[]): Promise<void> {
@@ -198,13 +203,13 @@ export class Week {
   /** Pushes alerts for the last time. Prometheus lets each push last four minutes. */
   firesOnce(...alerts: readonly Alert[]): Promise<void> {
     for (const { labels } of alerts) this.#starts.set(JSON.stringify(labels), this.#now());
-    return this.#push('is pushed once', alerts, new Date(this.#desk.clock.now() + 240_000));
+    return this.#push('is pushed once', alerts, new Date(this.#harness.clock.now() + 240_000));
   }
 
   /** Pushes alerts as a script may do: with an end in an hour, and without a start. */
   firesWithoutStart(...alerts: readonly Alert[]): Promise<void> {
     for (const { labels } of alerts) this.#starts.delete(JSON.stringify(labels));
-    const endsAt = new Date(this.#desk.clock.now() + 3_600_000);
+    const endsAt = new Date(this.#harness.clock.now() + 3_600_000);
     return this.#push('is pushed without a start', alerts, endsAt);
   }
 
@@ -214,7 +219,7 @@ export class Week {
 
   /** Commits what the route of an intake makes of a tool's request. */
   toolSends(action: IntakeEvent['action'], id: string, sketch: Sketch = {}): void {
-    expect(this.#desk.node.fold([event(action, id, sketch)]).ok).toBe(true);
+    expect(this.#harness.node.fold([event(action, id, sketch)]).ok).toBe(true);
     this.#note(`${sketch.intake ?? 'zabbix'} sends ${action} ${id.slice(0, 8)}`);
   }
 
@@ -223,7 +228,7 @@ export class Week {
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
     const body = new URLSearchParams({ action: 'close', shown: '1', comment }).toString();
     const form = { method: 'POST', headers, body };
-    const { status, text } = await this.#desk.request(this.#linkOf(person), form);
+    const { status, text } = await this.#harness.request(this.#linkOf(person), form);
     this.#note(
       `${person} presses Close, gets the status ${status}, and reads:${wordsOfPage(text)}`,
     );
@@ -243,7 +248,7 @@ export class Week {
 
   /** Replies with the code of the person's newest SMS. */
   async repliesBySms(person: string): Promise<void> {
-    const [from, sentAt] = [numberOf(person), this.#desk.clock.now()];
+    const [from, sentAt] = [numberOf(person), this.#harness.clock.now()];
     const sms = { id: `SM${sentAt}`, from, sentAt, text: this.#team.twilio.codeOf(from) };
     const reply = await takeSms(this.#leader.answerModules, sms);
     this.#note(`${person} replies with the code, and reads: ${reply?.text ?? '(no answer)'}`);
@@ -252,19 +257,19 @@ export class Week {
   async pressesKey(person: string, key: string): Promise<void> {
     const { twilio } = this.#team;
     const call = twilio.calls.findLast(({ to }) => to === numberOf(person)) as Call;
-    const speech = await twilio.press(call, key, this.#desk.url);
+    const speech = await twilio.press(call, key, this.#harness.url);
     this.#note(`${person} presses ${key} in the call, and hears: ${speech}`);
   }
 
   /** Submits the form behind the link of the person's newest SMS. */
   async usesLink(person: string): Promise<void> {
-    const { status } = await this.#desk.request(this.#linkOf(person), { method: 'POST' });
+    const { status } = await this.#harness.request(this.#linkOf(person), { method: 'POST' });
     this.#note(`${person} uses the link, and gets the status ${status}`);
   }
 
   /** Posts the link that was opened last without its form, as the button of that older push message does. */
   async pressesOldButton(): Promise<void> {
-    const { status, text } = await this.#desk.request(this.#openPage.link, { method: 'POST' });
+    const { status, text } = await this.#harness.request(this.#openPage.link, { method: 'POST' });
     this.#note(`the old button gets the status ${status}:${wordsOfPage(text)}`);
   }
 
@@ -272,14 +277,14 @@ export class Week {
   async usesLinkFor(person: string, duration: string): Promise<void> {
     const body = new URLSearchParams({ duration }).toString();
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
-    await this.#desk.request(this.#linkOf(person), { method: 'POST', headers, body });
+    await this.#harness.request(this.#linkOf(person), { method: 'POST', headers, body });
     this.#note(`${person} uses the link with the duration ${duration}`);
   }
 
   /** Opens the link of the person's newest SMS, and notes the text of the page. */
   async opensLink(person: string): Promise<void> {
     const link = this.#linkOf(person);
-    const { text } = await this.#desk.get(link);
+    const { text } = await this.#harness.get(link);
     const hidden = [...text.matchAll(/type="hidden" name="(\w+)" value="([^"]*)"/g)];
     this.#openPage = { link, fields: hidden.map(([, name = '', value = '']) => [name, value]) };
     this.#note(`${person} opens the link, and reads:${wordsOfPage(text)}`);
@@ -290,7 +295,7 @@ export class Week {
     const { fields, link } = this.#openPage;
     const body = new URLSearchParams([...fields, ['action', action]]).toString();
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
-    const { status, text } = await this.#desk.request(link, { method: 'POST', headers, body });
+    const { status, text } = await this.#harness.request(link, { method: 'POST', headers, body });
     this.#note(`${action} gets the status ${status}, and the page reads:${wordsOfPage(text)}`);
   }
 
@@ -303,14 +308,14 @@ export class Week {
 
   /** Sends a request to the API, as the web interface, the command line and jobs do. */
   async posts(path: string, body: unknown): Promise<void> {
-    const { status, text } = await this.#desk.post(path, body);
+    const { status, text } = await this.#harness.post(path, body);
     if (status >= 300) throw new Error(`POST ${path}: ${text}`);
     this.#note(`POST ${path} ${JSON.stringify(body)}`);
   }
 
   /** Does what the leader does after `series_expiry` without a reading. */
   forgetsSeries(): void {
-    const { clock, node } = this.#desk;
+    const { clock, node } = this.#harness;
     const ids = Int32Array.from(rowsOf(node.view().state.series), ([id]) => id);
     expect(node.fold([{ kind: 'forgetSeries', ids, knownUntil: clock.now() }]).ok).toBe(true);
     this.#note('the series are forgotten');
@@ -354,7 +359,7 @@ export class Week {
 
   /** Applies the team's file, and returns the warnings about the shifts, steps and policies that it changes. */
   #load(setup: Setup, edit = (text: string): string => text): readonly string[] {
-    const { clock, node } = this.#desk;
+    const { clock, node } = this.#harness;
     const read = readConfig(edit(this.#team.file(setup)), {
       file: 'c.yml',
       externalUrl: EXTERNAL_URL,
@@ -367,13 +372,13 @@ export class Week {
       movedShiftWarnings(before.config.command.config, read.command.config, clock.now()),
       lostPolicyWarnings(before, node.view().state),
       movedStepWarnings(before, node.view().state, clock.now()),
-    ].flatMap((steps) => runToCompletion(steps));
+    ].flatMap((task) => runToCompletion(task));
   }
 
   async #push(verb: string, alerts: readonly Alert[], endsAt: Date): Promise<void> {
     const startOf = ({ labels }: Alert) => this.#starts.get(JSON.stringify(labels));
     const body = alerts.map((alert) => ({ ...alert, startsAt: startOf(alert), endsAt }));
-    expect((await this.#desk.post('/api/v2/alerts', body)).status).toBe(200);
+    expect((await this.#harness.post('/api/v2/alerts', body)).status).toBe(200);
     const more = alerts.length > 1 ? `, and ${alerts.length - 1} more` : '';
     this.#note(`${Object.values(alerts[0]?.labels ?? {}).join(' ')} ${verb}${more}`);
   }
@@ -391,7 +396,7 @@ export class Week {
   }
 
   async #passUntil(end: number): Promise<void> {
-    const { clock } = this.#desk;
+    const { clock } = this.#harness;
     while (clock.now() < end) {
       const stepMs = Math.max(1, Math.min(end, this.#leader.wakeAt) - clock.now());
       // A call in which nobody presses a key within a minute was not answered.
@@ -412,8 +417,8 @@ export class Week {
   #changeLeader(): void {
     if (!this.#changesLeader) return;
     const name = `n${(++this.#term % 3) + 1}`;
-    this.#desk.node.restart(name);
-    this.#leader = new Leader(this.#desk, name, this.#notifiers);
+    this.#harness.node.restart(name);
+    this.#leader = new Leader(this.#harness, name, this.#notifiers);
   }
 
   #note(text: string): void {
@@ -425,6 +430,6 @@ export class Week {
   }
 
   #now(): Date {
-    return new Date(this.#desk.clock.now());
+    return new Date(this.#harness.clock.now());
   }
 }

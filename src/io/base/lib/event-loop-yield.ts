@@ -2,7 +2,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
 /** The clock and the pause between slices. Tests replace them to stop the work at any point. */
 export interface Pace {
@@ -54,9 +54,9 @@ export class EventLoopYield {
   }
 
   /** Runs the generator to its end, with a pause after each slice, and returns its result. */
-  async run<Result>(steps: Steps<Result>): Promise<Result> {
+  async run<Result>(task: Interruptible<Result>): Promise<Result> {
     for (;;) {
-      const step = steps.next();
+      const step = task.next();
       if (step.done === true) return step.value;
       if (this.isOver()) await this.pause();
     }

@@ -6,7 +6,7 @@
  * built. If nothing else is waiting, work starts at once in the rest of the current slice.
  */
 
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
 const PART_MS = 5;
 
@@ -18,12 +18,12 @@ const waiting: Work[] = [];
 /** When the current slice ends. Null if no slice has begun in this turn of the event loop. */
 let sharedEndMs: number | null = null;
 
-export function runInSlices<Result>(steps: Steps<Result>): Promise<Result> {
+export function runInSlices<Result>(task: Interruptible<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     const work: Work = (endMs) => {
       try {
         while (performance.now() < endMs) {
-          const step = steps.next();
+          const step = task.next();
           if (step.done !== true) continue;
           resolve(step.value);
           return true;

@@ -18,7 +18,7 @@ import {
 } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { cutName, cutText, fewerPairs, valueLengthFor } from './text/cut-labels.ts';
 import { Budget } from '../template/budget.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
@@ -76,7 +76,7 @@ export class RuleAlerts {
   *add(
     samples: readonly Sample[],
     expansion: Expansion,
-  ): Steps<{ readonly error: string } | { readonly query: string } | null> {
+  ): Interruptible<{ readonly error: string } | { readonly query: string } | null> {
     if (samples.length > RULE_ALERTS_MAX)
       return { error: `the result has over ${RULE_ALERTS_MAX} samples` };
     const dataOf = sampleData(this.#externalLabels, expansion.externalUrl);
@@ -116,7 +116,7 @@ export class RuleAlerts {
     expansion: Expansion,
     budget: Budget,
     key: string | undefined,
-  ): Steps<readonly (readonly [string, string])[] | { readonly query: string }> {
+  ): Interruptible<readonly (readonly [string, string])[] | { readonly query: string }> {
     let all = data;
     if (this.#readsVmalertData) {
       const activeAtMs = key === undefined ? undefined : expansion.activeAtOf?.(key);

@@ -6,7 +6,7 @@
  * turn has finished when `start` returns.
  */
 
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Clock } from '../ports/system.ts';
 
 /** How long all work together may block the event loop between two polls of the sockets. */
@@ -75,7 +75,7 @@ export function inTurn(clock: TurnClock, work: (isOver: () => boolean) => void):
 export class Turns {
   readonly #clock: TurnClock;
   readonly #within: (turn: () => void) => void;
-  #work: Steps<void> | null = null;
+  #work: Interruptible<void> | null = null;
 
   /**
    * `within` is called with each turn after the first, and must run it. This lets a caller do its own setup around a
@@ -91,7 +91,7 @@ export class Turns {
   }
 
   /** Starts `work`, and abandons any unfinished earlier work. */
-  start(work: Steps<void>): void {
+  start(work: Interruptible<void>): void {
     this.#work = work;
     this.#turn(work);
   }
@@ -101,7 +101,7 @@ export class Turns {
     this.#work = null;
   }
 
-  #turn(work: Steps<void>): void {
+  #turn(work: Interruptible<void>): void {
     inTurn(this.#clock, (isOver) => {
       while (this.#work === work) {
         if (work.next().done === true) {
@@ -117,11 +117,11 @@ export class Turns {
 }
 
 /** Runs a generator to its end in turns, and resolves to its result. */
-export function runInTurns<Result>(clock: TurnClock, steps: Steps<Result>): Promise<Result> {
+export function runInTurns<Result>(clock: TurnClock, task: Interruptible<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
-    function* work(): Steps<void> {
+    function* work(): Interruptible<void> {
       try {
-        resolve(yield* steps);
+        resolve(yield* task);
       } catch (error) {
         reject(error);
       }

@@ -1,6 +1,6 @@
 /** The ports through which the HTTP server gets the web application and the status page. */
 
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { View } from './node.ts';
 import type { MonitorReport, NodeStatus } from './status.ts';
 import type { Trouble } from './troubles.ts';
@@ -43,7 +43,7 @@ export interface WebApp {
 
 export interface StatusPage {
   /** Renders a whole HTML document with relative links. It yields in between, because it reads the whole state. */
-  readonly html: (facts: PageFacts) => Steps<string>;
+  readonly html: (facts: PageFacts) => Interruptible<string>;
   /** The files that the document refers to, by name. */
   readonly assets: Readonly<Record<string, { readonly type: string; readonly body: string }>>;
 }

@@ -8,7 +8,7 @@
 import { Command } from 'commander';
 import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { ruleRefusal } from '../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
 import {
   noteAnswerSchema,
   reassignAnswerSchema,

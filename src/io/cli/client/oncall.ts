@@ -6,7 +6,7 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import type { Roster } from '../../../projections/alerting/on-call/schedules/shifts.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import {
   addedOverrideSchema,
   onCallNowSchema,

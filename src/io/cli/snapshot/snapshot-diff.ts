@@ -10,7 +10,7 @@ import {
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
 import { isSameData } from '../../../log/codec.ts';
-import { rowAt } from '../../../projections/state/store/pages.ts';
+import { rowAt } from '../../../projections/state/store/paged-table.ts';
 import type { AppliedConfig, State } from '../../../projections/state/state.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { isBackup, readBackup } from '../../storage/disk/backup-format.ts';

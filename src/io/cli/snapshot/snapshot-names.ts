@@ -7,7 +7,7 @@ import { checksOf } from '../../../projections/state/match/checks.ts';
 import { integrationOfTimer } from '../../../projections/alerting/on-call/digest-windows.ts';
 import { groupOfTimer } from '../../../projections/state/off-ticks.ts';
 import { indexRules } from '../../../projections/sources/prometheus/definitions.ts';
-import { rowAt } from '../../../projections/state/store/pages.ts';
+import { rowAt } from '../../../projections/state/store/paged-table.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import type { State, TableName } from '../../../projections/state/tables.ts';
 import type { Names, TimeText } from '../../../projections/state/tables/layout.ts';
@@ -49,7 +49,7 @@ export class StateNames implements Names {
   ) {
     this.#states = states;
     this.time = (at) => timeTextIn(at, zone);
-    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
     const rows = states.toReversed().flatMap(({ alerts }) => [...entries(alerts)]);
     this.#alerts = new AlertNames([
       ...Array.from(others, ([fingerprint, labels]) => ({ fingerprint, labels })),

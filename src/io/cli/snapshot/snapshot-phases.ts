@@ -6,7 +6,7 @@ import {
   labelsOfLevel,
 } from '../../../projections/sources/conditions/compiled-checks.ts';
 import { alertLabels, checksOf } from '../../../projections/state/match/checks.ts';
-import { rowAt } from '../../../projections/state/store/pages.ts';
+import { rowAt } from '../../../projections/state/store/paged-table.ts';
 import type { State } from '../../../projections/state/tables.ts';
 import type { Alert } from '../../../projections/state/tables/alerts.ts';
 import type {

@@ -13,7 +13,7 @@ import { isSameData } from '../../../log/codec.ts';
 import { groupBy } from '../../../projections/state/store/collections.ts';
 import { get, type Table } from '../../../projections/state/store/table.ts';
 import type { State, TableName } from '../../../projections/state/tables.ts';
-import type { Pages } from '../../../projections/state/store/pages.ts';
+import type { PagedTable } from '../../../projections/state/store/paged-table.ts';
 import type { Alert } from '../../../projections/state/tables/alerts.ts';
 import type { Group } from '../../../projections/state/tables/groups.ts';
 import { heartbeatState } from '../../../projections/state/tables/heartbeats.ts';
@@ -61,7 +61,8 @@ const ROUTINE_FIELDS: Readonly<Partial<Record<string, RegExp>>> = {
     /^(version|reviewAt|announced|changes|notices|beforeEdit|duty\.(changesAt|told))\b/,
 } satisfies Partial<Record<TableName, RegExp>>;
 
-type RowOf<Rows> = Rows extends Table<infer Row> ? Row : Rows extends Pages<infer Row> ? Row : Rows;
+type RowOf<Rows> =
+  Rows extends Table<infer Row> ? Row : Rows extends PagedTable<infer Row> ? Row : Rows;
 
 /** A row in both states. It is undefined in the state that lacks it. */
 interface Sides<Row> {

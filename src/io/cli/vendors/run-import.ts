@@ -7,7 +7,7 @@ import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { realClock } from '../../daemon/app/process/system-ports.ts';
 import { isProved, reportText } from '../../tools/importer/report/report.ts';
-import { unfinishedAnswers } from '../../tools/importer/source/answer-folders.ts';
+import { unfinishedResponses } from '../../tools/importer/source/response-folders.ts';
 import { writePrivateFile } from '../../tools/importer/source/files.ts';
 import {
   checkDefinitionsFile,
@@ -19,7 +19,7 @@ import {
   writeDefinitions,
 } from '../../tools/importer/source/folder.ts';
 import { KeysFile } from '../../tools/importer/source/keys.ts';
-import { fetchAnswers } from '../../tools/importer/source/live.ts';
+import { fetchResponses } from '../../tools/importer/source/live.ts';
 import { NamesFile } from '../../tools/importer/source/names.ts';
 import type { Timer } from '../../tools/importer/source/pace.ts';
 import { readOverrides, saveOverrides } from '../../tools/importer/source/saved-overrides.ts';
@@ -105,7 +105,7 @@ async function runConversion(vendor: Vendor, task: ConvertTask, io: Terminals): 
   const keys = new KeysFile(folder);
   const savedNames = new NamesFile(folder);
   const { account, fetchedAt, tokenRemovedFrom } = await readSaved(vendor, folder);
-  if (existsSync(unfinishedAnswers(folder)))
+  if (existsSync(unfinishedResponses(folder)))
     await stderr.lines(['warning: a later fetch was not finished, so its answers are not used']);
   await stderr.lines([
     `Converting the answers of ${timeText(fetchedAt).slice(0, 19)}Z, and verifying ${counted(account.schedules.length, 'schedule')}.`,
@@ -184,13 +184,13 @@ async function fetchInto(
     throw new ImportFailure(`--api-url must not contain the token. ${vendor.urlHint}`);
   const progress = new ProgressLines(io.stderr);
   try {
-    await fetchAnswers(
+    await fetchResponses(
       { vendor, apiUrl, token, progress, clock: realClock, timer: REAL_TIMER },
       folder,
     );
   } catch (error) {
     if (!(error instanceof ImportFailure) || !error.isTemporary) throw error;
-    const next = existsSync(unfinishedAnswers(folder))
+    const next = existsSync(unfinishedResponses(folder))
       ? 'Nothing was converted. Run the same command again; within an hour of its start, the fetch continues where it stopped.'
       : 'Nothing was converted. If the cause is temporary, run the same command again later.';
     throw new ImportFailure(`${error.message}\n${next}`, true);

@@ -18,13 +18,13 @@ interface StrayCharacter {
 const SPACE = String.raw`[^\P{Zs} ]`;
 const QUOTE = String.raw`[\u2018-\u201f]`;
 
-interface Rule {
+interface CharacterRule {
   readonly pattern: RegExp;
   readonly effect: string;
   readonly isOnlyPlain: boolean;
 }
 
-const RULES: readonly Rule[] = [
+const CHARACTER_RULES: readonly CharacterRule[] = [
   rule(String.raw`(?<=^ *|^-|\w:)${SPACE}|${SPACE}$`, 'separates nothing in YAML', true),
   rule(`^${QUOTE}`, 'quotes nothing in YAML', true),
   rule(String.raw`^[\u2010-\u2015](?=\s)`, 'begins no item of a list', true),
@@ -33,7 +33,7 @@ const RULES: readonly Rule[] = [
   rule(String.raw`(?<!\P{ASCII})\p{Cf}(?!\P{ASCII})`, 'becomes part of the text', false),
 ];
 
-function rule(source: string, effect: string, isOnlyPlain: boolean): Rule {
+function rule(source: string, effect: string, isOnlyPlain: boolean): CharacterRule {
   // The look-ahead is for speed: it keeps the look-behinds from running at every ASCII character.
   return { pattern: new RegExp(`(?=\\P{ASCII})(?:${source})`, 'mu'), effect, isOnlyPlain };
 }
@@ -46,7 +46,7 @@ export function strayCharacters(text: string, document: Document): StrayCharacte
     Scalar: (_, { range, type }) => {
       if (type === Scalar.BLOCK_LITERAL || type === Scalar.BLOCK_FOLDED) return;
       const [start = 0, end = 0] = range ?? [];
-      for (const { effect, isOnlyPlain, pattern } of RULES) {
+      for (const { effect, isOnlyPlain, pattern } of CHARACTER_RULES) {
         if (isOnlyPlain && type !== Scalar.PLAIN) continue;
         const match = pattern.exec(text.slice(start, end));
         if (match === null) continue;

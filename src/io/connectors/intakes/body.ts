@@ -6,7 +6,7 @@
  * hash table as a form even if the script says `application/json`.
  */
 
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import { inUtf8 } from './charsets.ts';
 import { encodedFields, multipartFields, percentDecoded, type FormField } from './forms.ts';
@@ -43,8 +43,8 @@ export function* readBody(
   bytes: Buffer,
   contentType = '',
   rules: ParseRules = NO_LIMITS,
-): Steps<ReadBody> {
-  const json = (text: Buffer): Steps<ReadBody> => readJson(text, contentType, rules);
+): Interruptible<ReadBody> {
+  const json = (text: Buffer): Interruptible<ReadBody> => readJson(text, contentType, rules);
   const head = bytes.toString('latin1', 0, HEAD_BYTES);
   if (OBJECT_START.test(head) || bytes.length > INTAKE_LIMITS.eventBytes) return yield* json(bytes);
   // `curl --data-urlencode` with JSON and without a name.
@@ -71,7 +71,7 @@ export function* readBody(
 const QUOTE = Buffer.from('"');
 
 /** Parses JSON, and takes an object out of the strings and lists that a sender has put around it. */
-function* readJson(bytes: Buffer, contentType: string, rules: ParseRules): Steps<ReadBody> {
+function* readJson(bytes: Buffer, contentType: string, rules: ParseRules): Interruptible<ReadBody> {
   let json = yield* inUtf8(bytes, contentType);
   if (json !== bytes && !rules.charge(json.length)) return { ...NO_MEMORY, json };
   for (let removed = 0; ; removed++) {
@@ -100,7 +100,7 @@ function* readForm(
   encoded: Iterable<FormField>,
   contentType: string,
   rules: ParseRules,
-): Steps<ReadBody> {
+): Interruptible<ReadBody> {
   const fields = new Map<string, string>();
   const json = Buffer.alloc(0);
   let count = 0;

@@ -1,7 +1,7 @@
 /** Converts the text of a sender to UTF-8. UTF-16 and byte order marks are handled earlier, by lib/text/text.ts. */
 
 import { isUtf8 } from 'node:buffer';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
 /** How many bytes are converted in one step. */
 const STEP_BYTES = 256 * 1024;
@@ -14,7 +14,7 @@ const UTF8_SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\x
  * Other bytes have the charset that `contentType` names. Without a charset they are Windows-1252, as Windows PowerShell
  * sends it, unless they are UTF-8 with a damaged character.
  */
-export function* inUtf8(bytes: Buffer, contentType: string): Steps<Buffer> {
+export function* inUtf8(bytes: Buffer, contentType: string): Interruptible<Buffer> {
   if (isUtf8(bytes)) return bytes;
   const declared = declaredDecoder(contentType);
   if (declared === null && UTF8_SEQUENCE.test(bytes.toString('latin1', 0, STEP_BYTES)))

@@ -1,6 +1,6 @@
 /** Splits a URL-encoded or a multipart form into its fields. The fields stay bytes, because their charset may be any. */
 
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
 export type FormField = readonly [name: Buffer, value: Buffer];
 
@@ -41,7 +41,10 @@ const HEADER_BYTES_MAX = 1_024;
  * Returns the first `countMax` fields of a multipart form, or null if the form is cut off or malformed. The first line
  * of the form is its boundary.
  */
-export function* multipartFields(bytes: Buffer, countMax: number): Steps<FormField[] | null> {
+export function* multipartFields(
+  bytes: Buffer,
+  countMax: number,
+): Interruptible<FormField[] | null> {
   const [boundary] = /^--.{1,70}(?=\r\n)/.exec(bytes.toString('latin1', 0, 80)) ?? [];
   if (boundary === undefined) return null;
   const fields: FormField[] = [];

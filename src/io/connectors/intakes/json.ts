@@ -9,7 +9,10 @@
  * - Memory is charged while the values are made, because `{}` takes twenty times as much memory as its text.
  */
 
-import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import { isObject, jsonValue } from '../../base/lib/text/json-values.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 
@@ -54,11 +57,14 @@ const LONG_DIGITS = /\d{16}/;
 const EXACT_INTEGER = /^-?\d{16,1024}$/;
 
 /** Parses a body. Bytes that are not UTF-8 become U+FFFD, as in a push of alerts. */
-export function* parseJson(bytes: Buffer, rules: ParseRules = NO_LIMITS): Steps<ParsedJson> {
+export function* parseJson(
+  bytes: Buffer,
+  rules: ParseRules = NO_LIMITS,
+): Interruptible<ParsedJson> {
   const text = bytes.length <= STEP_BYTES ? bytes.toString() : null;
   const value = text === null || LONG_DIGITS.test(text) ? undefined : jsonValue(text);
   try {
-    if (value === undefined) return yield* parseInSteps(bytes, rules);
+    if (value === undefined) return yield* parseInterruptibly(bytes, rules);
     return rules.charge(costOfSmall(bytes, value)) ? { ok: true, value } : NO_MEMORY;
   } catch (error) {
     if (error instanceof Excess) return { ok: false, excess: error.message };
@@ -86,7 +92,10 @@ interface Container {
 }
 
 /** Keeps the open containers in a list and not on the call stack, so that any depth of nesting can be read. */
-function* parseInSteps(bytes: Buffer, { charge, takesList }: ParseRules): Steps<ParsedJson> {
+function* parseInterruptibly(
+  bytes: Buffer,
+  { charge, takesList }: ParseRules,
+): Interruptible<ParsedJson> {
   const { bodyValues, eventValues, listItems } = INTAKE_LIMITS;
   const tokens = new Tokens(bytes);
   const open: Container[] = [];

@@ -5,7 +5,7 @@
 
 import type { Intake, IntakeEvent, IntakeFormat } from '../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import { timeZones } from '../../base/lib/time/template-zones.ts';
 import { bodyRenderer } from '../../base/template/body-texts.ts';
@@ -74,7 +74,7 @@ export function* translate(
   intake: Intake,
   received: Received,
   rules: TranslationRules,
-): Steps<Translation> {
+): Interruptible<Translation> {
   const failures: TemplateFailure[] = [];
   const budget = new Budget({ steps: INTAKE_LIMITS.requestSteps, characters: Infinity });
   const rendererOf = (data: unknown): Render =>

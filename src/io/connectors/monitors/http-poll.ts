@@ -28,7 +28,7 @@ export interface HttpPoll {
   readonly onCertificates?: Route['onCertificates'];
 }
 
-export interface HttpAnswer {
+export interface PollResponse {
   readonly status: number;
   readonly body: Buffer;
   /** True if the body ended prematurely. A body that was cut at `bodyBytesMax` does not count as broken. */
@@ -44,7 +44,7 @@ export async function sendPoll(
   poll: HttpPoll,
   modules: { readonly clock: Clock },
   signal: AbortSignal,
-): Promise<HttpAnswer> {
+): Promise<PollResponse> {
   const url = new URL(poll.url);
   const pair = credentialsOf(url);
   const { bodyBytesMax, form, method, onCertificates } = poll;

@@ -11,7 +11,7 @@ import {
   type ReportedPoll,
 } from '../../../commands/input/polls.ts';
 import { pollChange } from '../../../projections/sources/monitors/polls.ts';
-import { hasRule } from '../../../projections/state/rules.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';

@@ -2,13 +2,15 @@
 
 import { labelValue } from '../../../commands/labels.ts';
 import type { NotifiedAlert } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
 /**
  * Orders alerts by priority: first one alert of each alert name, then the rest. In both parts, firing alerts come
  * before resolved alerts.
  */
-export function* byPriority(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
+export function* byPriority(
+  alerts: readonly NotifiedAlert[],
+): Interruptible<readonly NotifiedAlert[]> {
   const names = new Set<string>();
   const [named, others]: [NotifiedAlert[], NotifiedAlert[]] = [[], []];
   for (const resolved of [false, true]) {

@@ -7,7 +7,7 @@
  */
 
 import { byCodePoint } from '../../../commands/labels.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
 /** Returns the JSON document, including the final line break. */
 export function goJson(value: unknown): string {
@@ -30,7 +30,7 @@ export function* goJsonWithList(
   [name, items]: readonly [name: string, items: Iterable<unknown>],
   after: (count: number) => object,
   mayGrow: (bytes: number) => boolean,
-): Steps<Buffer> {
+): Interruptible<Buffer> {
   const pieces: Buffer[] = [];
   let text = `${valueText(before).slice(0, -1)},${stringText(name)}:[`;
   let [count, bytes] = [0, 0];
@@ -49,7 +49,7 @@ export function* goJsonWithList(
   return pieces.length === 0 ? last : yield* concatPieces([...pieces, last]);
 }
 
-function* concatPieces(pieces: readonly Buffer[]): Steps<Buffer> {
+function* concatPieces(pieces: readonly Buffer[]): Interruptible<Buffer> {
   const whole = Buffer.allocUnsafe(pieces.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const piece of pieces) {

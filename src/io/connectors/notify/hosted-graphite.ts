@@ -8,7 +8,7 @@
 import { annotationsFrom, labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { ID_ANNOTATION, literal } from '../../../projections/sources/conditions/composites.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { MESSAGE_TEXT, RELEASED_MESSAGE_TEXT } from '../../base/lib/channel-texts.ts';
 import { alertTexts } from '../../base/template/alert-texts.ts';
 
@@ -34,7 +34,7 @@ export function isOfHostedGraphite({ annotations, labels }: NotifiedAlert): bool
  * Returns the notification with each internal name in a `series` label replaced by the user's metric name, and without
  * the annotation that holds the alert's id.
  */
-export function* withUsersNames(notification: Notification): Steps<Notification> {
+export function* withUsersNames(notification: Notification): Interruptible<Notification> {
   const alerts: NotifiedAlert[] = [];
   let { groupLabels } = notification;
   for (const alert of notification.alerts) {

@@ -10,7 +10,7 @@ import { receiptFor } from '../../../projections/alerting/notifications/notifica
 import { senderName } from '../../../commands/input/senders.ts';
 import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { valueOf } from '../../../projections/alerting/alerts/values.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../../base/ports/notifier.ts';
@@ -109,7 +109,7 @@ function previewWithProblem(problem: string): MessagePreview {
  * Looks up the alerts of a finished notification in the current state. Such a notification keeps only their
  * fingerprints.
  */
-function* alertsNow(state: State, row: Notification): Steps<readonly NotifiedAlert[]> {
+function* alertsNow(state: State, row: Notification): Interruptible<readonly NotifiedAlert[]> {
   const ended = new Set(row.resolved);
   const alerts: NotifiedAlert[] = [];
   for (const fingerprint of shownAlertsOf(row)) {

@@ -9,7 +9,7 @@ import { isNotice } from '../../../commands/notifications/decisions.ts';
 import type { NotifiedAlert } from '../../../projections/state/state.ts';
 import { isSilent } from '../../../projections/alerting/on-call/urgency.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import type { Delivery } from '../../base/ports/notifier.ts';
 import type { Clock } from '../../base/ports/system.ts';
 import type { Spend } from '../../base/template/alert-texts.ts';
@@ -27,7 +27,7 @@ import { runInSlices, turnToRender } from '../../base/lib/long-work.ts';
 import {
   onCallData,
   templateData,
-  templateDataInSteps,
+  templateDataInterruptibly,
   templateValue,
   type GroupData,
   type Summary,
@@ -101,7 +101,7 @@ export async function preparedTexts(
   modules: TextsModules,
 ): Promise<NotificationTexts> {
   const { externalUrl, notification } = delivery;
-  const data = await runInSlices(templateDataInSteps(notification, externalUrl));
+  const data = await runInSlices(templateDataInterruptibly(notification, externalUrl));
   await turnToRender();
   return notificationTexts(delivery, modules, data);
 }

@@ -11,9 +11,9 @@ import { byAlertLabels } from '../../../projections/views/alert-order.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
 import {
   runToCompletion,
-  sortInSteps,
-  type Steps,
-} from '../../../projections/state/store/steps.ts';
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import { noticeText } from '../../../projections/views/shift-notice-text.ts';
 import type { ShiftNotice } from '../../../projections/state/tables/notifications.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
@@ -60,8 +60,8 @@ export type GroupData = Omit<TemplateData, 'Alerts'>;
  * Returns the notification with its alerts sorted as messages list them. The state keeps them in the order of the
  * decision.
  */
-export function* withSortedAlerts(notification: Notification): Steps<Notification> {
-  const alerts = yield* sortInSteps(notification.alerts, (a, b) =>
+export function* withSortedAlerts(notification: Notification): Interruptible<Notification> {
+  const alerts = yield* sortInterruptibly(notification.alerts, (a, b) =>
     byAlertLabels(a.labels, b.labels),
   );
   return { ...notification, alerts };
@@ -74,7 +74,7 @@ export function* withSortedAlerts(notification: Notification): Steps<Notificatio
 export function* withBreaches(
   delivery: Pick<Delivery, 'notification' | 'seriesId' | 'state'>,
   config: Config,
-): Steps<Notification> {
+): Interruptible<Notification> {
   const { notification, seriesId } = delivery;
   const { decidedAt } = notification;
   const state = delivery.state?.();
@@ -133,15 +133,15 @@ export function templateData(
   externalUrl: string,
   alerts: readonly NotifiedAlert[] = notification.alerts,
 ): GroupData {
-  return runToCompletion(templateDataInSteps(notification, externalUrl, alerts));
+  return runToCompletion(templateDataInterruptibly(notification, externalUrl, alerts));
 }
 
 /** Like {@link templateData}, but yields, because a group may have thousands of alerts. */
-export function* templateDataInSteps(
+export function* templateDataInterruptibly(
   notification: Notification,
   externalUrl: string,
   alerts: readonly NotifiedAlert[] = notification.alerts,
-): Steps<GroupData> {
+): Interruptible<GroupData> {
   return {
     // Alertmanager escapes the name too.
     Receiver: quoteMeta(notification.receiver),
@@ -326,7 +326,7 @@ class AlertFields {
 function* inCommon(
   alerts: readonly NotifiedAlert[],
   of: (alert: NotifiedAlert) => KeyValues,
-): Steps<KeyValues> {
+): Interruptible<KeyValues> {
   const first = alerts[0] === undefined ? labelsObject([]) : of(alerts[0]);
   if (alerts.length <= 1) return first;
   let names = Object.keys(first);

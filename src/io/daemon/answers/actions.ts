@@ -7,9 +7,9 @@ import type { Command } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { isInDip } from '../../../projections/alerting/on-call/dips.ts';
-import { hasRule, ruleRefusal } from '../../../projections/state/rules.ts';
+import { hasRule, ruleRefusal } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { existing, get } from '../../../projections/state/store/table.ts';
 import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
@@ -62,11 +62,11 @@ export interface Plan {
   /** Empty if the answer has nothing to change. */
   readonly commands: readonly Command[];
   /** Returns what to tell the person, given the state after the commit. */
-  readonly reply: (after: State, now: number) => Steps<string>;
+  readonly reply: (after: State, now: number) => Interruptible<string>;
 }
 
 /** The comment of any answer becomes a note, even if the answer itself changes nothing. */
-export function* planOf(action: PlannedAction, situation: Situation): Steps<Plan> {
+export function* planOf(action: PlannedAction, situation: Situation): Interruptible<Plan> {
   const { coverage, principal, terms } = situation;
   const plan = yield* planOfAction(action, situation);
   const noted = select(situation, [
@@ -84,7 +84,7 @@ export function* planOf(action: PlannedAction, situation: Situation): Steps<Plan
   return nothing(ruleRefusal(situation.state, 'notes', 'Not saved') ?? `Not saved: ${why}.`);
 }
 
-function* planOfAction(action: PlannedAction, situation: Situation): Steps<Plan> {
+function* planOfAction(action: PlannedAction, situation: Situation): Interruptible<Plan> {
   const { alerts, ending, hasFiredAgain, hasReplaced, reassigned } = situation.coverage;
   if (action === 'note') return nothing('');
   if (alerts.length > 0 || (yield* affectsReturn(action, situation)))
@@ -107,7 +107,7 @@ function* planOfAction(action: PlannedAction, situation: Situation): Steps<Plan>
 function* affectsReturn(
   action: PlannedAction,
   { coverage, now, state }: Situation,
-): Steps<boolean> {
+): Interruptible<boolean> {
   if (action === 'acknowledge' || action === 'take') return coverage.inDip.length > 0;
   if (action === 'close') return false;
   if (action === 'silence') return coverage.resolved.length > 0;
@@ -119,7 +119,7 @@ function* affectsReturn(
 }
 
 const PLANS: Readonly<
-  Record<Exclude<PlannedAction, 'note'>, (situation: Situation) => Steps<Plan>>
+  Record<Exclude<PlannedAction, 'note'>, (situation: Situation) => Interruptible<Plan>>
 > = {
   acknowledge: planAcknowledge,
   take: planTake,
@@ -136,7 +136,7 @@ function select(
   return { state, now, localTimeIn, alerts, before: coverage.before };
 }
 
-function* planAcknowledge(situation: Situation): Steps<Plan> {
+function* planAcknowledge(situation: Situation): Interruptible<Plan> {
   const { channel, coverage, link, principal, state, terms } = situation;
   const [{ alerts, inDip }, { author }] = [coverage, principal];
   const selected: string[] = [];
@@ -176,7 +176,7 @@ function* planAcknowledge(situation: Situation): Steps<Plan> {
 }
 
 /** Acknowledges the alerts, also if they have another author. The person's own comments and durations are kept. */
-function* planTake(situation: Situation): Steps<Plan> {
+function* planTake(situation: Situation): Interruptible<Plan> {
   const { coverage, now, principal, state } = situation;
   const { author } = principal;
   const refusal = ruleRefusal(state, 'ackTakeOvers', 'Not taken over');
@@ -202,7 +202,7 @@ function* planTake(situation: Situation): Steps<Plan> {
   };
 }
 
-function* planUnacknowledge(situation: Situation): Steps<Plan> {
+function* planUnacknowledge(situation: Situation): Interruptible<Plan> {
   const { coverage, principal } = situation;
   const covered = [...coverage.alerts, ...coverage.resolved];
   const planned = yield* unacknowledge(principal, select(situation, covered));
@@ -211,7 +211,7 @@ function* planUnacknowledge(situation: Situation): Steps<Plan> {
   return nothing(isUnacknowledged ? 'Nobody has acknowledged this.' : refusalText(planned));
 }
 
-function* planEscalate(situation: Situation): Steps<Plan> {
+function* planEscalate(situation: Situation): Interruptible<Plan> {
   const { coverage, now, principal } = situation;
   const covered = [...coverage.alerts, ...coverage.resolved];
   const next = yield* escalate(principal, select(situation, covered));
@@ -227,7 +227,7 @@ function* planEscalate(situation: Situation): Steps<Plan> {
   return withText(commands, `${lead} again within ${within}, it escalates at once.`);
 }
 
-function* planSilence(situation: Situation): Steps<Plan> {
+function* planSilence(situation: Situation): Interruptible<Plan> {
   const { coverage, now, offsetMs, principal, state, uuid } = situation;
   if (coverage.alerts.length > SILENCES_MAX) {
     return nothing(
@@ -272,7 +272,7 @@ function* planSilence(situation: Situation): Steps<Plan> {
   return withText(commands, `Silenced for 1 hour.${limitWarning}${newerWarning(coverage)}`);
 }
 
-function* planClose(situation: Situation): Steps<Plan> {
+function* planClose(situation: Situation): Interruptible<Plan> {
   const { coverage, principal } = situation;
   const planned = yield* close(principal, select(situation, coverage.alerts));
   if ('count' in planned)
@@ -298,7 +298,7 @@ function matchersOf(labels: Labels): readonly Matcher[] {
   );
 }
 
-function* authorsOf(state: State, now: number, alerts: readonly string[]): Steps<string[]> {
+function* authorsOf(state: State, now: number, alerts: readonly string[]): Interruptible<string[]> {
   const authors = new Set<string>();
   for (const each of alerts) {
     const author = ackInForce(state, now, each)?.author;

@@ -8,7 +8,7 @@ import {
 } from '../../../projections/alerting/answers/interactive.ts';
 import { configOf, routingOf } from '../../../projections/state/match/routing.ts';
 import type { Notification, State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { RECIPIENT_HAS_LEFT } from '../../service/actions/may-act.ts';
 import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
@@ -42,7 +42,7 @@ function ifOfLink<Row extends Pick<Notification, 'decidedAt' | 'groupText'>>(
   return Math.ceil(row.decidedAt / 1_000) * 1_000 === link.decidedAt ? row : undefined;
 }
 
-export function* addresseeOf(state: State, link: AckLink): Steps<Addressee> {
+export function* addresseeOf(state: State, link: AckLink): Interruptible<Addressee> {
   const { config } = configOf(state).command;
   // A reload that renames a person also renames the person in the rows of their notifications.
   const row = notificationOf(state, link);

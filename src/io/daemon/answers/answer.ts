@@ -16,7 +16,7 @@ import type { Command } from '../../../commands/command.ts';
 import { receiptProblem, type Receipt } from '../../../commands/notifications/delivery.ts';
 import { splitIntoEntries } from '../../../commands/entry-size.ts';
 import { hasPerson } from '../../../projections/alerting/on-call/directory.ts';
-import { hasRule } from '../../../projections/state/rules.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';

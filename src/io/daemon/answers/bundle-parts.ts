@@ -5,8 +5,8 @@ import { problemKeyOf } from '../../../projections/alerting/bundles/problems.ts'
 import { escalatesIn, policyOfGroup } from '../../../projections/alerting/on-call/directory.ts';
 import { isSilent } from '../../../projections/alerting/on-call/urgency.ts';
 import type { Notification, State } from '../../../projections/state/state.ts';
-import { groupByInSteps } from '../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import { groupByInterruptibly } from '../../../projections/state/store/collections.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
 
@@ -29,8 +29,8 @@ export function setPart(state: State, fingerprint: string): string {
 export function setsAmong(
   state: State,
   alerts: readonly string[],
-): Steps<ReadonlyMap<string, readonly string[]>> {
-  return groupByInSteps(alerts, (each) => setPart(state, each));
+): Interruptible<ReadonlyMap<string, readonly string[]>> {
+  return groupByInterruptibly(alerts, (each) => setPart(state, each));
 }
 
 /**
@@ -41,7 +41,7 @@ export function* alertsOfPart(
   state: State,
   bundle: Notification,
   { index, part }: Pick<AckLink, 'index' | 'part'>,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const { firing, unnamed = [] } = bundle;
   if (part === undefined) return firing;
   const all = [...new Set(firing.concat(unnamed, yield* unansweredBefore(state, bundle, index)))];
@@ -57,7 +57,7 @@ function* unansweredBefore(
   state: State,
   bundle: Notification,
   index: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const found: string[] = [];
   if (isSilent(bundle)) return found;
   for (const [, group] of entries(state.groups)) {

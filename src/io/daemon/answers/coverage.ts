@@ -16,7 +16,7 @@ import {
 } from '../../../projections/alerting/on-call/held-alerts.ts';
 import { mutedAmong } from '../../../projections/alerting/on-call/pauses.ts';
 import type { Group, State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, existing, get } from '../../../projections/state/store/table.ts';
 import type { Ack } from '../../../projections/state/tables/on-call/acks.ts';
 import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
@@ -84,7 +84,7 @@ export function stillAnnounced(state: State, id: string): readonly string[] {
   return Object.values(group.told).find(({ notification }) => notification === id)?.firing ?? [];
 }
 
-export function* coverageOf(state: State, now: number, link: AckLink): Steps<Coverage> {
+export function* coverageOf(state: State, now: number, link: AckLink): Interruptible<Coverage> {
   const stored = notificationOf(state, link);
   const isBundle = stored?.carries !== undefined;
   const row = isBundle ? { ...stored, firing: yield* alertsOfPart(state, stored, link) } : stored;
@@ -204,7 +204,7 @@ function* reassignedAmong(
   fingerprints: readonly string[],
   { index }: AckLink,
   groups: readonly Group[],
-): Steps<ReadonlySet<string>> {
+): Interruptible<ReadonlySet<string>> {
   const found = new Set<string>();
   const hasPolicy = (group: Group): boolean =>
     group.isReassignment === true || policyOfGroup(state, group) !== undefined;
@@ -221,7 +221,7 @@ function* reassignedAmong(
 function* endingAmong(
   state: State,
   fingerprints: readonly string[],
-): Steps<Pick<Coverage, 'endedBy' | 'ending'>> {
+): Interruptible<Pick<Coverage, 'endedBy' | 'ending'>> {
   let isKnown = fingerprints.length > 0;
   for (const key of fingerprints) {
     const alert = get(state.alerts, key);
@@ -241,7 +241,7 @@ function* resolvedAmong(
   state: State,
   fingerprints: readonly string[],
   index: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const found: string[] = [];
   for (const key of fingerprints) {
     const { firedIndex = 0, page, replacedBy, resolved = false } = get(state.alerts, key) ?? {};
@@ -259,7 +259,7 @@ function* successorsOf(
   state: State,
   members: readonly string[],
   index: number,
-): Steps<
+): Interruptible<
   Pick<Coverage, 'before' | 'hasReplaced'> & Readonly<Record<'all' | 'firing', readonly string[]>>
 > {
   const successors = new Set<string>();
@@ -287,7 +287,7 @@ function* wouldHoldAny(
   now: number,
   groups: readonly Group[],
   alerts: Iterable<string>,
-): Steps<boolean> {
+): Interruptible<boolean> {
   const holds = groups
     .flatMap(({ ackHolds = [] }) => ackHolds)
     .filter((hold) => now < endOfHold(hold));
@@ -304,7 +304,7 @@ function* pagingGroupsOf(
   state: State,
   alerts: readonly string[],
   integration: string,
-): Steps<readonly Group[]> {
+): Interruptible<readonly Group[]> {
   const found: Group[] = [];
   for (const fingerprint of alerts) {
     for (const key of get(state.alerts, fingerprint)?.groups ?? []) {
@@ -318,7 +318,7 @@ function* pagingGroupsOf(
 }
 
 /** Finds the link's groups by their text, because a reload changes the keys of groups. */
-function* groupsOf(state: State, link: AckLink): Steps<readonly Group[]> {
+function* groupsOf(state: State, link: AckLink): Interruptible<readonly Group[]> {
   const found: Group[] = [];
   for (const [, group] of entries(state.groups)) {
     if (nameHash(group.formerText ?? group.text) === link.group) found.push(group);

@@ -18,9 +18,9 @@ import {
 } from '../../../projections/alerting/answers/interactive.ts';
 import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
 import { firingInMessage } from '../../../projections/alerting/answers/messages.ts';
-import { deliveriesInSteps } from '../../../projections/alerting/notifications/deliveries.ts';
+import { deliveriesInterruptibly } from '../../../projections/alerting/notifications/deliveries.ts';
 import type { Notification, State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
@@ -127,7 +127,7 @@ export class MessageEditor {
   *#search(
     state: State,
     busy: ReadonlySet<string>,
-  ): Steps<{ readonly due: ReadonlyMap<EditLane, Edit> } & Pick<Edited, 'finished'>> {
+  ): Interruptible<{ readonly due: ReadonlyMap<EditLane, Edit> } & Pick<Edited, 'finished'>> {
     const [due, finished] = [new Map<EditLane, Edit>(), [] as string[]];
     const config = state.config?.command.config;
     if (config === undefined) return { due, finished };
@@ -224,7 +224,10 @@ export class MessageEditor {
     });
   }
 
-  *#deliveryOf(state: State, { copy, id, integration, message, view }: Edit): Steps<Delivery> {
+  *#deliveryOf(
+    state: State,
+    { copy, id, integration, message, view }: Edit,
+  ): Interruptible<Delivery> {
     const { node } = this.#modules;
     const command = state.config?.command;
     const externalUrl = command?.externalUrl ?? this.#modules.externalUrl();
@@ -259,9 +262,9 @@ function isOwed(state: State, id: string): boolean {
 }
 
 /** Returns the destinations of the interactive integrations to which a notification is owed, unless it waits for a bundle. */
-function* awaitedDestinations(state: State, now: number): Steps<ReadonlySet<string>> {
+function* awaitedDestinations(state: State, now: number): Interruptible<ReadonlySet<string>> {
   const all = interactiveIntegrations(state.config?.command.config ?? { receivers: [] });
-  const owed = (yield* deliveriesInSteps(state)).filter(
+  const owed = (yield* deliveriesInterruptibly(state)).filter(
     ({ failures, nextTryAt, owed }) => owed > 0 && (failures > 0 || nextTryAt <= now),
   );
   return new Set(owed.flatMap(({ integration }) => all.get(integration)?.destination ?? []));
@@ -273,7 +276,7 @@ function* asItIsNow(
   now: number,
   { copies: _copies, destination: _destination, ...message }: Message,
   { over }: MessageView,
-): Steps<Notification> {
+): Interruptible<Notification> {
   const acknowledged: (readonly [string, string])[] = [];
   const alerts: Notification['alerts'][number][] = [];
   for (const alert of message.alerts) {

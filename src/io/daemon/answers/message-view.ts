@@ -6,10 +6,10 @@ import {
 } from '../../../projections/alerting/answers/messages.ts';
 import { isOver } from '../../../projections/alerting/life-cycle/successors.ts';
 import { dipEndOf } from '../../../projections/alerting/on-call/dips.ts';
-import { hasRule } from '../../../projections/state/rules.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { Alert, State } from '../../../projections/state/state.ts';
 import { addToList } from '../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import type { MatchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
@@ -55,7 +55,7 @@ const ENDED_STATUSES: readonly (readonly [ending: Ending, all: string, some?: st
   ['closed', 'Closed'],
 ];
 
-export function* viewOf(moment: Moment, id: string, message: Message): Steps<MessageView> {
+export function* viewOf(moment: Moment, id: string, message: Message): Interruptible<MessageView> {
   const { now, offsetMs, silences, state } = moment;
   const index = indexOfNotification(id);
   const over = new Set<string>();

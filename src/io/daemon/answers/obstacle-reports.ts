@@ -8,7 +8,7 @@ import {
   obstacleKeysOf,
   obstaclesOf,
 } from '../../../projections/alerting/notifications/obstacles.ts';
-import { hasRule } from '../../../projections/state/rules.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import type { Interactive, ObstacleNews, Reply } from '../../base/ports/answers.ts';

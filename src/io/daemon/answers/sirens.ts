@@ -20,7 +20,7 @@ import { firingInMessage } from '../../../projections/alerting/answers/messages.
 import { configOf, integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
 import { receiverOfKey } from '../../../projections/alerting/on-call/directory.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
@@ -94,7 +94,7 @@ export class Sirens {
   }
 
   /** Brings the tasks up to date, and returns the ids of the messages that are too old to ring. */
-  *#search(): Steps<readonly string[]> {
+  *#search(): Interruptible<readonly string[]> {
     const { clock, node } = this.#modules;
     const [{ state }, { at: now, offsetMs }] = [node.view(), node.time()];
     const [tasks, expired] = [new Map<string, Task>(), [] as string[]];
@@ -202,7 +202,7 @@ function* requestFor(
   id: string,
   message: Message,
   integration: InteractiveIntegration,
-): Steps<SirenRequest | null> {
+): Interruptible<SirenRequest | null> {
   const routing = routingOf(configOf(moment.state).command.config);
   const isReceiverRemoved = integrationsOf(routing, integration.receiver).length === 0;
   const mustStop =
@@ -216,7 +216,12 @@ function* requestFor(
 }
 
 /** Whether the escalation that has sent a message to `person` has since found that person off call. */
-function* isHandedOver(state: State, id: string, message: Message, person: string): Steps<boolean> {
+function* isHandedOver(
+  state: State,
+  id: string,
+  message: Message,
+  person: string,
+): Interruptible<boolean> {
   if ((message.onCall?.step ?? message.onCall?.bundle) === undefined) return false;
   const groups = new Set([message.group]);
   // A reload may have moved the escalation to other groups.

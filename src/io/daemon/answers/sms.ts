@@ -13,7 +13,7 @@ import {
 import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { addToList } from '../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import type { Message, TakenAnswer } from '../../../projections/state/tables/on-call/answers.ts';
 import { smsCodeOf, tokenOf } from '../../base/lib/ack-links.ts';
@@ -118,7 +118,7 @@ type Refusals = ReadonlyMap<string, readonly NonNullable<TakenAnswer['refusal']>
 /** An ignored SMS leaves the table as it is, so a flood of such messages costs only one walk over the table. */
 const refusalsOfTable = new WeakMap<State['answers'], Refusals>();
 
-function* refusalsBySender({ answers }: State): Steps<Refusals> {
+function* refusalsBySender({ answers }: State): Interruptible<Refusals> {
   const known = refusalsOfTable.get(answers);
   if (known !== undefined) return known;
   const bySender = new Map<string, NonNullable<TakenAnswer['refusal']>[]>();
@@ -133,7 +133,7 @@ function* refusalsBySender({ answers }: State): Steps<Refusals> {
 /** With this cache, a flood of SMS from strangers costs only one walk over the remembered messages. */
 const destinationsOfTable = new WeakMap<State['messages'], ReadonlySet<string>>();
 
-function* destinationsOfMessages({ messages }: State): Steps<ReadonlySet<string>> {
+function* destinationsOfMessages({ messages }: State): Interruptible<ReadonlySet<string>> {
   const known = destinationsOfTable.get(messages);
   if (known !== undefined) return known;
   const destinations = new Set<string>();
@@ -149,7 +149,11 @@ interface SentSms {
 }
 
 /** Returns the remembered messages to a destination that were decided no later than the log time `latest`. */
-function* messagesTo(state: State, destination: string, latest: number): Steps<readonly SentSms[]> {
+function* messagesTo(
+  state: State,
+  destination: string,
+  latest: number,
+): Interruptible<readonly SentSms[]> {
   const [key, found] = [linkKeyOf(state), [] as SentSms[]];
   if (key === undefined) return found;
   for (const [id, message] of entries(state.messages)) {

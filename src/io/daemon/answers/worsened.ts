@@ -5,7 +5,7 @@
 
 import type { AnswerChannel } from '../../../commands/actor.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../projections/state/store/table.ts';
 import type { AckLink } from '../../base/lib/ack-links.ts';
 import { counted } from '../../base/lib/text/counted.ts';
@@ -16,7 +16,7 @@ export function* worsenedAmong(
   state: State,
   alerts: readonly string[],
   { channel, link }: { readonly channel: AnswerChannel; readonly link: AckLink },
-): Steps<ReadonlySet<string>> {
+): Interruptible<ReadonlySet<string>> {
   // A chat's message is edited when the label `severity` rises, and then names the new severity.
   const showsRises = channel === 'slack' || channel === 'telegram';
   const worsened = new Set<string>();

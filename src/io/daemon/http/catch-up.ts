@@ -13,7 +13,7 @@ import { matchedRoutes } from 'hono/route';
 import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
 import { stateLimitsOf } from '../../../projections/state/state-limits.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
-import { problem, refusalResponse, type RefusedProposal } from './body/answers.ts';
+import { problem, refusalResponse, type RefusedProposal } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { removalText } from './require-ready.ts';

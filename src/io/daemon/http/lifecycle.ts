@@ -3,7 +3,7 @@
  */
 
 import { Hono } from 'hono';
-import { noStore, onlyMethods } from './body/answers.ts';
+import { noStore, onlyMethods } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { sameSiteChanges } from './auth/origins.ts';

@@ -12,7 +12,7 @@ import type { DefinitionKind } from '../../../commands/config/definitions.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Network } from './server/client-address.ts';
 import type { FormField, FormKind, Providers } from '../../base/ports/forms.ts';
 import type { History } from './history-port.ts';
@@ -181,7 +181,7 @@ export interface FailedReload {
 export interface MetricsText {
   readonly contentType: string;
   /** Counts the rows of the state. Run it before `text`, which reports these counts. */
-  readonly count: () => Steps<void>;
+  readonly count: () => Interruptible<void>;
   readonly text: () => Promise<string>;
 }
 

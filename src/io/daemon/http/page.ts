@@ -4,7 +4,7 @@
  */
 
 import { Hono, type MiddlewareHandler } from 'hono';
-import { problem } from './body/answers.ts';
+import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import { logTimeNow, type HttpModules } from './modules.ts';
 import type { ReadLimit } from './server/read-limit.ts';

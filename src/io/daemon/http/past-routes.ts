@@ -7,7 +7,7 @@ import { Hono } from 'hono';
 import { actorOf } from '../../../commands/actor.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { alertmanagerRoutes } from './alertmanager/routes.ts';
-import { problem } from './body/answers.ts';
+import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import { LastBodies } from './intakes/last-bodies.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';

@@ -19,12 +19,12 @@ import {
   heartbeatWithKey,
 } from '../../../projections/sources/heartbeats/definitions.ts';
 import { durationReading } from '../../../projections/sources/heartbeats/heartbeats.ts';
-import { ruleRefusal } from '../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { keyHashOf } from '../../base/lib/key-hash.ts';
 import { isPreflight } from './auth/auth.ts';
 import { ownPages } from './auth/origins.ts';
-import { problem, refusalResponse, type RefusedProposal } from './body/answers.ts';
+import { problem, refusalResponse, type RefusedProposal } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { bodyText } from './ping-body.ts';

@@ -12,7 +12,7 @@ import { TOCSIN_API } from '../../service/api/operation.ts';
 import { ACK_PATH } from '../../base/lib/ack-links.ts';
 import { ackLinkRoutes } from './ack-link/routes.ts';
 import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
-import { problem } from './body/answers.ts';
+import { problem } from './body/responses.ts';
 import { catchUpBeforeChanges } from './catch-up.ts';
 import { Access } from './auth/auth.ts';
 import { watchSenders } from './auth/watch-senders.ts';

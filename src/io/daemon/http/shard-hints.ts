@@ -10,7 +10,7 @@ import {
   shardSentence,
   silenceRefusal,
 } from '../../service/queries/shards/shard-writes.ts';
-import { problem } from './body/answers.ts';
+import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 

@@ -1,7 +1,7 @@
 /** Builds the parts of the answer to `GET /tocsin/v1/status` from the status of the node. */
 
 import type { MonitorReport } from '../../base/ports/status.ts';
-import { FINALIZE_COMMAND } from '../../../projections/state/rules.ts';
+import { FINALIZE_COMMAND } from '../../../projections/state/fold-rules.ts';
 import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
 import type { DeliveryView } from '../../../projections/alerting/notifications/deliveries.ts';
 import type { Trouble } from '../../base/ports/troubles.ts';

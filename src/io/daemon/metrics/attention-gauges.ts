@@ -56,7 +56,7 @@ export function ruleGauges(read: () => readonly string[], metrics: MetricSet): v
 
 export function senderGauges(state: () => State, metrics: MetricSet): void {
   const read = (): readonly string[] =>
-    // oxlint-disable-next-line walks/in-steps -- at most SENDERS_MAX rows
+    // oxlint-disable-next-line walks/interruptible -- at most SENDERS_MAX rows
     [...entries(state().senders)].flatMap(([name, row]) => (row.state === 'down' ? name : []));
   const help = 'Shards and other clusters that forward alerts to this one and are down.';
   metrics.readGauges({ tocsin_senders_down: [help, () => read().length] });

@@ -11,8 +11,8 @@ import { UNREADABLE_STATUS, type Outcome } from '../../../commands/notifications
 import { unmatchedChecks } from '../../../projections/sources/conditions/check-census.ts';
 import { failingRuleNames } from '../../../projections/views/census/rules.ts';
 import { unknownChecks, type UnknownChecks } from '../../../projections/views/census/unknown.ts';
-import { deliveriesInSteps } from '../../../projections/alerting/notifications/deliveries.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import { deliveriesInterruptibly } from '../../../projections/alerting/notifications/deliveries.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type {
   AppliedEntry,
@@ -45,7 +45,11 @@ import { memoryGauges, type ProcessMemory } from './memory-gauges.ts';
 import { MetricSet } from './metric-set.ts';
 import { monitorCounters } from './monitor-counters.ts';
 import { nodeGauges } from './node-gauges.ts';
-import { countsInSteps, escalationsInSteps, mutedInSteps } from './state-counts.ts';
+import {
+  countsInterruptibly,
+  escalationsInterruptibly,
+  mutedInterruptibly,
+} from './state-counts.ts';
 import {
   omittedByLimit,
   refusedByLimit,
@@ -76,7 +80,7 @@ export interface Metrics extends NodeObserver {
   omitted(limit: OmittingLimit, count: number): void;
   readonly contentType: string;
   /** Counts the rows of the state. Run it before `text`, which reports these counts. */
-  count(): Steps<void>;
+  count(): Interruptible<void>;
   /** Returns all current values in the text format of Prometheus. */
   text(): Promise<string>;
   /** Registers the metrics that are read from `node` and its state. They are absent until this is called. */
@@ -147,11 +151,11 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       unknown = yield* unknownChecks(watched.view().state, watched.time().at);
       failingRules = yield* failingRuleNames(watched.view().state);
       replicas = yield* failingReplicas(watched.view().state);
-      yield* countsInSteps(watched.view().state, watched.time().at);
-      muted = yield* mutedInSteps(watched.view().state, watched.time().at);
-      escalations = yield* escalationsInSteps(watched.view().state);
+      yield* countsInterruptibly(watched.view().state, watched.time().at);
+      muted = yield* mutedInterruptibly(watched.view().state, watched.time().at);
+      escalations = yield* escalationsInterruptibly(watched.view().state);
       reachingNobody = yield* countReachingNobody(watched);
-      yield* deliveriesInSteps(watched.view().state);
+      yield* deliveriesInterruptibly(watched.view().state);
     },
     text: () => registry.metrics(),
     watch: (node) => {
@@ -222,7 +226,7 @@ function troubleGauge(metrics: MetricSet): Metrics['watchTroubles'] {
   return (source) => void (read = source);
 }
 
-function* countReachingNobody(node: NodeHandle): Steps<number> {
+function* countReachingNobody(node: NodeHandle): Interruptible<number> {
   const { at, offsetMs } = node.time();
   const found = yield* alertsReachingNobody({
     state: node.view().state,

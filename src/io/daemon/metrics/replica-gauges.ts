@@ -7,7 +7,7 @@ import { ruleIndexOf } from '../../../projections/sources/prometheus/definitions
 import { isFailing } from '../../../projections/sources/prometheus/replicas.ts';
 import { ruleStatus } from '../../../projections/views/prometheus/views.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { linkOf, urlsById } from '../../base/lib/replica-urls.ts';
 import type { MetricSet } from './metric-set.ts';
 
@@ -15,7 +15,7 @@ export type FailingReplica = Readonly<Record<'monitor' | 'url', string>>;
 
 const SHOWN_MAX = 100;
 
-export function* failingReplicas(state: State): Steps<readonly FailingReplica[]> {
+export function* failingReplicas(state: State): Interruptible<readonly FailingReplica[]> {
   const found = new Map<string, FailingReplica>();
   for (const [ruleId, { monitor, urls }] of ruleIndexOf(state).rules) {
     yield;

@@ -19,7 +19,10 @@ import type {
   Silence,
   State,
 } from '../../../projections/state/state.ts';
-import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import type { RowPage } from '../../../projections/state/store/row-page.ts';
 import { get, pagesOf, type Table } from '../../../projections/state/store/table.ts';
 import { isFiring } from '../../../projections/views/views.ts';
@@ -40,7 +43,7 @@ export function stateCounter(): (state: State, now: number) => StateCounts {
     const second = Math.floor(now / 1000);
     let last = answers.get(state);
     if (last?.second !== second) {
-      last = { second, counts: runToCompletion(countsInSteps(state, now)) };
+      last = { second, counts: runToCompletion(countsInterruptibly(state, now)) };
       answers.set(state, last);
     }
     return last.counts;
@@ -48,7 +51,7 @@ export function stateCounter(): (state: State, now: number) => StateCounts {
 }
 
 /** Counts alerts, silences and notifications by status. Yields every few hundred rows. */
-export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
+export function* countsInterruptibly(state: State, now: number): Interruptible<StateCounts> {
   const alerts = { ...(yield* waitingCounts(state)), firing: 0, resolved: 0 };
   yield* countInto(alerts, state.alerts, now, alertsIn);
   const silences = { pending: 0, active: 0, expired: 0 };
@@ -69,7 +72,7 @@ export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
  * Counts the firing alerts that were muted at the last tick of their group. An alert in several groups is counted only
  * in its first.
  */
-export function* mutedInSteps({ alerts, groups }: State, now: number): Steps<number> {
+export function* mutedInterruptibly({ alerts, groups }: State, now: number): Interruptible<number> {
   let count = 0;
   for (const { keys, rows } of pagesOf(groups)) {
     yield;
@@ -85,7 +88,7 @@ export function* mutedInSteps({ alerts, groups }: State, now: number): Steps<num
 }
 
 /** Counts the groups whose escalation is running and not paused, as of the last decision about each group. */
-export function* escalationsInSteps({ config, groups }: State): Steps<number> {
+export function* escalationsInterruptibly({ config, groups }: State): Interruptible<number> {
   if (!canEscalate({ config })) return 0;
   let count = 0;
   for (const { rows } of pagesOf(groups)) {
@@ -113,7 +116,7 @@ function* countInto<Row, Status extends string>(
   { directories }: Table<Row>,
   now: number,
   countsIn: CountsIn<Row, Status>,
-): Steps<void> {
+): Interruptible<void> {
   for (const directory of Object.values(directories)) {
     yield;
     for (const page of Object.values(directory)) {

@@ -12,7 +12,7 @@
 import type { LogPoint } from '../../../log/entry.ts';
 import type { Entry } from '../../../raft/types.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Clock, Logger } from '../../base/ports/system.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
 import type { CatchUp } from './storage/catch-up.ts';
@@ -120,13 +120,13 @@ export class EffectHandler {
     }
   }
 
-  *#applyWaiting(): Steps<void> {
+  *#applyWaiting(): Interruptible<void> {
     for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
       yield* this.#apply(next);
     }
   }
 
-  *#apply(entries: readonly Entry[]): Steps<void> {
+  *#apply(entries: readonly Entry[]): Interruptible<void> {
     const { housekeeping, leadership, machine, membership, proposer, seriesExpiry } = this.#modules;
     const { members: table } = machine.state;
     for (const entry of entries) {
@@ -175,12 +175,12 @@ export class EffectHandler {
   }
 
   /** Replaces the state with the leader's snapshot, then folds the entries that waited for it. */
-  *#install(manifest: Manifest, state: State): Steps<void> {
+  *#install(manifest: Manifest, state: State): Interruptible<void> {
     yield* this.#replaceState(manifest, state);
     yield* this.#applyWaiting();
   }
 
-  *#replaceState(manifest: Manifest, state: State): Steps<void> {
+  *#replaceState(manifest: Manifest, state: State): Interruptible<void> {
     const { catchUp, housekeeping, latestSnapshot, logger, machine, membership, raft } =
       this.#modules;
     const { index, term } = manifest;

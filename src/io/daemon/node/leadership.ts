@@ -15,7 +15,7 @@ import type { SetReducers } from '../../../commands/cluster/membership.ts';
 import type { FirstAttempts } from '../../../projections/decisions/next-commands.ts';
 import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
 import type { Build } from '../../../projections/state/reducers.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Effect, NodeId } from '../../../raft/types.ts';
 import type { Proposed } from '../../base/ports/ingest.ts';
 import type { Confirmation } from '../../base/ports/notifier.ts';
@@ -306,7 +306,7 @@ export class Leadership {
    * Finds the attempts that earlier leaders left open, which may take several turns, and then proposes the `lead`
    * entry.
    */
-  *#lead(term: number): Steps<void> {
+  *#lead(term: number): Interruptible<void> {
     const interrupted = yield* this.#modules.dispatcher.interruptedOutcomes();
     const announced = yield* this.#modules.announcement.firstCommands();
     if (term !== this.#term || !this.isLeader() || !this.#modules.isRunning()) return;

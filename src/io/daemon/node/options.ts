@@ -5,7 +5,7 @@ import type { Log } from '../../../log/log.ts';
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import type { Build } from '../../../projections/state/reducers.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { ServeJournal } from '../../base/ports/journal-copies.ts';
 import type { NodeObserver } from '../../base/ports/node.ts';
 import type { Notifier } from '../../base/ports/notifier.ts';
@@ -35,7 +35,7 @@ export interface NodeConfiguration {
    * Returns why `command` would break a definition of the API, or null if it would not. This covers the checks that
    * only the node that read the file can make.
    */
-  readonly refusalOf?: (command: ApplyConfig, state: State) => Steps<string | null>;
+  readonly refusalOf?: (command: ApplyConfig, state: State) => Interruptible<string | null>;
   /** Called when the file's command is refused. The applied configuration stays in force. */
   readonly onRefused?: (message: string) => void;
   /** Called repeatedly while the log holds the hash of the file. The log never holds the hash of a refused file. */

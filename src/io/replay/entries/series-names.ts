@@ -8,7 +8,7 @@
 
 import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { rowAt } from '../../../projections/state/store/pages.ts';
+import { rowAt } from '../../../projections/state/store/paged-table.ts';
 import type { TableName } from '../../../projections/state/tables.ts';
 import { PageHashes } from '../../storage/snapshots/root.ts';
 import { Fold } from '../recording/fold.ts';

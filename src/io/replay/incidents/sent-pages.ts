@@ -3,12 +3,12 @@
  * channels deliver it, and so is a bundle.
  */
 
-import type { Page } from '../journal/annexes.ts';
+import type { AnnexPage } from '../journal/annexes.ts';
 import { pageKey, resultOfPage } from '../messages/pages.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 
 /** A page to one person. For a bundle, `alerts`, `policy` and `schedule` describe its first notification. */
-export interface SentPage extends Page {
+export interface SentPage extends AnnexPage {
   /** When the first channel accepted the page, in epoch milliseconds. */
   readonly at: number;
   /** The best result of the person's channels. */
@@ -30,7 +30,7 @@ export class SentPages {
   readonly #byKey = new Map<string, OpenPage>();
 
   /** Takes the result of one channel. Returns its page, or undefined if all channels so far have rejected the page. */
-  take(event: EventOf<'accepted' | 'outcome'>, about: Page): SentPage | undefined {
+  take(event: EventOf<'accepted' | 'outcome'>, about: AnnexPage): SentPage | undefined {
     const { at, bundle, notification } = event;
     const [key, result] = [pageKey(event, about.person), resultOfPage(event)];
     let open = this.#byKey.get(key) ?? this.#byKey.get(bundle ?? key);

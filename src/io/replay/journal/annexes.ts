@@ -12,7 +12,7 @@ import { valueOf } from '../../../projections/alerting/alerts/values.ts';
 import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
@@ -42,7 +42,7 @@ export interface Annex {
   readonly startsAt?: number;
   /** For the acknowledgement of a hold: present if a silence mutes the alert, which would then have paged nobody. */
   readonly isSilenced?: true;
-  readonly page?: Page;
+  readonly page?: AnnexPage;
   /** For a reload or a changed definition: what it has renamed or removed. Masked settings may not show that. */
   readonly renames?: StoredRenames;
 }
@@ -56,7 +56,7 @@ interface StoredRenames {
 }
 
 /** A notification that is meant to interrupt a person, because of a firing alert. */
-export interface Page {
+export interface AnnexPage {
   readonly person: string;
   /** The time zone of the person's nights. */
   readonly zone: string;
@@ -81,7 +81,7 @@ export function* annexOf(
   event: TimelineEvent,
   before: State,
   view: StateView,
-): Steps<Annex | undefined> {
+): Interruptible<Annex | undefined> {
   const { state } = view;
   switch (event.what) {
     case 'firing': {
@@ -154,7 +154,7 @@ export function breachEventOf(
   return { index, at: at - lastedMs, what: 'breach', ...about, ...words, firesAt: at };
 }
 
-function* hasSilence({ silences }: State, labels: Labels, at: number): Steps<boolean> {
+function* hasSilence({ silences }: State, labels: Labels, at: number): Interruptible<boolean> {
   const matching = yield* matchingSilences(silences, at);
   yield* matching.lookInto(labels);
   return matching.of(labels).some(([, silence]) => silenceStatus(silence, at) === 'active');
@@ -171,7 +171,7 @@ function* renamesOf(
   event: EventOf<'config' | 'definition'>,
   before: State,
   state: State,
-): Steps<Annex | undefined> {
+): Interruptible<Annex | undefined> {
   if (state.config === null || (event.what === 'definition' && SOURCE_KINDS.includes(event.kind)))
     return undefined;
   const known = RENAMES.get(state.config);
@@ -193,7 +193,11 @@ function* renamesOf(
 }
 
 /** Returns the values of the expression check that raises an alert, or undefined if no expression check raises it. */
-export function* valuesOf(labels: Labels, view: StateView, at: number): Steps<Story['whenFired']> {
+export function* valuesOf(
+  labels: Labels,
+  view: StateView,
+  at: number,
+): Interruptible<Story['whenFired']> {
   const { state } = view;
   if (state.config?.command.config.expressionChecks === undefined) return undefined;
   return (yield* evaluationOfAlert(state, labels, at, (name) => view.seriesId(name))) ?? undefined;
@@ -204,7 +208,7 @@ function pageOf(
   event: EventOf<'accepted' | 'outcome'>,
   before: State,
   state: State,
-): Page | undefined {
+): AnnexPage | undefined {
   const row = get(state.notifications, event.notification);
   const { escalation: policy, person, schedule } = row?.onCall ?? {};
   if (row === undefined || person === undefined || !isPageOf(row, event.firing)) return undefined;

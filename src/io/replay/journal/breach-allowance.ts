@@ -9,7 +9,7 @@ import { deferredCount, limitReached } from '../../../projections/alerting/alert
 import { alertLabels } from '../../../projections/state/match/checks.ts';
 import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
 import { HOUR_MS } from '../../base/lib/time/durations.ts';
 import { WAITING_ROWS_MAX, type WaitingRows } from './waiting.ts';
@@ -43,7 +43,7 @@ export class BreachAllowance {
     before: StateView,
     at: number,
     perHour: number,
-  ): Steps<readonly Transition[]> {
+  ): Interruptible<readonly Transition[]> {
     const selected: Transition[] = [];
     /** For each alert of which this entry has selected a transition: whether its breach still lasts. */
     const lasts = new Map<string, boolean>();

@@ -5,7 +5,10 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { bodiesOf, ChunkBuilder, visitItems } from './chunks.ts';
 import type { EncodedItem, StoredSection } from './chunks.ts';
@@ -32,7 +35,7 @@ interface Mention extends Pick<EncodedItem, 'index' | 'order' | 'section'> {
 /** `run` runs long work in slices. Rejects as {@link loadChunks} does. */
 export async function copyWithoutUnfiredBreaches(
   file: JournalFile,
-  run: <Result>(steps: Steps<Result>) => Promise<Result>,
+  run: <Result>(task: Interruptible<Result>) => Promise<Result>,
 ): Promise<ClosedForm> {
   const chunks = await loadChunks(file, () => true);
   const breaches = new UnfiredBreaches();
@@ -60,7 +63,7 @@ class UnfiredBreaches {
   #beganIndexes: readonly number[] = [];
   #counted = 0;
 
-  *find(chunks: readonly Chunk[]): Steps<void> {
+  *find(chunks: readonly Chunk[]): Interruptible<void> {
     /** The items of each breach that has neither fired nor ended so far, by fingerprint. */
     const open = new Map<string, Mention[]>();
     const beganIndexes: number[] = [];
@@ -88,11 +91,11 @@ class UnfiredBreaches {
       }
     }
     for (const key of open.keys()) this.#needsLabels.set(key, true);
-    this.#beganIndexes = yield* sortInSteps(beganIndexes, (a, b) => a - b);
+    this.#beganIndexes = yield* sortInterruptibly(beganIndexes, (a, b) => a - b);
   }
 
   /** Adds the items of a chunk that are not dropped to `builder`. Call it with each chunk, in order. */
-  *copyRest({ sections }: Chunk, builder: ChunkBuilder): Steps<void> {
+  *copyRest({ sections }: Chunk, builder: ChunkBuilder): Interruptible<void> {
     for (const section of sections) {
       const dropped = this.#dropped.get(section);
       for (const [position, item] of itemsOf(section).entries()) {
@@ -123,7 +126,7 @@ class UnfiredBreaches {
   }
 
   /** Returns the items of the followed sections of a chunk, in the order in which they were recorded. */
-  *#mentionsIn({ sections }: Chunk): Steps<readonly Mention[]> {
+  *#mentionsIn({ sections }: Chunk): Interruptible<readonly Mention[]> {
     const mentions: Mention[] = [];
     for (const stored of sections.filter(({ name }) => FOLLOWED.has(name))) {
       const items = itemsOf(stored);
@@ -143,7 +146,7 @@ class UnfiredBreaches {
         yield;
       }
     }
-    return yield* sortInSteps(mentions, (a, b) => a.index - b.index || a.order - b.order);
+    return yield* sortInterruptibly(mentions, (a, b) => a.index - b.index || a.order - b.order);
   }
 }
 

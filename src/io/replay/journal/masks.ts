@@ -13,7 +13,7 @@ import type { Receiver } from '../../../commands/config/config.ts';
 import { settingsOf } from '../../../projections/state/config/settings.ts';
 import { obstacleKeysOf } from '../../../projections/alerting/notifications/obstacles.ts';
 import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { changedTable, emptyTable, get } from '../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import type { ObstacleRow } from '../../../projections/state/tables/on-call/obstacles.ts';
@@ -47,7 +47,7 @@ export class Masks {
     if (source !== this.#file.source) this.#file = { source, redacted: await redact(source) };
   }
 
-  *of({ config, obstacles, secrets }: Masked & Pick<State, 'secrets'>): Steps<Masked> {
+  *of({ config, obstacles, secrets }: Masked & Pick<State, 'secrets'>): Interruptible<Masked> {
     const key = get(secrets, LINK_KEY)?.value;
     const isSameConfig = key === this.#key && config === this.#original.config;
     if (isSameConfig && obstacles === this.#original.obstacles) return this.#masked;
@@ -58,7 +58,7 @@ export class Masks {
     return this.#masked;
   }
 
-  *#applied({ at, command, index }: AppliedConfig): Steps<AppliedConfig> {
+  *#applied({ at, command, index }: AppliedConfig): Interruptible<AppliedConfig> {
     const { config, externalUrl, source, templates } = command;
     if (source !== this.#file.source) this.#file = { source, redacted: redactSecrets(source) };
     const mask = (text: string): string => this.#mask(text);
@@ -99,7 +99,7 @@ export class Masks {
 function* rekeyedObstacles(
   { config, obstacles }: Masked,
   masked: AppliedConfig | null,
-): Steps<State['obstacles']> {
+): Interruptible<State['obstacles']> {
   if (obstacles.size === 0) return obstacles;
   const integrationsIn = (applied: AppliedConfig | null): Receiver['integrations'] =>
     applied?.command.config.receivers.flatMap(({ integrations }) => integrations) ?? [];

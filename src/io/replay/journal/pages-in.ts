@@ -4,11 +4,11 @@ import { resultOfPage } from '../messages/pages.ts';
 import { newestIn, type Newest } from '../reader/newest.ts';
 import type { Question } from '../reader/question.ts';
 import type { Recording } from '../recording/recording.ts';
-import type { Page } from './annexes.ts';
+import type { AnnexPage } from './annexes.ts';
 import type { EntryPosition } from './chunks.ts';
 
 /** How a page has ended on one channel of its person. */
-export interface ListedPage extends Page, EntryPosition {
+export interface ListedPage extends AnnexPage, EntryPosition {
   readonly notification: string;
   readonly integration: string;
   /** `unconfirmed` means that a service has accepted the page, or has not answered, so that it may have arrived. */

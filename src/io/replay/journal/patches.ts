@@ -3,7 +3,7 @@
  * configuration for each changed definition would cost the square of their number.
  */
 
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import { isSameData } from '../../../projections/state/store/collections.ts';
 
@@ -15,7 +15,7 @@ export type Patch =
   | { readonly start: number; readonly removed: number; readonly added: readonly unknown[] };
 
 /** Returns the patch that turns `before` into `after`, or null if they are equal. */
-export function* patchBetween(before: unknown, after: unknown): Steps<Patch | null> {
+export function* patchBetween(before: unknown, after: unknown): Interruptible<Patch | null> {
   if (before === after) return null;
   if (Array.isArray(before) && Array.isArray(after)) return yield* listPatch(before, after);
   if (!isObject(before) || !isObject(after)) return { value: after };
@@ -27,7 +27,10 @@ export function* patchBetween(before: unknown, after: unknown): Steps<Patch | nu
   return fields.length === 0 ? null : { fields };
 }
 
-function* listPatch(before: readonly unknown[], after: readonly unknown[]): Steps<Patch | null> {
+function* listPatch(
+  before: readonly unknown[],
+  after: readonly unknown[],
+): Interruptible<Patch | null> {
   const shortest = Math.min(before.length, after.length);
   let [start, sameAtEnd] = [0, 0];
   for (; start < shortest && isSameData(before[start], after[start]); start++) yield;

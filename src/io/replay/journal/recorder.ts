@@ -11,8 +11,8 @@ import { STILL_SENDING } from '../../../projections/alerting/alerts/missed-ticks
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { rowAt } from '../../../projections/state/store/pages.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import { rowAt } from '../../../projections/state/store/paged-table.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { BLOCKING_REASONS } from '../../service/queries/why-not/blocker.ts';
 import type { Folded } from '../recording/fold.ts';
@@ -108,7 +108,7 @@ export class Recorder {
   }
 
   /** Starts from the state after an entry with the time `at`. */
-  *begin(state: State, at: number): Steps<void> {
+  *begin(state: State, at: number): Interruptible<void> {
     this.#timeline.begin(state, at);
     this.#tables = yield* this.#tablesOf(state);
     for (const _ of this.#waiting.scan(state)) yield;
@@ -140,7 +140,10 @@ export class Recorder {
       breachesPerHour === undefined
         ? change.transitions
         : yield* this.#breaches.select(change.transitions, viewBefore, at, breachesPerHour);
-    const events = yield* this.#timeline.eventsInSteps({ index, at }, { ...change, transitions });
+    const events = yield* this.#timeline.eventsInterruptibly(
+      { index, at },
+      { ...change, transitions },
+    );
     const lastEvents: LastEvents = new Map();
     for (const event of events) {
       const annex = yield* annexOf(event, before, view);
@@ -183,7 +186,7 @@ export class Recorder {
   }
 
   /** Returns only the kept tables, so that the recorder keeps no former version of the series in memory. */
-  *#tablesOf(state: State): Steps<Tables> {
+  *#tablesOf(state: State): Interruptible<Tables> {
     const { acks, alerts, definitions, digests, failures, groups, notifications } = state;
     const { overrides, reducers, silences } = state;
     const { config, obstacles } = yield* this.masks.of(state);

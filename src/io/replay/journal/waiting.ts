@@ -3,7 +3,7 @@
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import {
   waitingAlertOf,
-  waitingAlertsInSteps,
+  waitingAlertsInterruptibly,
 } from '../../../projections/views/sources/registry.ts';
 import type { StateView, WaitingAlert } from '../../../projections/views/sources/source.ts';
 import type { State } from '../../../projections/state/state.ts';
@@ -37,7 +37,7 @@ export class WaitingRows {
   /** Reads all waiting alerts of a state. */
   *scan(state: State): Changes {
     const seen = new Set<string>();
-    for (const alert of waitingAlertsInSteps(state)) {
+    for (const alert of waitingAlertsInterruptibly(state)) {
       const key = alert && fingerprint(alert.labels);
       yield key === undefined || seen.has(key) ? undefined : this.#set(key, alert);
       if (key !== undefined && this.rows.has(key)) seen.add(key);

@@ -7,7 +7,10 @@
 
 import path from 'node:path';
 import type { State } from '../../../projections/state/state.ts';
-import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { EncodedItem, EntryPosition, Reach } from './chunks.ts';
 import { FileWriter } from './file-writer.ts';
@@ -42,7 +45,7 @@ export interface WriterOptions {
    */
   readonly chainAt: (index: number) => Promise<Uint8Array | undefined> | Uint8Array | undefined;
   /** Runs long work in slices. By default, the work blocks the thread. */
-  readonly run?: <Result>(steps: Steps<Result>) => Promise<Result>;
+  readonly run?: <Result>(task: Interruptible<Result>) => Promise<Result>;
   /** Redacts the text of a configuration file in another thread. By default, redaction blocks this thread. */
   readonly redact?: (source: string) => Promise<string>;
 }
@@ -236,7 +239,7 @@ async function allowanceTaken(dataDirectory: string, day: string): Promise<numbe
 }
 
 /** Advances `work` until it must wait. Returns the function to wait for, or null once the work is done. */
-function* untilWait(work: Work): Steps<(() => Promise<void>) | null> {
+function* untilWait(work: Work): Interruptible<(() => Promise<void>) | null> {
   for (;;) {
     const { done, value } = work.next();
     if (done === true || value !== undefined) return value ?? null;

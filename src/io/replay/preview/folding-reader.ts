@@ -7,7 +7,7 @@ import type { Command } from '../../../commands/command.ts';
 import { sentTimes } from '../../../commands/input/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import type { Alert, State } from '../../../projections/state/state.ts';
-import { rowAt, rowsOf } from '../../../projections/state/store/pages.ts';
+import { rowAt, rowsOf } from '../../../projections/state/store/paged-table.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { Fold } from '../recording/fold.ts';
 import { REPLAYED_KINDS, type Inputs } from './inputs.ts';
@@ -33,11 +33,11 @@ export class FoldingReader extends Reader {
     super(start, inputs);
     this.#selection = selection;
     this.#fold.resumeFrom(this.index, state);
-    // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
+    // oxlint-disable-next-line walks/interruptible -- the node does not wait for this thread
     for (const [id, name] of rowsOf(state.series)) {
       inputs.addReading(this.at, (this.#positions[id] = this.#positionOf(name)), 0);
     }
-    // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
+    // oxlint-disable-next-line walks/interruptible -- the node does not wait for this thread
     for (const [key, alert] of entries(state.alerts)) this.#trackInhibitor(this.at, key, alert);
   }
 

@@ -11,7 +11,7 @@ import { evaluationAt, instancesOf } from '../../../projections/views/conditions
 import { globMatches } from '../../../projections/state/match/glob.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import type { PreviewPlot } from '../../service/api/preview.ts';
 import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
 import type { Inputs } from './inputs.ts';

@@ -16,7 +16,7 @@ import { seriesIdsOf } from '../../../projections/sources/series/series-ids.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/state/reducers.ts';
 import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
 import type { Alert, State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { changedTable, get } from '../../../projections/state/store/table.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';

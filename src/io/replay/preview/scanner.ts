@@ -11,7 +11,7 @@ import { LIMITS } from '../../../commands/limits.ts';
 import { unpackTimes } from '../../../commands/input/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
-import { rowsOf } from '../../../projections/state/store/pages.ts';
+import { rowsOf } from '../../../projections/state/store/paged-table.ts';
 import type { PresentSeries, PreviewQuery } from '../../base/ports/preview.ts';
 import { readEntry, type OtherCommands, type ReadingsHandler } from '../readings/entry-readings.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -63,7 +63,7 @@ export class Scanner extends Reader {
     }
     const named = await snapshotTables(recording, manifest, ['series']);
     if (named === null) throw new Error(`the series of snapshot ${this.index} are damaged`);
-    // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
+    // oxlint-disable-next-line walks/interruptible -- the node does not wait for this thread
     for (const [id, name] of rowsOf(named.series)) if (this.#selects(name)) add(id, name);
   }
 

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { decodeBatch } from '../../../log/codec.ts';
 import { fileCommandOf } from '../../../projections/state/config/lists.ts';
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import { Masks } from '../journal/masks.ts';
 import type { RecordedConfiguration } from '../recording/configurations.ts';

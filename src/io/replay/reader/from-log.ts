@@ -7,7 +7,7 @@ import { readingsIn } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { waitingAlerts } from '../../../projections/views/sources/registry.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { annexOf, type Annex } from '../journal/annexes.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { Folded } from '../recording/fold.ts';

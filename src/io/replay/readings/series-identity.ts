@@ -5,7 +5,7 @@
  * readings before the first snapshot that shows this series are left out.
  */
 
-import { rowAt, rowsOf } from '../../../projections/state/store/pages.ts';
+import { rowAt, rowsOf } from '../../../projections/state/store/paged-table.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { snapshotTables } from '../recording/state-at.ts';
@@ -28,7 +28,7 @@ export interface SeriesNow {
 const always = (): boolean => true;
 
 export function seriesIn(state: State, name: string): SeriesNow | null {
-  // oxlint-disable-next-line walks/in-steps -- no other work waits for this thread or tool
+  // oxlint-disable-next-line walks/interruptible -- no other work waits for this thread or tool
   for (const [id, each] of rowsOf(state.series)) {
     if (each === name) return { id, isReused: isReused(state, id) };
   }

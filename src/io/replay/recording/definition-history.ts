@@ -8,7 +8,7 @@
 
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import { Projection } from '../../../projections/projection.ts';
-import { RULES } from '../../../projections/state/rules.ts';
+import { FOLD_RULES } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
 import {
   eventsOf,
@@ -78,7 +78,7 @@ function reloadOf(
 
 type Entry = Configuring & { readonly kind: 'command' };
 
-const EMPTY: State = { ...INITIAL_STATE, reducers: { version: RULES.definitions.since } };
+const EMPTY: State = { ...INITIAL_STATE, reducers: { version: FOLD_RULES.definitions.since } };
 
 class DefinitionsFold {
   #projection: Projection | null = new Projection(EMPTY);

@@ -6,7 +6,7 @@ import { fingerprint, labelValue, type Labels } from '../../../commands/labels.t
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
 import { routesOfLabels, routingOf } from '../../../projections/state/match/routing.ts';
 import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
-import { hasRule } from '../../../projections/state/rules.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { bySuffix } from '../../service/queries/wording/sentences.ts';

@@ -3,7 +3,7 @@
 import { labelsFrom } from '../../../commands/labels.ts';
 import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { RETURN_MS } from '../../../projections/state/time/gaps.ts';
 import type { Stories, Story } from '../../service/api/stories.ts';

@@ -5,7 +5,7 @@ import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';

@@ -30,7 +30,10 @@ import {
 import { shardText } from '../../../projections/state/match/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state/state.ts';
-import { runToCompletion, type Steps } from '../../../projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { conditionText } from '../checks/breach-words.ts';
@@ -46,7 +49,7 @@ import { teamInFile } from '../../../projections/admin/definitions/teams.ts';
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];
 
-type Sentences = Steps<readonly string[]>;
+type Sentences = Interruptible<readonly string[]>;
 
 /** The changes for each field of a configuration. A new field does not compile until it is compared. */
 type ByField = Record<Exclude<keyof Applied, 'config'> | keyof Config, readonly string[]>;
@@ -56,11 +59,11 @@ type ByField = Record<Exclude<keyof Applied, 'config'> | keyof Config, readonly 
  * show a secret: a setting that may hold one is named without its value.
  */
 export function changesBetween(before: Applied, after: Applied): readonly string[] {
-  return runToCompletion(changesInSteps(before, after));
+  return runToCompletion(changesInterruptibly(before, after));
 }
 
 /** Like {@link changesBetween}. Comparing thousands of receivers takes too long for one turn of a node. */
-export function* changesInSteps(before: Applied, after: Applied): Sentences {
+export function* changesInterruptibly(before: Applied, after: Applied): Sentences {
   const [a, b] = [fileConfigOf(before.config), fileConfigOf(after.config)];
   const changesIn = (kind: DefinitionKind, what = singular(kind)): Sentences => {
     const comparedIn = (config: Config) =>

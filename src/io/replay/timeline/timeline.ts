@@ -13,9 +13,9 @@ import type { Silence, State } from '../../../projections/state/state.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import {
   runToCompletion,
-  sortInSteps,
-  type Steps,
-} from '../../../projections/state/store/steps.ts';
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import type { Position } from './event-definition.ts';
 import { configChangesIn } from './events/config.ts';
 import type { Folded } from '../recording/fold.ts';
@@ -47,14 +47,14 @@ export class Timeline {
     if (before === null || after === null) return recordedEvents(index, term, batch);
     if (transitions.length === 0 && batch.at < this.#silenceEnds.next) return NONE;
     const entry = { term, before, after, transitions };
-    return runToCompletion(this.eventsInSteps({ index, at: batch.at }, entry));
+    return runToCompletion(this.eventsInterruptibly({ index, at: batch.at }, entry));
   }
 
   /** Like {@link events}, for an entry whose states are known. */
-  *eventsInSteps(
+  *eventsInterruptibly(
     position: Position,
     entry: Pick<Folded, 'term' | 'transitions'> & Readonly<Record<'before' | 'after', State>>,
-  ): Steps<readonly TimelineEvent[]> {
+  ): Interruptible<readonly TimelineEvent[]> {
     const { after, before, transitions } = entry;
     const events = [...this.silenceEnds(position)];
     for (const transition of transitions) {
@@ -65,7 +65,7 @@ export class Timeline {
       yield void events.push(...eventsOf(transition, position, context));
     }
     if (after.silences !== before.silences) this.#silenceEnds.begin(after, position.at);
-    return yield* sortInSteps(events, byStage);
+    return yield* sortInterruptibly(events, byStage);
   }
 
   /** Returns the events of an entry that has no transitions: the silences that have ended by its time. */

@@ -4,7 +4,7 @@
  */
 
 import type { AlertingState, State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { marksIn } from '../journal/extent.ts';
 import {
   damageOf,

@@ -36,7 +36,7 @@ import {
   type NextOptions,
 } from '../../../projections/decisions/next-commands.ts';
 import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
-import { hasRule } from '../../../projections/state/rules.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
 import {
   changedTimers,

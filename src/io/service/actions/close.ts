@@ -2,7 +2,7 @@
 
 import type { ClosePage } from '../../../commands/on-call/pages.ts';
 import type { Alert } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../projections/state/store/table.ts';
 import { NOT_CLOSED_LISTED_MAX, type CloseAnswer } from '../api/pages.ts';
 import type { Principal } from '../../base/ports/principal.ts';
@@ -23,7 +23,7 @@ export function* close(
   principal: Principal,
   target: SelectedAlerts,
   comment = '',
-): Steps<Planned<{ readonly answer: CloseAnswer }> | TooMany> {
+): Interruptible<Planned<{ readonly answer: CloseAnswer }> | TooMany> {
   const denied = mayAct(principal, 'close', target);
   if (denied !== null) return denied;
   const commands: ClosePage[] = [];

@@ -1,6 +1,6 @@
 /** Asks for the next escalation step of alerts. */
 
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { nextSteps, type NextSteps } from '../queries/on-call/next-steps.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
@@ -11,7 +11,7 @@ export function* escalate(
   principal: Principal,
   target: SelectedAlerts,
   comment = '',
-): Steps<Planned<Extract<NextSteps, { readonly canEscalate: true }>>> {
+): Interruptible<Planned<Extract<NextSteps, { readonly canEscalate: true }>>> {
   const denied = mayAct(principal, 'escalate', target);
   if (denied !== null) return denied;
   const next = yield* nextSteps(target, target.alerts, target.before);

@@ -3,7 +3,7 @@
 import type { Command } from '../../../commands/command.ts';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { canGetNote } from '../../../projections/alerting/on-call/work/note-commands.ts';
-import { hasRule, ruleRefusal } from '../../../projections/state/rules.ts';
+import { hasRule, ruleRefusal } from '../../../projections/state/fold-rules.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';
 import { withRepetitions, type NotedIncident } from '../../base/ports/noted-incidents.ts';

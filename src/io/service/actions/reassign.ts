@@ -10,8 +10,8 @@ import {
 } from '../../../projections/alerting/on-call/step-targets.ts';
 import { wouldLowerUrgency } from '../../../projections/alerting/on-call/work/reassignments.ts';
 import { PAGE_ROUTE } from '../../../projections/state/match/page-routes.ts';
-import { ruleRefusal } from '../../../projections/state/rules.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
 import type { ReassignAnswer } from '../api/acks.ts';
@@ -26,7 +26,7 @@ export function* reassign(
   target: SelectedAlerts,
   to: string,
   comment: string,
-): Steps<Planned<{ readonly answer: ReassignAnswer }>> {
+): Interruptible<Planned<{ readonly answer: ReassignAnswer }>> {
   const denied = mayAct(principal, 'reassign', target);
   if (denied !== null) return denied;
   const { before, localTimeIn, now, state } = target;

@@ -1,15 +1,18 @@
 /** Withdraws the acknowledgements of alerts, including the suspended acknowledgement of an alert in a dip. */
 
 import { suspendedAck } from '../../../projections/alerting/on-call/dips.ts';
-import { ruleRefusal } from '../../../projections/state/rules.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 
-export function* unacknowledge(principal: Principal, target: SelectedAlerts): Steps<Planned> {
+export function* unacknowledge(
+  principal: Principal,
+  target: SelectedAlerts,
+): Interruptible<Planned> {
   const denied = mayAct(principal, 'unacknowledge', target);
   if (denied !== null) return denied;
   const [{ actor }, { now, state }] = [principal, target];

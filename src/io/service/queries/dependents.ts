@@ -25,7 +25,10 @@ import { overridesOf } from '../../../projections/alerting/on-call/schedules/ove
 import { absentPerson } from '../../../projections/alerting/on-call/schedules/stand-ins.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
 import { isFiring } from '../../../projections/views/views.ts';
@@ -48,7 +51,7 @@ export function* dependentsOf(
   kind: DefinitionKind,
   name: string,
   wallNow: number,
-): Steps<Dependents> {
+): Interruptible<Dependents> {
   const users = [
     ...(yield* referrersOf(at.state, definitionKey(kind, name))),
     ...(kind === 'people' ? yield* overridesNaming(at.state, name, wallNow) : []),
@@ -71,7 +74,7 @@ export function inUseText(title: string, { count, usedBy }: Dependents): string 
 }
 
 /** Returns the definitions that name the definition with this key. */
-export function* referrersOf(state: State, key: string): Steps<readonly User[]> {
+export function* referrersOf(state: State, key: string): Interruptible<readonly User[]> {
   const refers = (uses: readonly string[]): boolean =>
     uses.some((use) => key.endsWith(use.slice(use.indexOf('/'))) && keysOfUse(use).includes(key));
   const users: User[] = [];
@@ -87,13 +90,17 @@ export function* referrersOf(state: State, key: string): Steps<readonly User[]> 
   for (const each of schedules) yield addOfFile('schedules', each.name, { schedules: each });
   for (const each of escalations) yield addOfFile('escalations', each.name, { escalations: each });
   for (const each of teams) yield addOfFile('teams', each.name, { teams: each });
-  return yield* sortInSteps(
+  return yield* sortInterruptibly(
     users,
     (a, b) => compareStrings(b.kind, a.kind) || compareStrings(a.name, b.name),
   );
 }
 
-function* overridesNaming(state: State, person: string, wallNow: number): Steps<readonly User[]> {
+function* overridesNaming(
+  state: State,
+  person: string,
+  wallNow: number,
+): Interruptible<readonly User[]> {
   const users: User[] = [];
   for (const { name } of configOf(state).command.config.schedules ?? []) {
     yield;
@@ -111,7 +118,7 @@ function* consequencesOf(
   kind: DefinitionKind,
   name: string,
   wallNow: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const { now, state } = at;
   if (kind === 'subscriptions') return yield* lossesWithoutSubscription(at, name);
   let count = 0;
@@ -156,7 +163,7 @@ export function* lossesWithoutSubscription(
   at: StateAtTime,
   name: string,
   draft: DraftSubscription = { name, route: undefined },
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const { now, state } = at;
   const { config } = configOf(state).command;
   const routing = routingOf(config);

@@ -6,8 +6,8 @@ import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import { matchesAll } from '../../../projections/state/match/matching.ts';
 import { configOf, routingOf } from '../../../projections/state/match/routing.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { rowsOf } from '../../../projections/state/store/pages.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import { rowsOf } from '../../../projections/state/store/paged-table.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import type { SetupSigns } from '../api/forms.ts';
 
@@ -17,7 +17,7 @@ const SEARCHED_ALERTS_MAX = 1_000;
 /** How the labels of a page by hand begin in an audit event, such as `{alertname="TocsinPage"`. */
 const PAGE_LABELS = labelsText(['alertname', PAGE_ALERT_NAME]).slice(0, -1);
 
-export function* setupSigns(state: State): Steps<SetupSigns> {
+export function* setupSigns(state: State): Interruptible<SetupSigns> {
   const { monitors = [] } = state.config?.command.config ?? {};
   return {
     isDemo: monitors.some(({ settings, type }) => type === 'host' && settings.includes('"demo"')),
@@ -28,7 +28,7 @@ export function* setupSigns(state: State): Steps<SetupSigns> {
   };
 }
 
-function* pagesCritical(state: State): Steps<boolean> {
+function* pagesCritical(state: State): Interruptible<boolean> {
   for (const { route } of routingOf(configOf(state).command.config).subscriptions.nodes) {
     if (route.escalation !== undefined && matchesAll(route.matchers, ['severity', 'critical']))
       return true;
@@ -38,7 +38,7 @@ function* pagesCritical(state: State): Steps<boolean> {
 }
 
 /** The audit still knows of an acknowledgement when its page has been closed. */
-function* answeredPage({ audit }: State): Steps<SetupSigns['answeredPage']> {
+function* answeredPage({ audit }: State): Interruptible<SetupSigns['answeredPage']> {
   let newest: SetupSigns['answeredPage'] = null;
   for (const [, { action, actor, createdBy, index, subject }] of rowsOf(audit)) {
     if (action === 'acknowledge' && subject.startsWith(PAGE_LABELS)) {
@@ -49,7 +49,7 @@ function* answeredPage({ audit }: State): Steps<SetupSigns['answeredPage']> {
   return newest;
 }
 
-function* answersInMessages({ audit }: State): Steps<SetupSigns['answersInMessages']> {
+function* answersInMessages({ audit }: State): Interruptible<SetupSigns['answersInMessages']> {
   const newest = new Map<string, number>();
   for (const [, { action, actor, createdBy, index }] of rowsOf(audit)) {
     if (action === 'acknowledge' && createdBy !== null && isInMessage(actor))
@@ -64,7 +64,7 @@ function isInMessage(actor: Actor | null): boolean {
   return actor !== null && !['address', 'token', 'user'].includes(actor.kind);
 }
 
-function* pushedAlert({ alerts }: State): Steps<string | null> {
+function* pushedAlert({ alerts }: State): Interruptible<string | null> {
   let searched = 0;
   for (const [, { labels, origin, page }] of entries(alerts)) {
     if (origin === null && page === undefined)

@@ -9,12 +9,12 @@ import type { Route } from '../../../commands/config/config.ts';
 import { routingOf } from '../../../projections/state/match/routing.ts';
 import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import type { AppliedConfig } from '../../../projections/state/tables/config.ts';
 import type { SetupAnswer } from '../api/forms.ts';
 
-export function* setupOf(state: State, { command }: AppliedConfig): Steps<SetupAnswer> {
+export function* setupOf(state: State, { command }: AppliedConfig): Interruptible<SetupAnswer> {
   const { checks, escalations = [], expressionChecks, heartbeats, ...config } = command.config;
   const reachable = config.receivers.filter(({ integrations }) => integrations.length > 0);
   const names = new Set([...reachable, ...(config.schedules ?? [])].map(({ name }) => name));
@@ -23,7 +23,7 @@ export function* setupOf(state: State, { command }: AppliedConfig): Steps<SetupA
     if (steps.some(({ notify }) => notify.some((each) => names.has(each)))) policies.add(name);
     yield;
   }
-  function* notifies(routes: readonly Route[]): Steps<Route | undefined> {
+  function* notifies(routes: readonly Route[]): Interruptible<Route | undefined> {
     for (const route of routes) {
       yield;
       const { escalation, receiver } = route;
@@ -70,7 +70,7 @@ export function* setupOf(state: State, { command }: AppliedConfig): Steps<SetupA
   };
 }
 
-function* deliveredTo({ notifications }: State): Steps<string | null> {
+function* deliveredTo({ notifications }: State): Interruptible<string | null> {
   for (const [, { receiver, status }] of entries(notifications)) {
     if (status === 'delivered') return receiver;
     yield;

@@ -37,7 +37,7 @@ import { REDUCERS_MAX, reducerVersionOf } from '../../../projections/state/reduc
 import {
   pagesOf,
   restoredPage,
-  storedPageInSteps,
+  storedPageInterruptibly,
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
 import { JOURNAL_COPY_BYTES_MAX } from '../../base/ports/journal-copies.ts';
@@ -210,7 +210,7 @@ async function* readState(reader: Reader): AsyncGenerator<BackupPart> {
  */
 function* pageFrame(page: StatePage): Generator<Uint8Array | void> {
   const parts: Uint8Array[] = [];
-  for (const part of encodeCanonicalInParts(yield* storedPageInSteps(page, rowsToEncode))) {
+  for (const part of encodeCanonicalInParts(yield* storedPageInterruptibly(page, rowsToEncode))) {
     if (parts.push(part) > 1) yield;
   }
   const length = parts.reduce((sum, part) => sum + part.length, 0);

@@ -11,17 +11,17 @@ import { reducerVersionOf } from '../../../projections/state/reducers.ts';
 import {
   pagesOf,
   stateFrom,
-  storedPageInSteps,
+  storedPageInterruptibly,
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { State } from '../../../projections/state/state.ts';
-import type { Steps } from '../../../projections/state/store/steps.ts';
-import { hasRule } from '../../../projections/state/rules.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import {
   encodePartCount,
-  hashInSteps,
+  hashInterruptibly,
   hashOfPartKey,
   PART_KEYS,
   partKey,
@@ -156,7 +156,7 @@ export class StoredChunks {
       for (const hash of hashes) wanted.delete(hash);
     });
     for (const [hash, bytes] of chunks) {
-      const isWanted = wanted.has(hash) && (await slices.run(hashInSteps(bytes))) === hash;
+      const isWanted = wanted.has(hash) && (await slices.run(hashInterruptibly(bytes))) === hash;
       if (isWanted) await batches.add(hash, bytes);
       await batches.step();
     }
@@ -237,9 +237,11 @@ export class StoredChunks {
   }
 }
 
-function* chunkOf(page: StatePage): Steps<{ readonly bytes: Uint8Array; readonly hash: string }> {
+function* chunkOf(
+  page: StatePage,
+): Interruptible<{ readonly bytes: Uint8Array; readonly hash: string }> {
   const parts: Uint8Array[] = [];
-  for (const part of encodeCanonicalInParts(yield* storedPageInSteps(page, rowsToEncode))) {
+  for (const part of encodeCanonicalInParts(yield* storedPageInterruptibly(page, rowsToEncode))) {
     if (parts.push(part) > 1) yield;
   }
   const [first] = parts;
@@ -251,7 +253,7 @@ function* chunkOf(page: StatePage): Steps<{ readonly bytes: Uint8Array; readonly
     at += part.length;
     yield;
   }
-  return { bytes, hash: yield* hashInSteps(bytes) };
+  return { bytes, hash: yield* hashInterruptibly(bytes) };
 }
 
 export function putsOf(batch: Batch): readonly KeyValueWrite[] {

@@ -7,7 +7,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Steps } from '../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
 /** The length of each part but the last. */
 export const PART_BYTES = 1024 * 1024;
@@ -38,7 +38,7 @@ export function partsOf(bytes: Uint8Array): readonly Uint8Array[] {
  * Computes the hash of a chunk, yielding after each part. It never reads ahead, so the caller may fill in later parts
  * meanwhile.
  */
-export function* hashInSteps(bytes: Uint8Array): Steps<string> {
+export function* hashInterruptibly(bytes: Uint8Array): Interruptible<string> {
   const hash = createHash('sha256');
   for (const part of partsOf(bytes)) {
     hash.update(part);

@@ -8,7 +8,7 @@
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { decodeCanonical } from '../../../log/codec.ts';
 import { restoredPage } from '../../../projections/state/tables/snapshot-pages.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
 import type { ReadableKeyValues } from './key-value.ts';
 import {
@@ -27,7 +27,7 @@ import {
   type DecodedManifest,
   type ManifestPart,
 } from './format.ts';
-import { hashInSteps, PART_BYTES, partCountIn, partKey } from './parts.ts';
+import { hashInterruptibly, PART_BYTES, partCountIn, partKey } from './parts.ts';
 
 export interface SnapshotListing {
   /** The indexes of the snapshots, newest first. */
@@ -142,7 +142,7 @@ async function readParts(db: ReadableKeyValues, hash: string, count: number): Pr
   const last = await readValue(db, partKey(hash, count - 1));
   if (!last.ok) return { ok: false, fault: `has a part that ${last.fault}` };
   const bytes = new Uint8Array((count - 1) * PART_BYTES + last.bytes.length);
-  const hashing = hashInSteps(bytes);
+  const hashing = hashInterruptibly(bytes);
   for (let position = 0; position < count; position++) {
     const part: ReadValue =
       position === count - 1 ? last : await readValue(db, partKey(hash, position));

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import type { AddNote } from './notes.ts';
-import { innermostIssue } from './source/answer.ts';
+import { innermostIssue } from './source/response.ts';
 
 export interface Audited {
   /** What the vendor calls the item, with its article, such as "a route". */

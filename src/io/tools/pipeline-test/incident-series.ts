@@ -14,7 +14,7 @@ import {
 import { instancesOf, type InstanceView } from '../../../projections/views/conditions/views.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { traitsOf } from '../../../projections/sources/steps/traits.ts';
-import { rowAt } from '../../../projections/state/store/pages.ts';
+import { rowAt } from '../../../projections/state/store/paged-table.ts';
 
 /**
  * Adds the series of all relevant instances to `names`. `breached` has the labels, as strings, of the alerts that were

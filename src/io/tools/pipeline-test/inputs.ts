@@ -1,6 +1,6 @@
 /** Turns the inputs of a test into the commands that a node would append. */
 
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
 import { commandsFor } from '../../service/actions/action.ts';
 import { commentCommands } from '../../service/actions/note.ts';

@@ -11,7 +11,7 @@ import {
   type IntakeRequest,
 } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { readBody } from '../../connectors/intakes/body.ts';
 import {
   translate,

@@ -14,7 +14,7 @@ import {
   type ConfiguredRule,
 } from '../../../projections/sources/prometheus/definitions.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { missingName } from '../../config/nearest.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { timeZones } from '../../base/lib/time/template-zones.ts';

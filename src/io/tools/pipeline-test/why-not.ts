@@ -3,7 +3,7 @@
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { explainedChecks } from '../../service/queries/explain/explained-checks.ts';
 import { receiverOf } from '../../service/queries/wording/names.ts';

@@ -12,16 +12,16 @@ import {
 } from '../../../commands/actor.ts';
 import type { Config } from '../../../commands/config/config.ts';
 import { configOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { lowerAscii } from '../../state/store/lower-ascii.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Session } from '../../state/tables/sessions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 type Entry = readonly [id: string, session: Session];
 
-export function* startSession(tx: Transaction, { id, kind, ...user }: SignIn): Steps<void> {
+export function* startSession(tx: Transaction, { id, kind, ...user }: SignIn): Interruptible<void> {
   if (tx.get('sessions', id) !== undefined) {
     return tx.note({ kind: 'ignored', command: kind, subject: id, why: 'its id is in use' });
   }
@@ -49,7 +49,7 @@ export function endSession(tx: Transaction, id: string): void {
  * Ends the sessions of the people whom an edit has deleted. `before` is the configuration before the edit. A renamed
  * person stays signed in, because their address still belongs to a person.
  */
-export function* endSessionsOfDeletedPeople(tx: Transaction, before: Config): Steps<void> {
+export function* endSessionsOfDeletedPeople(tx: Transaction, before: Config): Interruptible<void> {
   if (!hasRule(tx, 'endedSessions') || !tx.mayHaveRows('sessions')) return;
   const { receivers } = configOf(tx).command.config;
   if (receivers === before.receivers) return;
@@ -64,15 +64,16 @@ export function* endSessionsOfDeletedPeople(tx: Transaction, before: Config): St
     ({ email }) => email !== null && addresses.has(lowerAscii(email)),
   );
   // Sort the ids, because members iterate over a table in different orders.
-  for (const id of yield* sortInSteps([...ended.keys()], compareStrings)) yield endSession(tx, id);
+  for (const id of yield* sortInterruptibly([...ended.keys()], compareStrings))
+    yield endSession(tx, id);
 }
 
 export function sessionTimer(id: string): string {
   return `session:${id}`;
 }
 
-function* endOldest(tx: Transaction, sessions: Entry[]): Steps<void> {
-  const [oldest] = yield* sortInSteps(
+function* endOldest(tx: Transaction, sessions: Entry[]): Interruptible<void> {
+  const [oldest] = yield* sortInterruptibly(
     sessions,
     ([idA, a], [idB, b]) => a.at - b.at || compareStrings(idA, idB),
   );

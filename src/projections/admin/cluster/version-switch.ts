@@ -6,14 +6,18 @@ import { upgradeConditions } from '../../sources/legacy/upgrade.ts';
 import { shortenImported } from '../../alerting/notifications/imported.ts';
 import { narrowHolds } from '../../alerting/on-call/ack-holds.ts';
 import { setReducers, type Build } from '../../state/reducers.ts';
-import { hasRule, type Rule } from '../../state/rules.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { hasRule, type FoldRule } from '../../state/fold-rules.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
-export function* switchVersion(tx: Transaction, command: SetReducers, build: Build): Steps<void> {
+export function* switchVersion(
+  tx: Transaction,
+  command: SetReducers,
+  build: Build,
+): Interruptible<void> {
   const before = tx.reducers.version;
   setReducers(tx, command, build);
-  const isNew = (rule: Rule): boolean => !hasRule(before, rule) && hasRule(tx, rule);
+  const isNew = (rule: FoldRule): boolean => !hasRule(before, rule) && hasRule(tx, rule);
   if (isNew('steps')) yield* upgradeConditions(tx);
   if (isNew('alikeEnvironments') || isNew('alikeMachines')) yield* narrowHolds(tx);
   yield* shortenImported(tx);

@@ -17,15 +17,15 @@ import { expressionChecksOf, type Configured } from '../../sources/conditions/co
 import { meaningOf } from '../../sources/conditions/kept-history.ts';
 import { checksOf } from '../../state/match/checks.ts';
 import type { Glob } from '../../state/match/glob.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import { staleAfterOf } from '../../sources/series/read-times.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /** Runs `change`, which changes the configuration, and records the edits of checks that it makes. */
-export function* withCheckEdits(tx: Transaction, change: Steps<void>): Steps<void> {
+export function* withCheckEdits(tx: Transaction, change: Interruptible<void>): Interruptible<void> {
   const before: Configured = { config: tx.config, facts: tx.facts };
   yield* change;
   if (tx.config === before.config || !hasRule(tx, 'readTimes')) return;

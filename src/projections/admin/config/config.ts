@@ -28,18 +28,18 @@ import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
 import { ruleIndexOf } from '../../sources/prometheus/definitions.ts';
 import { reloadRules } from '../../sources/prometheus/evaluations.ts';
 import { followRenames } from '../../alerting/reload/renames.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { regroup } from '../../alerting/alerts/regroup.ts';
-import { routingInSteps } from '../../state/match/routing.ts';
+import { routingInterruptibly } from '../../state/match/routing.ts';
 import { MISSING_TIMER, requireSeries, watch, watchers } from '../../sources/series/series.ts';
 import { shardOf, shardText } from '../../state/match/ownership.ts';
 import { releaseMoved, requireOwnSeries } from '../../sources/shards/release.ts';
 import type { Facts, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /** Folds the `config` command. It yields regularly, because a reload may touch every series and every alert. */
-export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
+export function* applyConfig(tx: Transaction, command: ApplyConfig): Interruptible<void> {
   const { actor, origin, source, externalUrl, limits, routeLabels, templates } = command;
   const file = fileConfigOf(command.config);
   const why = yield* refusalOfFile(definitionsOf(tx), file);
@@ -68,7 +68,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   tx.config = { index: tx.index, at: tx.at, command: applied };
   tx.isRegroupDue = hasRule(tx, 'successors');
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
-  const routing = yield* routingInSteps(config);
+  const routing = yield* routingInterruptibly(config);
   const pairing = yield* followRenames(tx, last?.command.config);
   yield* endHeartbeats(tx, heartbeatsBefore);
   yield* followIntakes(tx, intakesBefore);
@@ -100,7 +100,11 @@ function* keysOfChecks({ checks, expressionChecks = [] }: Config): Generator<str
  * Assigns ids to new checks. If `forgetsGone` is true, also drops the ids of removed checks; reducer versions before 4
  * kept them.
  */
-function* withCheckIds(facts: Facts, keys: Iterable<string>, forgetsGone: boolean): Steps<Facts> {
+function* withCheckIds(
+  facts: Facts,
+  keys: Iterable<string>,
+  forgetsGone: boolean,
+): Interruptible<Facts> {
   const { checkIds: before } = facts;
   const checkIds: Record<string, number> = forgetsGone ? {} : { ...before };
   let { nextCheckId } = facts;
@@ -134,7 +138,7 @@ function missingOf(checks: readonly Check[]): string {
  * Resets the timers of all series that a `missing` check matches. A pattern without wildcards names a series that must
  * exist, so that series gets a timer even if it has never had a reading.
  */
-function* watchMissing(tx: Transaction, checks: Checks): Steps<void> {
+function* watchMissing(tx: Transaction, checks: Checks): Interruptible<void> {
   const missing = checks.all.filter(({ check }) => check.condition.kind === 'missing');
   if (missing.length === 0 && !(yield* isAnyWatched(tx))) return;
   // Clear all old timers first. Each series gets new timers below, and the old ones would otherwise accumulate.
@@ -151,7 +155,7 @@ function* watchMissing(tx: Transaction, checks: Checks): Steps<void> {
   }
 }
 
-function* isAnyWatched(tx: Transaction): Steps<boolean> {
+function* isAnyWatched(tx: Transaction): Interruptible<boolean> {
   for (const row of tx.rows('seen')) {
     if (row !== undefined) return true;
     yield;

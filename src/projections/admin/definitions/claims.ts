@@ -7,9 +7,9 @@
 
 import type { ApplyConfig, Config } from '../../../commands/config/config.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { MergedConfig, OwnRoutes } from '../../state/tables/config.ts';
 import type { DefinitionRow } from '../../state/tables/definitions.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -37,7 +37,7 @@ export function* withDefinitions(
   tx: Transaction,
   file: Config,
   { routeLabels, source }: ApplyConfig,
-): Steps<MergedConfig> {
+): Interruptible<MergedConfig> {
   // Clear the warning about replaced definitions only when a different file is loaded, because every member reloads the
   // same file.
   if (tx.facts.replaced !== undefined && source !== tx.config?.command.source) {
@@ -79,7 +79,7 @@ function* removeClaimed(
   tx: Transaction,
   claimed: readonly (readonly [key: string, row: DefinitionRow])[],
   isSameInFile: (row: DefinitionRow) => boolean,
-): Steps<void> {
+): Interruptible<void> {
   const replaced = [];
   for (const [key, row] of claimed) {
     yield;

@@ -27,7 +27,7 @@ import { NOTHING_CHANGED } from '../../alerting/reload/pairing.ts';
 import { followRenames } from '../../alerting/reload/renames.ts';
 import type { State } from '../../state/state.ts';
 import { isSameList } from '../../state/store/collections.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Defined, DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
 import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -69,7 +69,7 @@ export function wasDefined({ facts }: Pick<State, 'facts'>, { request }: Define)
 }
 
 /** Folds a `define` command, or ignores it if it is no longer valid. */
-export function* define(tx: Transaction, command: Define): Steps<void> {
+export function* define(tx: Transaction, command: Define): Interruptible<void> {
   const { changes, request } = command;
   const refusal = yield* refusalOfDefine(definitionsOf(tx), command);
   if (refusal !== null) {
@@ -122,7 +122,7 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
 }
 
 /** Counts each schedule that uses one of the changed time `intervals` as changed, because its shifts may have moved. */
-function* noteSchedulesWith(tx: Transaction, intervals: ReadonlySet<string>): Steps<void> {
+function* noteSchedulesWith(tx: Transaction, intervals: ReadonlySet<string>): Interruptible<void> {
   if (intervals.size === 0) return;
   for (const { name, rotations } of configOf(tx).command.config.schedules ?? []) {
     yield;
@@ -165,7 +165,7 @@ function* changedConfig(
   tx: Transaction,
   config: MergedConfig,
   changes: readonly DefinitionChange[],
-): Steps<{ readonly config: MergedConfig; readonly rerouted: Rerouted }> {
+): Interruptible<{ readonly config: MergedConfig; readonly rerouted: Rerouted }> {
   const before: Pick<Defined, 'nextRoute' | 'ofFile' | 'routes'> = config.defined ?? {
     ofFile: countsOf(config),
     routes: [],

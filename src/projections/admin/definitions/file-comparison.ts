@@ -19,7 +19,7 @@ import { compileFormula } from '../../sources/conditions/formula.ts';
 import { nodeOf, type RouteNode } from '../../state/match/route-nodes.ts';
 import { addToList, isSameData } from '../../state/store/collections.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
 import type { DefinitionRow } from '../../state/tables/definitions.ts';
 import { definedIn, itemsIn, LIST_NAMES } from '../../state/config/lists.ts';
@@ -40,7 +40,7 @@ export function* fileComparison(
   applied: MergedConfig,
   file: Config,
   routeLabels: ApplyConfig['routeLabels'] = [],
-): Steps<(row: DefinitionRow) => boolean> {
+): Interruptible<(row: DefinitionRow) => boolean> {
   const ofApi = yield* itemsByName((list) => definedIn(applied, list));
   const ofFile = yield* itemsByName((list) => itemsIn(file, list));
   const nodes: RouteNode[] = [];
@@ -76,7 +76,7 @@ export function* fileComparison(
   };
 }
 
-function* itemsByName(itemsOf: (list: ListName) => readonly Named[]): Steps<ItemsByName> {
+function* itemsByName(itemsOf: (list: ListName) => readonly Named[]): Interruptible<ItemsByName> {
   const byName = new Map<string, Named[]>();
   for (const list of LIST_NAMES) {
     for (const [i, item] of itemsOf(list).entries()) {
@@ -91,7 +91,9 @@ function* itemsByName(itemsOf: (list: ListName) => readonly Named[]): Steps<Item
  * Returns the routes that belong to the file's checks and heartbeats, by name. The name is taken from the route's
  * `alertname` matcher.
  */
-function* ownRoutesByName(root: RouteNode): Steps<ReadonlyMap<string, readonly RouteNode[]>> {
+function* ownRoutesByName(
+  root: RouteNode,
+): Interruptible<ReadonlyMap<string, readonly RouteNode[]>> {
   const byName = new Map<string, RouteNode[]>();
   for (const node of root.children) {
     if (node.route.isOfDefinition !== true || node.route.intake !== undefined) continue;

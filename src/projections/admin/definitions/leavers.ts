@@ -17,11 +17,11 @@ import { withPart } from '../../alerting/on-call/group-parts.ts';
 import { revokeCalendarLink } from '../../alerting/on-call/schedules/calendar-links.ts';
 import { handOverOverrides } from '../../alerting/on-call/schedules/overrides.ts';
 import { redirectPage } from '../../alerting/reload/renamed-pages.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { lowerAscii } from '../../state/store/lower-ascii.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { CalendarLink } from '../../state/tables/on-call/calendar-links.ts';
 import type { Override } from '../../state/tables/on-call/overrides.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -62,7 +62,7 @@ export function* handOverFromLeaver(
   leaver: string,
   successor: string,
   actor: Actor | undefined,
-): Steps<void> {
+): Interruptible<void> {
   const isTaken = (override: Override): boolean => isOverrideOf(leaver, override, tx.at);
   for (const schedule of yield* sorted(
     yield* tx.selected('overrides', ({ list }) => list.some(isTaken)),
@@ -96,8 +96,10 @@ export function* handOverFromLeaver(
 }
 
 /** Returns the keys of some rows in order, because members iterate over a table in different orders. */
-function sorted(...rows: readonly ReadonlyMap<string, unknown>[]): Steps<readonly string[]> {
-  return sortInSteps(
+function sorted(
+  ...rows: readonly ReadonlyMap<string, unknown>[]
+): Interruptible<readonly string[]> {
+  return sortInterruptibly(
     rows.flatMap((each) => [...each.keys()]),
     compareStrings,
   );

@@ -22,7 +22,7 @@ import {
 } from '../../../commands/config/definitions.ts';
 import { firstChainedBackup } from '../../../commands/on-call/schedules.ts';
 import { SPREAD_HINT, whySpread } from '../../sources/conditions/check-placement.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { entries, get } from '../../state/store/table.ts';
 import type { State } from '../../state/state.ts';
 import type { AppliedConfig, MergedConfig } from '../../state/tables/config.ts';
@@ -79,7 +79,7 @@ export function definitionsIn(state: Pick<State, 'config' | 'definitions'>): Def
   return {
     config: state.config,
     get: (key) => get(state.definitions, key),
-    // oxlint-disable-next-line walks/in-steps -- who walks pauses
+    // oxlint-disable-next-line walks/interruptible -- who walks pauses
     all: () => entries(state.definitions),
   };
 }
@@ -88,7 +88,7 @@ export function definitionsIn(state: Pick<State, 'config' | 'definitions'>): Def
 export function* refusalOfDefine(
   view: DefinitionsView,
   { changes, readWith }: Pick<Define, 'changes' | 'readWith'>,
-): Steps<DefinitionRefusal | null> {
+): Interruptible<DefinitionRefusal | null> {
   if (view.config === null) {
     return { code: 'not-ready', message: 'the cluster has no configuration yet; try again' };
   }
@@ -144,7 +144,7 @@ export function* refusalOfDefine(
 function* firstSpread(
   { shard }: Config,
   checks: Config['expressionChecks'] = [],
-): Steps<string | null> {
+): Interruptible<string | null> {
   for (const check of shard === undefined ? [] : checks) {
     yield;
     const why = whySpread(shard, check);
@@ -232,7 +232,7 @@ function* refusalIfInUse(
   view: DefinitionsView,
   config: Config,
   changes: readonly DefinitionChange[],
-): Steps<DefinitionRefusal | null> {
+): Interruptible<DefinitionRefusal | null> {
   const deleted = new Set(
     changes
       .filter((each) => each.definition === null)
@@ -259,7 +259,7 @@ function* firstUse(
   view: DefinitionsView,
   config: Config,
   selects: (key: string, used: string) => boolean,
-): Steps<{ readonly user: string; readonly used: string } | null> {
+): Interruptible<{ readonly user: string; readonly used: string } | null> {
   let first: readonly [key: string, row: DefinitionRow, used: string] | null = null;
   let count = 0;
   for (const [key, row] of view.all()) {
@@ -278,7 +278,7 @@ function* firstUse(
  * Returns why a configuration file conflicts with the definitions that the API would keep, or null if the file can be
  * applied.
  */
-export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<string | null> {
+export function* refusalOfFile(view: DefinitionsView, file: Config): Interruptible<string | null> {
   const config = view.config?.command.config;
   if (config?.defined === undefined) return null;
   const merged = withRemaining(file, config);

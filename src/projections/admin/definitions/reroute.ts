@@ -17,7 +17,7 @@ import {
   routeAt,
   routeOfGroup,
   routesOfAlert,
-  routingInSteps,
+  routingInterruptibly,
   routingOf,
 } from '../../state/match/routing.ts';
 import { PREPARED_PER_YIELD } from '../../state/match/route-nodes.ts';
@@ -27,7 +27,7 @@ import { moveDips } from '../../alerting/reload/rerouted-dips.ts';
 import { moveNotified } from '../../alerting/reload/rerouted.ts';
 import { addToList } from '../../state/store/collections.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { FIRST_DEFINED_ROUTE } from '../../state/match/own-routes.ts';
 import { leave } from '../../alerting/reload/leave-group.ts';
@@ -53,12 +53,12 @@ export function* routesWithChangedYields(
   before: Config,
   after: Config,
   names: Readonly<Record<'subscriptions' | 'policies', ReadonlySet<string | undefined>>>,
-): Steps<readonly Route[]> {
+): Interruptible<readonly Route[]> {
   const isUsedIn = ({ subscriptions = [] }: Config): boolean =>
     subscriptions.some(({ isOtherwise }) => isOtherwise === true);
   if (names.subscriptions.size + names.policies.size === 0) return [];
   if (!isUsedIn(before) && !isUsedIn(after)) return [];
-  const [old, now] = [yield* routingInSteps(before), yield* routingInSteps(after)];
+  const [old, now] = [yield* routingInterruptibly(before), yield* routingInterruptibly(after)];
   const changed: Route[] = [];
   for (const [i, node] of now.subscriptions.nodes.entries()) {
     if (i % PREPARED_PER_YIELD === 0) yield;
@@ -74,7 +74,10 @@ export function* routesWithChangedYields(
   return changed;
 }
 
-export function* reroute(tx: Transaction, { intakes, names, subscribed }: Rerouted): Steps<void> {
+export function* reroute(
+  tx: Transaction,
+  { intakes, names, subscribed }: Rerouted,
+): Interruptible<void> {
   const isOwn = (labels: Labels): boolean =>
     names.has(labelValue(labels, 'alertname')) || intakes.has(labelValue(labels, INTAKE_LABEL));
   const own = new Map(
@@ -104,7 +107,7 @@ export function* reroute(tx: Transaction, { intakes, names, subscribed }: Rerout
 }
 
 /** Moves each firing alert in `alerts` into the groups of its current routes, and out of all other groups. */
-export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps<void> {
+export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Interruptible<void> {
   const routing = routingOf(configOf(tx).command.config);
   const leaving = new Map<string, string[]>();
   for (const fingerprint of yield* inOrder(alerts)) {
@@ -128,15 +131,15 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
 }
 
 /** Sorts the keys, because members iterate over a table in different orders. */
-function inOrder(keys: ReadonlySet<string>): Steps<readonly string[]> {
-  return sortInSteps([...keys], compareStrings);
+function inOrder(keys: ReadonlySet<string>): Interruptible<readonly string[]> {
+  return sortInterruptibly([...keys], compareStrings);
 }
 
 /**
  * Handles an alert that has returned to a group from which it had been routed away. The group no longer lists it as
  * departed.
  */
-function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
+function* endDepartures(tx: Transaction, fingerprint: string): Interruptible<void> {
   const alert = tx.get('alerts', fingerprint);
   if (alert?.awaitedBy === undefined) return;
   for (const key of alert.groups) {

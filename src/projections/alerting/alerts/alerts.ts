@@ -24,7 +24,7 @@ import {
   withSettledSuccessors,
 } from '../life-cycle/successors.ts';
 import { countCheckAlert } from './deferrals.ts';
-import { holdAlert, isHeld } from './holds.ts';
+import { holdAlert, isHeld } from './forward-holds.ts';
 import { lostSince } from '../../state/time/gaps.ts';
 import { joinGroups, joinForResolution } from './groups.ts';
 import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
@@ -37,17 +37,17 @@ import { withWorkContinued, withWorkSuspended } from '../on-call/work/continuati
 import { removeNotes } from '../on-call/work/notes.ts';
 import { alertsPerYield } from '../../state/match/routing.ts';
 import type { Alert } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { withFields } from '../../state/store/with-fields.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { ResolvedCause, Transition } from '../../state/transitions.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 
 /** How long a resolved alert is kept after no group needs it any more. */
 export const RESOLVED_KEEP_MS = 15 * 60_000;
 
 /** Folds pushed alerts. */
-export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
+export function* pushAlerts(tx: Transaction, command: PushAlerts): Interruptible<void> {
   const clock = byClientClock(hasRule(tx, 'clockOffsets') ? command.offsetMs : 0);
   const perYield = alertsPerYield(tx);
   for (const [i, alert] of command.alerts.entries()) {
@@ -58,7 +58,7 @@ export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
 }
 
 /** Folds a `refresh` command by expanding each of its alerts to the full push that it stands for. */
-export function* refreshAlerts(tx: Transaction, command: RefreshAlerts): Steps<void> {
+export function* refreshAlerts(tx: Transaction, command: RefreshAlerts): Interruptible<void> {
   const clock = byClientClock(command.offsetMs);
   const perYield = alertsPerYield(tx);
   const alerts: PushedAlert[] = [];
@@ -381,7 +381,7 @@ function expiryOf(tx: Transaction, alert: Alert): number {
 }
 
 /** Delays the expiry of all firing pushed alerts after log time has jumped forward by `jumpMs`. */
-export function* postponeAlerts(tx: Transaction, jumpMs: number): Steps<void> {
+export function* postponeAlerts(tx: Transaction, jumpMs: number): Interruptible<void> {
   for (const [key, alert] of tx.entries('alerts')) {
     yield;
     if (alert.endsAt === 0 || alert.resolved) continue;

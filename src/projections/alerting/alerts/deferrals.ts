@@ -7,10 +7,10 @@
 
 import { textLengthOf } from '../../../commands/labels.ts';
 import type { SetCapacity } from '../../../commands/cluster/capacity.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { stateLimitsOf } from '../../state/state-limits.ts';
 import type { Alert, AlertingState, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { isDeferred } from '../../state/tables/series.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { AlertLimit } from '../../state/transitions.ts';
@@ -121,7 +121,7 @@ export function countCheckAlert(tx: Transaction, change: 1 | -1): void {
  * Initializes the count of alerts that checks have raised. Called after a switch of the reducer version, because
  * earlier versions did not keep the count.
  */
-export function* countCheckAlerts(tx: Transaction): Steps<void> {
+export function* countCheckAlerts(tx: Transaction): Interruptible<void> {
   if (!hasRule(tx, 'deferrals') || tx.facts.checkAlerts !== undefined) return;
   let checkAlerts = 0;
   for (const entry of tx.walk('alerts')) {

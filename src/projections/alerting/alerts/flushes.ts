@@ -43,10 +43,10 @@ import { ESCALATION_ENDED, OFF_CALL } from '../on-call/owed-steps.ts';
 import { isUnstaffed } from '../on-call/pauses.ts';
 import { markCatchAllAlerts } from '../on-call/work/catch-alls.ts';
 import { endUnstaffedReassignments } from '../on-call/work/reassignments.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../../state/match/routing.ts';
 import type { Alert, Group, LastNotified } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { GivenUp } from '../../state/transitions.ts';
 import { countWithheld } from '../suppressors/withheld.ts';
@@ -59,7 +59,7 @@ const ALERTS_DROPPED: GivenUp = { cause: 'alerts dropped', replacedBy: null };
  * Folds a decision: creates the notifications that it orders, and records the notifications that it withholds. An
  * outdated decision is ignored.
  */
-export function* flush(tx: Transaction, command: Flush): Steps<void> {
+export function* flush(tx: Transaction, command: Flush): Interruptible<void> {
   const key = command.group;
   const group = tx.get('groups', key);
   if (
@@ -122,7 +122,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
  * Folds a decision that was made between two ticks. It affects only the integrations that it notifies. If it ends the
  * escalation, the escalation's undelivered notifications are dropped too.
  */
-function* foldOffTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
+function* foldOffTick(tx: Transaction, group: Group, command: Flush): Interruptible<void> {
   const { group: key, verdicts } = command;
   const ids = verdicts.map(({ notify }) => (notify ? tx.newNotificationId() : null));
   const owed = { ...group.owed };
@@ -147,7 +147,7 @@ function* createNotifications(
   command: Flush,
   ids: readonly (string | null)[],
   owed: Record<string, string>,
-): Steps<Group> {
+): Interruptible<Group> {
   const { route } = routeOfGroup(tx, group);
   const contents = new Contents(tx, group, command);
   const isInUse = usesOnCall(configOf(tx).command.config, group);
@@ -179,7 +179,7 @@ function* createNotifications(
 }
 
 /** Folds a decision that was made at a tick of the group, and schedules the next tick. */
-function* foldTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
+function* foldTick(tx: Transaction, group: Group, command: Flush): Interruptible<void> {
   const key = command.group;
   const owed: Record<string, string> = {};
   const keeps = new Set(
@@ -304,7 +304,11 @@ function withoutVerdict(
  * Returns the resolved alerts that can leave the group once this decision's notifications are delivered. A muted alert
  * that resolved after the leader decided must stay if an integration is guaranteed its resolution.
  */
-function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<readonly string[]> {
+function* leavingMembers(
+  tx: Transaction,
+  group: Group,
+  command: Flush,
+): Interruptible<readonly string[]> {
   const waits = (key: string, { receiver }: Recipient): boolean =>
     isGuaranteedResolutions(group, key, receiver) &&
     !command.verdicts.some(
@@ -344,7 +348,11 @@ function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): 
  * or moving one of its alerts. Such a change does not restart the group's ticks, so the content of the decision must be
  * checked.
  */
-function* isOutdatedByDefinition(tx: Transaction, group: Group, command: Flush): Steps<boolean> {
+function* isOutdatedByDefinition(
+  tx: Transaction,
+  group: Group,
+  command: Flush,
+): Interruptible<boolean> {
   const { config } = configOf(tx).command;
   if (config.defined === undefined) return false;
   const isGone = ({ integration }: Verdict): boolean =>
@@ -362,7 +370,7 @@ function* isOutdatedByDefinition(tx: Transaction, group: Group, command: Flush):
  * integration that always fails would keep all alerts of its receiver in the state, until `max_alerts` rejects the
  * alerts of every other receiver.
  */
-function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void> {
+function* dropOverdue(tx: Transaction, command: Flush, group: Group): Interruptible<void> {
   const { group: key } = command;
   const retryMs = resolutionRetryMsOf(tx, group);
   const overdue: string[] = [];
@@ -403,7 +411,7 @@ function isOverdue(tx: Transaction, { updatedAt }: Alert, retryMs: number): bool
  * Removes a departed alert from the group once no integration is owed its resolution, or once the resolution has been
  * undeliverable for a day.
  */
-function* reviewDeparted(tx: Transaction, key: string): Steps<void> {
+function* reviewDeparted(tx: Transaction, key: string): Interruptible<void> {
   const group = tx.get('groups', key);
   if (group?.departed === undefined) return;
   const awaited = new Set(yield* awaitedOf(tx, group, group.departed));
@@ -429,7 +437,7 @@ function* reviewDeparted(tx: Transaction, key: string): Steps<void> {
  * Returns the alerts of a decision that are resolved, whether they are muted or not. The group no longer needs them
  * once the decision's notifications are delivered.
  */
-function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly string[]> {
+function* resolvedMembers(tx: Transaction, command: Flush): Interruptible<readonly string[]> {
   const { group: key, muted, resolved } = command;
   const members: string[] = [];
   const all = [...resolved, ...muted.map((each) => each.fingerprint)];

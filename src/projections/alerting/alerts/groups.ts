@@ -12,10 +12,10 @@ import { integrationKey } from '../../../commands/config/config.ts';
 import { logTimeOf } from '../../state/time/client-time.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
-import { isEmpty } from '../../state/store/pages.ts';
+import { isEmpty } from '../../state/store/paged-table.ts';
 import { onlyForwards } from '../notifications/forwards.ts';
 import { forgetImported, wasNotifiedBefore, withImported } from '../notifications/imported.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import {
   configOf,
   groupOf,
@@ -46,12 +46,12 @@ import type {
   LastNotified,
   State,
 } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { withFields } from '../../state/store/with-fields.ts';
 
 /** Delays the ticks, escalations and deadlines of all groups after log time has jumped forward by `jumpMs`. */
-export function* postponeGroups(tx: Transaction, jumpMs: number): Steps<void> {
+export function* postponeGroups(tx: Transaction, jumpMs: number): Interruptible<void> {
   for (const [key, group] of tx.entries('groups')) {
     yield;
     tx.update('groups', key, (row) => {
@@ -221,7 +221,7 @@ export function* markNotified(
   key: string,
   integration: string,
   told: LastNotified,
-): Steps<void> {
+): Interruptible<void> {
   const group = tx.get('groups', key);
   if (group === undefined) return;
   // If a newer notification is owed, keep the uncertain deliveries: they may stem from its attempts, which this
@@ -249,7 +249,7 @@ function* withReplaced(
   group: Group,
   integration: string,
   told: LastNotified,
-): Steps<LastNotified> {
+): Interruptible<LastNotified> {
   if (!hasRule(tx, 'successors') || told.unresolved !== undefined) return told;
   const ended: string[] = [];
   let count = 0;
@@ -274,7 +274,7 @@ export function* markFailed(
   key: string,
   integration: string,
   id: string,
-): Steps<void> {
+): Interruptible<void> {
   const group = tx.get('groups', key);
   if (group !== undefined) yield* settle(tx, key, integration, id, { ...group, leaving: [] });
 }
@@ -289,7 +289,7 @@ function* settle(
   integration: string,
   id: string,
   group: Group,
-): Steps<void> {
+): Interruptible<void> {
   const owed = Object.fromEntries(
     Object.entries(group.owed).filter(([name, each]) => name !== integration || each !== id),
   );
@@ -310,7 +310,7 @@ function* resolutionsNotifiedToAll(
   tx: Transaction,
   group: Group,
   integration: string,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const { doubts, receiver, told } = group;
   let resolutions = told[integration]?.resolved ?? [];
   if (resolutions.length === 0 || (doubts ?? group.held) !== undefined) return [];
@@ -330,7 +330,7 @@ function* resolutionsNotifiedToAll(
 export const MEMBERS_PER_YIELD = 1_024;
 
 /** Removes the resolved alerts in `group.leaving`, and removes the group if it is then empty. */
-export function* removeResolved(tx: Transaction, key: string, group: Group): Steps<void> {
+export function* removeResolved(tx: Transaction, key: string, group: Group): Interruptible<void> {
   // Usually nothing leaves. Return early to avoid copying a group that may have a hundred thousand alerts.
   if (group.leaving.length === 0 && group.alerts.length > 0) return;
   yield* removeMembers(tx, key, { ...group, leaving: [] }, group.leaving);
@@ -342,7 +342,7 @@ export function* removeMembers(
   key: string,
   group: Group,
   members: readonly string[],
-): Steps<void> {
+): Interruptible<void> {
   const left = new Set<string>();
   for (const [i, fingerprint] of members.entries()) {
     if (i % MEMBERS_PER_YIELD === 0) yield;
@@ -374,7 +374,7 @@ export function* removeDeparted(
   key: string,
   group: Group,
   done: readonly string[],
-): Steps<void> {
+): Interruptible<void> {
   yield* countAwaited(tx, done, -1);
   const left = new Set(done);
   const departed = (group.departed ?? []).filter((fingerprint) => !left.has(fingerprint));

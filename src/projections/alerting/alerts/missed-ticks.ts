@@ -7,7 +7,7 @@
  * tick.
  */
 
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
 import type { Transaction } from '../../state/transaction.ts';
 

@@ -5,7 +5,7 @@
  * The tolerances cover any lag that a healthy cluster can have, so a resolution is never mistaken for a renewal.
  */
 
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
 
 /**

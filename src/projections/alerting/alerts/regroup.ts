@@ -30,7 +30,7 @@ import {
 import { RELOAD } from '../reload/merges.ts';
 import { findContinuations, settleEmptied } from '../reload/continuations.ts';
 import { newName, type Pairing, type Renames } from '../reload/pairing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import {
   awaitedOf,
   awaitsResolutions,
@@ -40,7 +40,7 @@ import {
 import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
 import { filterRecord, usesOnCall, withPart } from '../on-call/group-parts.ts';
 import type { Alert, Group } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
@@ -50,7 +50,7 @@ export function* regroup(
   routing: Routing,
   pairing: Pairing,
   before: Config | undefined,
-): Steps<void> {
+): Interruptible<void> {
   tx.isRegroupDue = false;
   const previous = new PreviousGroups();
   /** The keys of the old groups, followed by the keys of the new groups that alerts join. */
@@ -227,7 +227,11 @@ function sharedIdentity(node: RouteNode, alert: Alert, previous: PreviousGroups)
  * Returns the alerts of group `old` that are not in the group that continues it, and whose resolution is still owed.
  * Increments their `awaitedBy`.
  */
-function* departedFrom(tx: Transaction, old: Group, successor?: Group): Steps<readonly string[]> {
+function* departedFrom(
+  tx: Transaction,
+  old: Group,
+  successor?: Group,
+): Interruptible<readonly string[]> {
   if (!usesOnCall(configOf(tx).command.config, old)) return [];
   const stay = new Set(successor?.alerts);
   const gone = old.alerts.concat(old.departed ?? []).filter((each) => !stay.has(each));
@@ -240,7 +244,7 @@ function* departedFrom(tx: Transaction, old: Group, successor?: Group): Steps<re
  * Keeps a removed group under `key`, without alerts, so that it can send the resolutions that it owes. Returns false
  * and keeps nothing if it owes none.
  */
-function* keepForResolutions(tx: Transaction, key: string, old: Group): Steps<boolean> {
+function* keepForResolutions(tx: Transaction, key: string, old: Group): Interruptible<boolean> {
   const departed = yield* departedFrom(tx, old);
   if (departed.length === 0) return false;
   const {

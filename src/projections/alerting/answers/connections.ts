@@ -9,7 +9,7 @@ import type { Connection } from '../../state/tables/on-call/answers.ts';
 /** Replaces the table `connections` with the reported list, and notes each connection that went down or came back. */
 export function reportConnections(tx: Transaction, { connections }: ReportConnections): void {
   const reported = new Set(connections.map(({ integration }) => integration));
-  // oxlint-disable-next-line walks/in-steps -- at most CONNECTIONS_MAX rows
+  // oxlint-disable-next-line walks/interruptible -- at most CONNECTIONS_MAX rows
   for (const [key] of tx.entries('connections')) {
     if (!reported.has(key)) tx.remove('connections', key);
   }
@@ -30,7 +30,7 @@ export interface DownConnection extends Connection {
 
 /** The connection that has been down longest comes first. */
 export function downConnections({ connections }: State): readonly DownConnection[] {
-  // oxlint-disable-next-line walks/in-steps -- at most CONNECTIONS_MAX rows
+  // oxlint-disable-next-line walks/interruptible -- at most CONNECTIONS_MAX rows
   return [...entries(connections)]
     .flatMap(([integration, { integrations, problem, since }]) =>
       problem === null ? [] : [{ integration, integrations, since, problem }],

@@ -10,9 +10,9 @@ import { BUNDLE, isNotice } from '../../../commands/notifications/decisions.ts';
 import type { Edited, Outcome, Receipt } from '../../../commands/notifications/delivery.ts';
 import { configOf } from '../../state/match/routing.ts';
 import { isOccurrenceBefore } from '../on-call/acks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Notification } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Message } from '../../state/tables/on-call/answers.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { rememberedIntegrations } from './interactive.ts';
@@ -120,7 +120,10 @@ export function recordKey(tx: Transaction, id: string): void {
 }
 
 /** Marks the sirens of alerts that a person has just escalated, so that the leader stops these sirens. */
-export function* markEscalatedSirens(tx: Transaction, alerts: ReadonlySet<string>): Steps<void> {
+export function* markEscalatedSirens(
+  tx: Transaction,
+  alerts: ReadonlySet<string>,
+): Interruptible<void> {
   if (!tx.mayHaveRows('messages')) return;
   const isOpen = (key: string): boolean =>
     tx.get('alerts', key)?.resolved === false && tx.get('acks', key) === undefined;

@@ -13,7 +13,7 @@ import { settingsOf } from '../../state/config/settings.ts';
 import { configOf } from '../../state/match/routing.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { isCall, isSilent } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Notification, State } from '../../state/state.ts';
 import type { Allowance, Allowances } from '../../state/tables/on-call/allowances.ts';
 import type { Transaction } from '../../state/transaction.ts';

@@ -26,7 +26,7 @@ import { wake } from '../on-call/pauses.ts';
 import { withStepsDue } from '../reload/notified.ts';
 import type { Notification, State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { GivenUp } from '../../state/transitions.ts';
@@ -71,7 +71,7 @@ export function messageOfAttempt(
 }
 
 /** Folds the start of an attempt. A bundle of one notification is sent as that notification. */
-export function* attemptOrBundle(tx: Transaction, command: Attempt): Steps<void> {
+export function* attemptOrBundle(tx: Transaction, command: Attempt): Interruptible<void> {
   const row = tx.get('notifications', command.notification);
   const isNext = row !== undefined && isWaitingForBundle(row) && command.try === row.tries + 1;
   // An edit may have turned bundles off since the notification began to wait.
@@ -117,7 +117,7 @@ export function* attemptOrBundle(tx: Transaction, command: Attempt): Steps<void>
  * Removes from a notification the alerts that have ended while it waited, because its bundle leaves them out. Otherwise
  * the group would count such an alert as told, and would not page for its return.
  */
-function* leaveOutEnded(tx: Transaction, id: string, row: Notification): Steps<void> {
+function* leaveOutEnded(tx: Transaction, id: string, row: Notification): Interruptible<void> {
   const ended = new Set<string>();
   for (const key of row.firing) {
     const alert = tx.get('alerts', key);
@@ -134,13 +134,16 @@ function* leaveOutEnded(tx: Transaction, id: string, row: Notification): Steps<v
 }
 
 /** Returns the notifications that wait for the same bundle as `row`, the oldest first. */
-function* waitingWith(tx: Transaction, row: Notification): Steps<readonly NotificationEntry[]> {
+function* waitingWith(
+  tx: Transaction,
+  row: Notification,
+): Interruptible<readonly NotificationEntry[]> {
   const key = bundleKeyOf(row);
   const waiting = yield* tx.selected(
     'notifications',
     (each) => isWaitingForBundle(each) && bundleKeyOf(each) === key,
   );
-  return yield* sortInSteps(
+  return yield* sortInterruptibly(
     [...waiting],
     ([a, rowA], [b, rowB]) => rowA.decidedAt - rowB.decidedAt || compareStrings(a, b),
   );
@@ -150,7 +153,12 @@ function* waitingWith(tx: Transaction, row: Notification): Steps<readonly Notifi
  * Gives up a waiting notification. Its group has not told the integration, so the next tick decides again. A step is due
  * again at once, because its escalation may be running for other alerts than the notification had.
  */
-function* giveUp(tx: Transaction, id: string, row: Notification, why: GivenUp): Steps<void> {
+function* giveUp(
+  tx: Transaction,
+  id: string,
+  row: Notification,
+  why: GivenUp,
+): Interruptible<void> {
   replaceNotification(tx, id, why);
   const group = tx.get('groups', row.group);
   if (group === undefined) return;
@@ -160,7 +168,7 @@ function* giveUp(tx: Transaction, id: string, row: Notification, why: GivenUp): 
 }
 
 /** Folds the outcome of an attempt. The outcome of a bundle applies to each notification that the bundle carries. */
-export function* outcomeOfMessage(tx: Transaction, command: Outcome): Steps<void> {
+export function* outcomeOfMessage(tx: Transaction, command: Outcome): Interruptible<void> {
   const { notification: id, receipt: _receipt, ...shared } = command;
   const before = tx.get('notifications', id);
   yield* outcome(tx, command);
@@ -194,7 +202,7 @@ function waitIfChannelIsDown(tx: Transaction, id: string, row: Notification): vo
  * set a silence. Otherwise a person who silences a storm would still get its next bundle, because the fold evaluates no
  * silences.
  */
-export function* reviewWaitingPages(tx: Transaction): Steps<void> {
+export function* reviewWaitingPages(tx: Transaction): Interruptible<void> {
   for (const { group } of (yield* tx.selected('notifications', isWaitingForBundle)).values())
     yield wake(tx, group);
 }

@@ -10,10 +10,10 @@ import { isOver } from '../life-cycle/successors.ts';
 import type { NotificationContent } from '../notifications/creation.ts';
 import { escalatesIn } from '../on-call/directory.ts';
 import { isResolution } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Notification, NotifiedAlert } from '../../state/state.ts';
-import { groupByInSteps } from '../../state/store/collections.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { groupByInterruptibly } from '../../state/store/collections.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import {
   BUNDLED_STATES,
   type BundledSet,
@@ -47,7 +47,7 @@ export interface BundledAlert extends Pick<BundledSet, 'author' | 'state'> {
 export function* bundledAlertsOf(
   tx: Transaction,
   row: Notification,
-): Steps<readonly BundledAlert[]> {
+): Interruptible<readonly BundledAlert[]> {
   const isQuiet = allowanceKindOf(row) === 'quiet';
   // A page that was decided although all its alerts were acknowledged, as for a fallback, is still owed.
   const tellsOfAcks = isQuiet || row.onCall?.acknowledged?.length === row.firing.length;
@@ -90,7 +90,7 @@ export function* bundleContent(
   rows: readonly [Notification, ...Notification[]],
   alerts: readonly BundledAlert[],
   medium: Medium,
-): Steps<NotificationContent> {
+): Interruptible<NotificationContent> {
   const [{ integration, receiver }] = rows;
   const isQuiet = allowanceKindOf(rows[0]) === 'quiet';
   const counts = { open: 0, held: 0, acknowledged: 0, resolved: 0, ended: 0 };
@@ -141,7 +141,10 @@ export function* bundleContent(
 }
 
 /** Returns one set for each problem: the open alerts first, then the gravest, then the smallest, then the oldest. */
-function* setsOf(tx: Transaction, alerts: readonly BundledAlert[]): Steps<readonly AlertSet[]> {
+function* setsOf(
+  tx: Transaction,
+  alerts: readonly BundledAlert[],
+): Interruptible<readonly AlertSet[]> {
   const sets = new Map<string, AlertSet>();
   // An alert can be in several groups, and so in several notifications.
   const seen = new Set<string>();
@@ -155,7 +158,7 @@ function* setsOf(tx: Transaction, alerts: readonly BundledAlert[]): Steps<readon
     const alertname = labelValue(alert.labels, 'alertname');
     sets.set(key, { ...status, alertname, gravity, alerts: [alert] });
   }
-  return yield* sortInSteps(
+  return yield* sortInterruptibly(
     [...sets.values()],
     (a, b) => compareUrgency(a, b) || a.alerts.length - b.alerts.length,
   );
@@ -176,7 +179,7 @@ function hasEnded({ state }: AlertSet): boolean {
 function* rankedSets(
   sets: readonly AlertSet[],
   isNews: (alert: NotifiedAlert) => boolean,
-): Steps<readonly AlertSet[]> {
+): Interruptible<readonly AlertSet[]> {
   const turns = new Map<string, number>();
   const ranked: { set: AlertSet; known: number; turn: number; place: number }[] = [];
   for (const [place, set] of sets.entries()) {
@@ -186,7 +189,7 @@ function* rankedSets(
     turns.set(key, turn + 1);
     yield void ranked.push({ set, known, turn, place });
   }
-  const sorted = yield* sortInSteps(
+  const sorted = yield* sortInterruptibly(
     ranked,
     (a, b) =>
       compareUrgency(a.set, b.set) || a.known - b.known || a.turn - b.turn || a.place - b.place,
@@ -205,7 +208,7 @@ function setsThatFit(sets: readonly AlertSet[], medium: Medium): readonly AlertS
 type Line = Omit<AlertSet, 'alerts'> & { readonly alerts: readonly NotifiedAlert[] };
 
 /** Without the fold rule `bundledProblems`, a set of an intake can have several problems. Gives them the spare lines. */
-function* onSpareLines(chosen: readonly AlertSet[]): Steps<readonly Line[]> {
+function* onSpareLines(chosen: readonly AlertSet[]): Interruptible<readonly Line[]> {
   const named: Line[] = [];
   for (const [i, set] of chosen.entries())
     named.push(...(yield* byProblem(set, NAMED_SETS_MAX - named.length - (chosen.length - i - 1))));
@@ -216,9 +219,9 @@ function* onSpareLines(chosen: readonly AlertSet[]): Steps<readonly Line[]> {
  * Divides a set into at most `lines` parts. The rarest problems get a part each. The last part has all other alerts, and
  * begins with the most common problem.
  */
-function* byProblem(set: AlertSet, lines: number): Steps<readonly Line[]> {
-  const problems = yield* groupByInSteps(set.alerts, problemOf);
-  const parts = yield* sortInSteps([...problems.values()], (a, b) => a.length - b.length);
+function* byProblem(set: AlertSet, lines: number): Interruptible<readonly Line[]> {
+  const problems = yield* groupByInterruptibly(set.alerts, problemOf);
+  const parts = yield* sortInterruptibly([...problems.values()], (a, b) => a.length - b.length);
   const rest = parts
     .slice(lines - 1)
     .reverse()

@@ -15,7 +15,7 @@ import {
 } from '../alerts/machines.ts';
 import { broadLikenessOf, environmentOf, likenessKey } from '../on-call/held-alerts.ts';
 import { isCall } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
 import type { BundledSet } from '../../state/tables/notifications.ts';
 import { isGsm, plainSms } from './sms-alphabet.ts';

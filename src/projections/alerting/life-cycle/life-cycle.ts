@@ -12,7 +12,7 @@
 import type { Check } from '../../../commands/config/config.ts';
 import { fingerprint, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { alertLabels } from '../../state/match/checks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { hasTemplates, NO_SERIES, type Origin } from '../../state/tables/alerts.ts';
 import { hasObstacle } from '../notifications/obstacles.ts';
 import { integrationOfSeries } from '../../state/tables/failures.ts';

@@ -10,11 +10,11 @@
 
 import { labelValue } from '../../../commands/labels.ts';
 import { endAck, passAck } from '../on-call/acks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { passNotes } from '../on-call/work/notes.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
@@ -27,7 +27,7 @@ export function isOver({ replacedBy, resolved }: Alert): boolean {
  * Runs `edit`, which changes definitions, and meanwhile tracks the alerts that begin to fire. Only these alerts can
  * inherit the start time and the acknowledgement of a replaced alert.
  */
-export function* duringEdit(tx: Transaction, edit: Steps<void>): Steps<void> {
+export function* duringEdit(tx: Transaction, edit: Interruptible<void>): Interruptible<void> {
   if (hasRule(tx, 'successors')) tx.begunAlerts = new LargeMap();
   yield* edit;
   tx.begunAlerts = null;
@@ -116,7 +116,7 @@ export function nextSuccessorCheckAt(
  * Clears `replacedBy` of each replaced alert whose last successor has resolved, so that groups can notify its
  * resolution. Called at the end of an entry.
  */
-export function* releaseReplaced(tx: Transaction): Steps<void> {
+export function* releaseReplaced(tx: Transaction): Interruptible<void> {
   for (const [key, predecessors] of tx.endedSuccessors) {
     const successor = tx.get('alerts', key);
     // A later command of the same log entry may have made the succeeding alert fire again.
@@ -169,7 +169,7 @@ const AWAITED_SUCCESSORS_MAX = 64;
  * For each replaced alert that has finished waiting for an `awaitedCheck`, makes the firing alerts of that check its
  * successors.
  */
-function* linkAwaitedChecks(tx: Transaction): Steps<void> {
+function* linkAwaitedChecks(tx: Transaction): Interruptible<void> {
   const byCheck = new Map<string, readonly string[]>();
   for (const key of tx.replacedToReview) {
     yield;
@@ -183,20 +183,20 @@ function* linkAwaitedChecks(tx: Transaction): Steps<void> {
   }
 }
 
-function* firstAlertsOf(tx: Transaction, check: string): Steps<readonly string[]> {
+function* firstAlertsOf(tx: Transaction, check: string): Interruptible<readonly string[]> {
   const firing = yield* tx.selected(
     'alerts',
     (each) => !each.resolved && each.origin?.check === check,
   );
   // Sort the keys, because members iterate over a table in different orders.
-  const keys = yield* sortInSteps([...firing.keys()], compareStrings);
+  const keys = yield* sortInterruptibly([...firing.keys()], compareStrings);
   return keys.slice(0, AWAITED_SUCCESSORS_MAX);
 }
 
 /** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 1_024;
 
-function* stillOpen(tx: Transaction, keys: readonly string[]): Steps<readonly string[]> {
+function* stillOpen(tx: Transaction, keys: readonly string[]): Interruptible<readonly string[]> {
   const open: string[] = [];
   for (const [i, key] of keys.entries()) {
     if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;

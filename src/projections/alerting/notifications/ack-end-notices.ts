@@ -20,9 +20,9 @@ import {
   receiverOfKey,
 } from '../on-call/directory.ts';
 import { serves } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { alertsOf } from './contents.ts';
 import { oweNotice, quietIntegrations } from './notices.ts';
@@ -31,7 +31,11 @@ import { oweNotice, quietIntegrations } from './notices.ts';
 type Ended = Record<'firing' | 'resolved', string[]>;
 
 /** Creates the notices that are due at a tick. `group` is the row from before the decision. */
-export function* announceAckEnds(tx: Transaction, group: Group, command: Flush): Steps<void> {
+export function* announceAckEnds(
+  tx: Transaction,
+  group: Group,
+  command: Flush,
+): Interruptible<void> {
   const { config } = configOf(tx).command;
   if (!hasRule(tx, 'ackEndNotices') || !directoryOf(config).isInUse) return;
   const policy = policyOfGroup(tx, group);
@@ -74,7 +78,7 @@ function* takeEnded(
   tx: Transaction,
   group: Group,
   { firing, muted, resolved }: Flush,
-): Steps<ReadonlyMap<string, Ended>> {
+): Interruptible<ReadonlyMap<string, Ended>> {
   const hasPolicy = policyOfGroup(tx, group) !== undefined;
   const byAuthor = new Map<string, Ended>();
   const all = firing.concat(

@@ -14,7 +14,7 @@ import { directoryOf, escalatesIn, policyOfGroup } from '../on-call/directory.ts
 import { serves } from '../on-call/urgency.ts';
 import type { Group } from '../../state/state.ts';
 import { addToList } from '../../state/store/collections.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { alertsOf } from './contents.ts';
@@ -58,7 +58,7 @@ function listenersOf(config: Config): ReadonlyMap<string, Receiver> {
 }
 
 /** Creates the notices for the alerts that this entry has acknowledged. */
-export function* announceAcks(tx: Transaction): Steps<void> {
+export function* announceAcks(tx: Transaction): Interruptible<void> {
   if (tx.config === null) return;
   const { config } = tx.config.command;
   const listeners = listenersOf(config);
@@ -121,7 +121,9 @@ function addAlert({ alerts, byGroup }: Telling, group: Group, fingerprint: strin
 }
 
 /** Returns the entry's acknowledgements by hand that are still in force, by group key and by fingerprint. */
-function* acksByGroup(tx: Transaction): Steps<ReadonlyMap<string, ReadonlyMap<string, Ack>>> {
+function* acksByGroup(
+  tx: Transaction,
+): Interruptible<ReadonlyMap<string, ReadonlyMap<string, Ack>>> {
   const byGroup = new Map<string, Map<string, Ack>>();
   for (const fingerprint of tx.acknowledgedAlerts) {
     yield;
@@ -155,7 +157,7 @@ function* tell(
   { author, integration, reason, receiver }: Telling,
   firing: readonly string[],
   group?: Group,
-): Steps<void> {
+): Interruptible<void> {
   const hasRoute = group !== undefined && group.formerIntervalMs === undefined;
   const escalation = hasRoute ? routeOfGroup(tx, group).route.escalation : undefined;
   oweNotice(tx, {

@@ -28,7 +28,7 @@ import { UNREADABLE_DETAIL, type Attempt } from '../../../commands/notifications
 import { DueHeap, type Waiting } from '../../state/store/due-heap.ts';
 import type { Failure, Notification, State } from '../../state/state.ts';
 import { isRateLimited, isUrgent, SharedQueues, type SharedQueue } from './shared-queues.ts';
-import { runToCompletion, type Steps } from '../../state/store/steps.ts';
+import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
 import { emptyTable, existing, get } from '../../state/store/table.ts';
 import {
   byTimeThenKey,
@@ -99,14 +99,19 @@ export class AttemptQueue {
   /** The shared queues that currently reserve their capacity for an urgent notification. */
   #held: SharedQueue[] = [];
 
-  /** Like `updateInSteps`, but runs to completion without yielding. */
+  /** Like `updateInterruptibly`, but runs to completion without yielding. */
   update(state: Queued): this {
-    runToCompletion(this.updateInSteps(state));
+    runToCompletion(this.updateInterruptibly(state));
     return this;
   }
 
   /** Brings the queue up to date with a state. The first call reads all timers; later calls apply only the changes. */
-  *updateInSteps({ attemptTimers, config, failures, notifications }: Queued): Steps<void> {
+  *updateInterruptibly({
+    attemptTimers,
+    config,
+    failures,
+    notifications,
+  }: Queued): Interruptible<void> {
     if (this.#isPartial) this.#clear();
     this.#failures = failures;
     if (config?.command.config !== this.#shared.config)

@@ -1,7 +1,7 @@
 /** Computes how long a notification waits between two delivery attempts. */
 
 import { hasMissedTick } from '../alerts/missed-ticks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Notification } from '../../state/state.ts';
 import { hashOf } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';

@@ -19,10 +19,10 @@ import { escalatingAmong } from '../on-call/escalations.ts';
 import { usesOnCall } from '../on-call/group-parts.ts';
 import { contextOf } from '../on-call/message-context.ts';
 import { isResolution } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { valueIn } from '../alerts/values.ts';
 import type { Alert, Group, NotifiedAlert } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { NotificationContent } from './creation.ts';
 
@@ -43,7 +43,7 @@ export class Contents {
     this.#command = command;
   }
 
-  *of(verdict: Verdict): Steps<NotificationContent> {
+  *of(verdict: Verdict): Interruptible<NotificationContent> {
     const [tx, group, command] = [this.#tx, this.#group, this.#command];
     const { integration } = verdict;
     const { config } = configOf(tx).command;
@@ -89,7 +89,7 @@ export class Contents {
     return onCall === undefined ? content : { ...content, onCall };
   }
 
-  *#decidedAlerts(): Steps<DecidedAlerts> {
+  *#decidedAlerts(): Interruptible<DecidedAlerts> {
     const { firing, muted, resolved } = this.#command;
     const mutedResolved: string[] = [];
     const others = muted.map(({ fingerprint }) => fingerprint).concat(this.#group.departed ?? []);
@@ -116,7 +116,7 @@ function reasonSent(
 }
 
 /** Reads the selected alerts in the form in which a notification stores them. */
-export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Steps<Alerts> {
+export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Interruptible<Alerts> {
   // A set, because up to a hundred thousand alerts may resolve at once.
   const ended = new Set(resolved);
   const alerts: NotifiedAlert[] = [];

@@ -3,7 +3,7 @@
 import { integrationKey } from '../../../commands/config/config.ts';
 import { chargeAllowance } from '../bundles/allowances.ts';
 import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Notification, NotificationKey, UncertainDelivery } from '../../state/state.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { backoffMs, UNREADABLE_COPIES_MAX } from './back-off.ts';

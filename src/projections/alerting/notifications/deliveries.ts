@@ -11,7 +11,7 @@ import { UNDELIVERED_DETAIL } from '../../../commands/notifications/delivery.ts'
 import { pausedUntil } from './attempt-queue.ts';
 import type { RowPage } from '../../state/store/row-page.ts';
 import type { Failure, Notification, State } from '../../state/state.ts';
-import { runToCompletion, type Steps } from '../../state/store/steps.ts';
+import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { visitRows } from '../../state/store/visited.ts';
 
@@ -42,7 +42,7 @@ export interface DeliveryView {
  * longest failure.
  */
 export function deliveries(state: State): readonly DeliveryView[] {
-  return runToCompletion(deliveriesInSteps(state));
+  return runToCompletion(deliveriesInterruptibly(state));
 }
 
 /** How the `detail` of a call's outcome begins if nobody picked up, if the line was busy, or if nobody pressed a key. */
@@ -75,7 +75,7 @@ export function failingCount({ config, failures }: State): number {
 }
 
 /** Like {@link deliveries}, but yields to the event loop while it works. */
-export function* deliveriesInSteps(state: State): Steps<readonly DeliveryView[]> {
+export function* deliveriesInterruptibly(state: State): Interruptible<readonly DeliveryView[]> {
   const receivers = state.config?.command.config.receivers ?? [];
   const owed = yield* owedByIntegration(state.notifications);
   const views = receivers.flatMap(({ name, integrations }) =>
@@ -126,7 +126,7 @@ type OwedBy = ReadonlyMap<string, Readonly<Owed>>;
 /** Caches the totals of each page and of each whole table. Both are immutable, so an entry never goes stale. */
 const cached = new WeakMap<object, OwedBy>();
 
-function* owedByIntegration(table: State['notifications']): Steps<OwedBy> {
+function* owedByIntegration(table: State['notifications']): Interruptible<OwedBy> {
   const known = cached.get(table);
   if (known !== undefined) return known;
   const all = new Map<string, Owed>();

@@ -15,11 +15,11 @@ import type { ReportObstacle } from '../../../commands/notifications/obstacles.t
 import { expressionChecksOf } from '../../sources/conditions/compiled-checks.ts';
 import { checksOf, checksOfSeries } from '../../state/match/checks.ts';
 import type { Pairing } from '../reload/pairing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { integrationsOf, routingOf } from '../../state/match/routing.ts';
 import { observeOwn } from '../../sources/series/series.ts';
 import type { Failure, Notification, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import {
   FAILURES_ALERT_NAME,
@@ -47,7 +47,7 @@ export function* noteAttempt(
   notification: Notification,
   outcome: Outcome,
   wasAccepted = false,
-): Steps<void> {
+): Interruptible<void> {
   const notedBefore = tx.transitions.length;
   // Without a status no request was made, as for a call that is not placed for a resolution.
   recordAttempt(tx, notification, outcome, wasAccepted || outcome.status !== 0);
@@ -117,7 +117,7 @@ export function missedPhone({ lastResult }: Failure): boolean {
  * Folds the command `obstacle`. When an obstacle has gone, the rejections that it has caused say nothing about the next
  * message, so their integrations no longer count as failing.
  */
-export function* reportObstacle(tx: Transaction, command: ReportObstacle): Steps<void> {
+export function* reportObstacle(tx: Transaction, command: ReportObstacle): Interruptible<void> {
   const { integration, isGone, obstacle } = command;
   if (obstacle === null) {
     const failure = tx.get('failures', integration);
@@ -157,7 +157,7 @@ function noteNoNews(tx: Transaction, integration: string): void {
 export function* observeObstacles(
   tx: Transaction,
   config: Config | undefined = tx.config?.command.config,
-): Steps<void> {
+): Interruptible<void> {
   for (const { integrations, name } of config?.receivers ?? []) {
     for (const each of integrations) {
       yield* tx.yieldWithTimers('foldTimers');
@@ -185,7 +185,7 @@ export function* forgetFailures(
   before: Config | undefined,
   config: Config,
   pairing: Pairing,
-): Steps<void> {
+): Interruptible<void> {
   const [anyObstacle] = tx.entries('obstacles');
   yield* forgetObstacles(tx, config);
   yield* forgetFailureRows(tx, config, pairing);
@@ -194,7 +194,11 @@ export function* forgetFailures(
   yield* observeObstacles(tx, config);
 }
 
-function* forgetFailureRows(tx: Transaction, config: Config, pairing: Pairing): Steps<void> {
+function* forgetFailureRows(
+  tx: Transaction,
+  config: Config,
+  pairing: Pairing,
+): Interruptible<void> {
   if (tx.base.failures.size === 0) return;
   yield* moveFailures(tx, pairing);
   const known = new Set(
@@ -214,7 +218,7 @@ function* forgetFailureRows(tx: Transaction, config: Config, pairing: Pairing): 
  * Moves each failure to the new key of its integration. All rows are removed before any is stored again, because two
  * integrations may have swapped their keys.
  */
-function* moveFailures(tx: Transaction, { integrations }: Pairing): Steps<void> {
+function* moveFailures(tx: Transaction, { integrations }: Pairing): Interruptible<void> {
   const counts = new Map<string, number>();
   const moved: (readonly [key: string, failure: Failure])[] = [];
   for (const [former, paired] of integrations) {

@@ -15,7 +15,7 @@ import {
 import { recordRejection } from '../on-call/escalations.ts';
 import { expireDeadline, withDeadline, withoutDeadline } from '../on-call/fallbacks.ts';
 import type { Alert, Group, LastNotified, Notification } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { FOLLOWED_MAX } from '../../state/tables/followed.ts';
 import type { Unconfirmed } from '../../state/tables/groups.ts';
 import { attemptResult } from '../../state/tables/notifications.ts';
@@ -122,7 +122,7 @@ export function* awaitingGroups(
   rows: Rows,
   id: string,
   { firing, group }: Pick<Notification, 'firing' | 'group'>,
-): Steps<readonly Awaiting[]> {
+): Interruptible<readonly Awaiting[]> {
   const keys = new Set([group]);
   for (const [i, fingerprint] of firing.entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
@@ -139,7 +139,7 @@ export function* awaitingGroups(
 }
 
 /** Updates the groups of a followed notification after its status has become `delivered` or `rejected`. */
-export function* settleGroups(tx: Transaction, id: string, row: Notification): Steps<void> {
+export function* settleGroups(tx: Transaction, id: string, row: Notification): Interruptible<void> {
   const rows: Rows = {
     alert: (fingerprint) => tx.get('alerts', fingerprint),
     group: (key) => tx.get('groups', key),

@@ -8,10 +8,10 @@
 
 import type { Imported } from '../../../commands/notifications/imported.ts';
 import { labelHash } from './label-hash.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { groupKeyOf, routingOf } from '../../state/match/routing.ts';
 import type { Alert, Group, LastNotified } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /** The notification id that {@link LastNotified} stores for a notification that another alerter sent. */
@@ -70,7 +70,7 @@ function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): v
  * Caps the expiry of existing imports at {@link IMPORTED_KEEP_MS} from now. Called after a switch of the reducer
  * version, because earlier versions allowed any expiry.
  */
-export function* shortenImported(tx: Transaction): Steps<void> {
+export function* shortenImported(tx: Transaction): Interruptible<void> {
   if (!hasRule(tx, 'rowExpiry')) return;
   const expiresAt = tx.at + IMPORTED_KEEP_MS;
   for (const [key, row] of tx.entries('imported')) {

@@ -36,10 +36,10 @@ import { recordRejection } from '../on-call/escalations.ts';
 import { digestOutcome } from '../on-call/digest-outcomes.ts';
 import { expireDeadline } from '../on-call/fallbacks.ts';
 import { whyNotOwed, withStepDueAgain } from '../on-call/owed-steps.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { configOf, routeOfGroup } from '../../state/match/routing.ts';
 import type { Notification, NotificationStatus, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { GivenUp } from '../../state/transitions.ts';
@@ -92,7 +92,7 @@ function inBundle(row: Notification, bundle: string | undefined): Notification {
 }
 
 /** Folds the outcome of an attempt. */
-export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
+export function* outcome(tx: Transaction, command: Outcome): Interruptible<void> {
   const id = command.notification;
   const row = tx.get('notifications', id);
   if (row !== undefined && isFinalOutcome(command) && isFinalStatusOfFollowed(tx, command)) {
@@ -114,13 +114,17 @@ export function* outcomeInBundle(
   tx: Transaction,
   row: Notification,
   command: Outcome,
-): Steps<void> {
+): Interruptible<void> {
   if (row.status === 'trying') yield* endOpenAttempt(tx, row, command);
   else if (row.status === 'unconfirmed' && isFinalOutcome(command))
     yield* endFollowedAttempt(tx, command.notification, row, command);
 }
 
-function* endOpenAttempt(tx: Transaction, row: Notification, command: Outcome): Steps<void> {
+function* endOpenAttempt(
+  tx: Transaction,
+  row: Notification,
+  command: Outcome,
+): Interruptible<void> {
   const id = command.notification;
   yield* endAttempt(tx, id, row, command);
   if (row.reason === 'digest') return yield* digestOutcome(tx, id, row, command.result);
@@ -133,7 +137,7 @@ function* endOpenAttempt(tx: Transaction, row: Notification, command: Outcome): 
  * Cancels the retry of a notification if its escalation ended or paused, or its person went off call, while the attempt
  * was running.
  */
-function* dropUnlessOwed(tx: Transaction, id: string, row: Notification): Steps<void> {
+function* dropUnlessOwed(tx: Transaction, id: string, row: Notification): Interruptible<void> {
   const group = tx.get('groups', row.group);
   if (group?.owed[row.integration] !== id) return;
   const givenUp = whyNotOwed(row, group);
@@ -149,7 +153,7 @@ function* endAttempt(
   id: string,
   row: Notification,
   command: Outcome,
-): Steps<void> {
+): Interruptible<void> {
   const isUnreadable = hasRule(tx, 'unreadableAnswers') && command.status === UNREADABLE_STATUS;
   const isOwnFault = hasRule(tx, 'failures') && command.status === OWN_FAULT_STATUS;
   const hasStatus = command.status !== 0 && !isUnreadable && !isOwnFault;
@@ -212,7 +216,7 @@ function* endFollowedAttempt(
   id: string,
   row: Notification,
   command: FinalOutcome,
-): Steps<void> {
+): Interruptible<void> {
   const ended = withFinalStatus(row, command, tx.at);
   tx.remove('followed', id);
   tx.put('notifications', id, ended);

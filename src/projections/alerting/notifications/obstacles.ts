@@ -13,9 +13,9 @@ import { OBSTACLES, type Obstacle } from '../../../commands/notifications/obstac
 import { settingsOf } from '../../state/config/settings.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { destinationOf } from '../reload/destinations.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { labelHash } from './label-hash.ts';
@@ -144,7 +144,7 @@ export function endObstacles(
 }
 
 /** Removes the obstacles about settings that no integration of a new configuration has. */
-export function* forgetObstacles(tx: Transaction, { receivers }: Config): Steps<void> {
+export function* forgetObstacles(tx: Transaction, { receivers }: Config): Interruptible<void> {
   if (tx.base.obstacles.size === 0) return;
   // One integration may have got new credentials, while the obstacle stays for the integrations that have not.
   if (hasRule(tx, 'replacedCredentials')) tx.hasEndedObstacle = true;

@@ -5,10 +5,10 @@
 
 import type { Acknowledge, Unacknowledge } from '../../../commands/on-call/acks.ts';
 import { audit } from '../../state/audit.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import {
@@ -28,7 +28,7 @@ import { beginHolds, endHoldsBegunBy } from './ack-holds.ts';
 const ALERTS_PER_YIELD = 256;
 
 /** Folds an `ack` command. Without `take`, it skips the alerts that another author has acknowledged by hand. */
-export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void> {
+export function* acknowledge(tx: Transaction, command: Acknowledge): Interruptible<void> {
   const { actor, author, comment } = command;
   const outlastsDips = command.durationMs !== null && hasRule(tx, 'pauses');
   const termsFor = (alert: Alert): Ack => {
@@ -109,18 +109,18 @@ function acknowledgeInDip(
  * Schedules a review of each escalation that has an alert which this entry has acknowledged. All groups are
  * searched, because a resolved alert may have left its groups, and then its row no longer names them.
  */
-function* reviewAcknowledgedDips(tx: Transaction): Steps<void> {
+function* reviewAcknowledgedDips(tx: Transaction): Interruptible<void> {
   const answered = yield* tx.selected(
     'groups',
     ({ escalation }) => escalation?.alerts.some((each) => tx.acknowledgedAlerts.has(each)) === true,
   );
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sortInSteps([...answered.keys()], compareStrings))
+  for (const key of yield* sortInterruptibly([...answered.keys()], compareStrings))
     tx.escalationsToReview.add(key);
 }
 
 /** Folds an `unack` command, which withdraws the acknowledgements of its alerts, also if they are suspended. */
-export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<void> {
+export function* unacknowledge(tx: Transaction, command: Unacknowledge): Interruptible<void> {
   const { actor } = command;
   const freed = new Map<string, Alert>();
   for (const [i, fingerprint] of command.alerts.entries()) {

@@ -9,10 +9,10 @@
 
 import type { Flush } from '../../../commands/notifications/decisions.ts';
 import { groupOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, Group } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { AckHold } from '../../state/tables/groups.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -53,7 +53,7 @@ interface AlikeAlerts extends Likeness {
 function* alikeByGroup(
   tx: Transaction,
   alerts: Iterable<string>,
-): Steps<ReadonlyMap<string, ReadonlyMap<string, AlikeAlerts>>> {
+): Interruptible<ReadonlyMap<string, ReadonlyMap<string, AlikeAlerts>>> {
   const byGroup = new Map<string, Map<string, AlikeAlerts>>();
   if (tx.config === null || !directoryOf(tx.config.command.config).hasAckHolds) return byGroup;
   for (const fingerprint of alerts) {
@@ -83,7 +83,7 @@ function byLikeness<Hold extends AckHold>(holds: readonly Hold[]): Map<string, H
  * Begins the holds for the acknowledgements of one command, which are keyed by fingerprint. A running hold goes on, but
  * follows a take-over, and a change of the acknowledgement that began it.
  */
-export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): Steps<void> {
+export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): Interruptible<void> {
   const changed = new Map<Group, readonly AckHold[]>();
   for (const [key, named] of yield* alikeByGroup(tx, acks.keys())) {
     const group = tx.get('groups', key);
@@ -137,7 +137,7 @@ export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): St
     if (begun.length === 0) continue;
     const begunHolds = byLikeness(begun);
     // Sort the alerts, because their order in a group differs between members.
-    for (const fingerprint of yield* sortInSteps(alerts, compareStrings)) {
+    for (const fingerprint of yield* sortInterruptibly(alerts, compareStrings)) {
       yield;
       const alert = tx.get('alerts', fingerprint);
       if (alert?.resolved !== false || tx.get('acks', fingerprint) !== undefined) continue;
@@ -167,7 +167,10 @@ export function announcedBySteps(tx: Transaction): (fingerprint: string, alert: 
 }
 
 /** Ends the holds that the withdrawn acknowledgements of `alerts` had begun. */
-export function endHoldsBegunBy(tx: Transaction, alerts: ReadonlyMap<string, Alert>): Steps<void> {
+export function endHoldsBegunBy(
+  tx: Transaction,
+  alerts: ReadonlyMap<string, Alert>,
+): Interruptible<void> {
   return endHolds(tx, alerts.keys(), ({ begunBy }) => begunBy.some((each) => alerts.has(each)));
 }
 
@@ -176,7 +179,7 @@ export function* endHolds(
   tx: Transaction,
   alerts: Iterable<string>,
   isEnded: (hold: AckHold) => boolean = () => true,
-): Steps<void> {
+): Interruptible<void> {
   for (const [key, named] of yield* alikeByGroup(tx, alerts)) {
     yield;
     const group = tx.get('groups', key);
@@ -192,7 +195,10 @@ export function* endHolds(
  *
  * A silenced alert leaves its hold. The author is not told of it, so it must page when its silence ends.
  */
-export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush): Steps<void> {
+export function* tickHolds(
+  tx: Transaction,
+  { firing, group: key, muted }: Flush,
+): Interruptible<void> {
   const group = tx.get('groups', key);
   if (group?.ackHolds === undefined) return;
   const [listed, isMuted] = [new Set(firing), new Set(muted.map((each) => each.fingerprint))];
@@ -202,7 +208,7 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
   const alive = new Set<AckHold>();
   const { silenced } = yield* mutedAmong(group.alerts, muted);
   // Sort the alerts, because their order in a group differs between members.
-  for (const fingerprint of yield* sortInSteps(group.alerts, compareStrings)) {
+  for (const fingerprint of yield* sortInterruptibly(group.alerts, compareStrings)) {
     yield;
     const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
     if (ack === undefined || alert === undefined || !escalatesIn(alert, group)) continue;
@@ -247,7 +253,7 @@ export function followHoldAuthors(
  * Narrows the running holds when a fold rule changes which alerts are alike. Each hold keeps only the likenesses of the
  * alerts that began it, so all other held alerts page.
  */
-export function* narrowHolds(tx: Transaction): Steps<void> {
+export function* narrowHolds(tx: Transaction): Interruptible<void> {
   const holding = yield* tx.selected('groups', ({ ackHolds }) => ackHolds !== undefined);
   for (const [key, group] of holding) {
     const holds: AckHold[] = [];
@@ -261,7 +267,7 @@ export function* narrowHolds(tx: Transaction): Steps<void> {
  * Returns one hold for each likeness of the alerts that began `hold`. If the state has forgotten these alerts, nothing
  * says what the author has acknowledged, and the hold ends. Reducer version 11 keeps such a hold.
  */
-function* splitByLikeness(tx: Transaction, hold: AckHold): Steps<readonly AckHold[]> {
+function* splitByLikeness(tx: Transaction, hold: AckHold): Interruptible<readonly AckHold[]> {
   const isByMachine = hasRule(tx, 'alikeMachines');
   const { environment: _environment, ...terms } = hold;
   const parts = new Map<string, AckHold & { readonly begunBy: string[] }>();
@@ -291,7 +297,7 @@ function* keepHolds(
   key: string,
   group: Group,
   kept: readonly AckHold[],
-): Steps<void> {
+): Interruptible<void> {
   tx.put('groups', key, withPart(group, 'ackHolds', kept));
   if (kept.length !== group.ackHolds?.length) yield* reviewHeld(tx, group.alerts);
 }

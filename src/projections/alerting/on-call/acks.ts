@@ -9,9 +9,9 @@ import type { SetLinkKey, Unacknowledge } from '../../../commands/on-call/acks.t
 import { labelsText } from '../../../commands/labels.ts';
 import { interactiveIntegrations } from '../answers/interactive.ts';
 import { definedRecipients } from '../../state/config/lists.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { HandBack } from '../../state/tables/alerts.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
@@ -173,7 +173,7 @@ export function passAck(tx: Transaction, from: string, to: string): void {
 /**
  * Delays the expiry of all acknowledgements after log time has jumped forward, so that each keeps its remaining time.
  */
-export function* postponeAcks(tx: Transaction, jumpMs: number): Steps<void> {
+export function* postponeAcks(tx: Transaction, jumpMs: number): Interruptible<void> {
   for (const [fingerprint, ack] of tx.entries('acks')) {
     yield;
     if (ack.expiresAt !== 0) putAck(tx, fingerprint, { ...ack, expiresAt: ack.expiresAt + jumpMs });

@@ -7,10 +7,10 @@
  */
 
 import { configOf, ownerOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, Group } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { announcedTo, isGuaranteedResolutions, recordedKeys } from './announced.ts';
 import { recipientOf } from './directory.ts';
@@ -42,7 +42,7 @@ export function* withOwedResolutions(
   tx: Transaction,
   group: Group,
   staying: readonly string[],
-): Steps<Group> {
+): Interruptible<Group> {
   if (group.owesEnds === true || !hasRule(tx, 'successors')) return group;
   const stays = new Set(staying);
   const muted = new Set(group.last?.muted.map(({ fingerprint }) => fingerprint));
@@ -77,7 +77,7 @@ export function* awaitedOf(
   tx: Transaction,
   group: Group,
   alerts: readonly string[],
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const [promised, ofDigests] = [new Set<string>(), new Set<string>()];
   for (const key of new Set([...recordedKeys(group), ...Object.keys(group.held ?? {})])) {
     yield;
@@ -96,7 +96,7 @@ export function* awaitedOf(
       awaited.push(each);
   }
   // Sort the result, because the order of a group's alerts depends on whether the group was loaded from a snapshot.
-  return yield* sortInSteps(awaited, compareStrings);
+  return yield* sortInterruptibly(awaited, compareStrings);
 }
 
 /** Adds `change` to `awaitedBy` of each alert, which counts the groups that list the alert as departed. */
@@ -104,7 +104,7 @@ export function* countAwaited(
   tx: Transaction,
   alerts: readonly string[],
   change: 1 | -1,
-): Steps<void> {
+): Interruptible<void> {
   for (const [i, fingerprint] of alerts.entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);

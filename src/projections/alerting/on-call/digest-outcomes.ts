@@ -4,7 +4,7 @@ import type { Outcome } from '../../../commands/notifications/delivery.ts';
 import { markNotified, markUncertain } from '../alerts/groups.ts';
 import { asUnconfirmed } from '../notifications/followed.ts';
 import type { Group, Notification } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { DigestWindow } from '../../state/tables/digests.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { announcedTo } from './announced.ts';
@@ -24,7 +24,7 @@ export function* digestOutcome(
   id: string,
   row: Notification,
   result: Outcome['result'],
-): Steps<void> {
+): Interruptible<void> {
   const { integration } = row;
   const window = tx.get('digests', integration);
   if (window?.owed !== id || result === 'retry') return;
@@ -68,7 +68,7 @@ export function* closeDigest(
   integration: string,
   row: DigestWindow,
   nextAt: number,
-): Steps<void> {
+): Interruptible<void> {
   const groups: string[] = [];
   for (const key of new Set(row.groups)) {
     yield;

@@ -9,7 +9,7 @@
 import type { Flush } from '../../../commands/notifications/decisions.ts';
 import { configOf } from '../../state/match/routing.ts';
 import type { Group } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { DigestWindow } from '../../state/tables/digests.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { receiverOfKey, recipientOf } from './directory.ts';
@@ -108,7 +108,7 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
 }
 
 /** Clears the list of held groups in every digest row. A reload calls this before it gives the groups new keys. */
-export function* unlistHeld(tx: Transaction): Steps<void> {
+export function* unlistHeld(tx: Transaction): Interruptible<void> {
   for (const [integration, row] of tx.entries('digests')) {
     yield;
     tx.put('digests', integration, { ...row, groups: [] });
@@ -116,7 +116,7 @@ export function* unlistHeld(tx: Transaction): Steps<void> {
 }
 
 /** Delays the end of every open window after log time has jumped forward. */
-export function* postponeDigests(tx: Transaction, jumpMs: number): Steps<void> {
+export function* postponeDigests(tx: Transaction, jumpMs: number): Interruptible<void> {
   for (const [integration, row] of tx.entries('digests')) {
     yield;
     if (row.endsAt === 0) continue;

@@ -10,9 +10,9 @@ import { configOf } from '../../state/match/routing.ts';
 import { alertsOf } from '../notifications/contents.ts';
 import { oweNotification } from '../notifications/creation.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { NotifiedAlert } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { announcedTo } from './announced.ts';
 import { closeDigest, withoutHeld } from './digest-outcomes.ts';
@@ -25,7 +25,7 @@ import { isOfLowUrgency } from './message-context.ts';
 const GROUP_TEXT = 'digest:{}';
 
 /** Folds a `digest` command: closes the window, and creates the notification if any group has something to report. */
-export function* digest(tx: Transaction, command: Digest): Steps<void> {
+export function* digest(tx: Transaction, command: Digest): Interruptible<void> {
   const { integration, tick } = command;
   const row = tx.get('digests', integration);
   if (row?.endsAt !== tick) {
@@ -83,7 +83,7 @@ function* takeGroups(
   { groups: parts, integration }: Digest,
   id: string,
   recipient: Recipient | undefined,
-): Steps<DigestContent> {
+): Interruptible<DigestContent> {
   const all = new Map<string, NotifiedAlert>();
   let groups = 0;
   let isQuiet = true;

@@ -14,7 +14,7 @@ import type { Alert } from '../../state/state.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Dip, HandBack } from '../../state/tables/alerts.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { resumeWithinMsOf } from './pauses.ts';
 
 /**

@@ -7,7 +7,7 @@
  */
 
 import type { Group } from '../../state/state.ts';
-import { isEmpty } from '../../state/store/pages.ts';
+import { isEmpty } from '../../state/store/paged-table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { receiverOfKey } from './directory.ts';
 import { withAllDeadlinesPaused } from './fallbacks.ts';

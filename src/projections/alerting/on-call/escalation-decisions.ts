@@ -6,7 +6,7 @@ import type { Flush } from '../../../commands/notifications/decisions.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import type { Group } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { EscalationEndCause } from '../../state/transitions.ts';
@@ -28,7 +28,7 @@ export function* applyEscalationChange(
   tx: Transaction,
   group: Group,
   command: Flush,
-): Steps<Group> {
+): Interruptible<Group> {
   const { escalation: change, group: key, isOffTick } = command;
   if (change === undefined) return group;
   if (change.isPause === true) return yield* applyPause(tx, group, command);
@@ -98,7 +98,7 @@ function requestedStepOf(
  * Returns why the leader's decision ends an escalation: its alerts are muted, they resolved and did not fire again in
  * time, or the policy to which they were reassigned has nobody on call.
  */
-function* causeOfEnd(group: Group, { muted, verdicts }: Flush): Steps<EscalationEndCause> {
+function* causeOfEnd(group: Group, { muted, verdicts }: Flush): Interruptible<EscalationEndCause> {
   const before = group.escalation;
   if (group.isReassignment === true && isUnstaffed(verdicts)) return 'reassigned';
   if (before?.pause?.cause !== 'resolved') return 'muted';
@@ -106,7 +106,7 @@ function* causeOfEnd(group: Group, { muted, verdicts }: Flush): Steps<Escalation
 }
 
 /** Applies a decision to pause the group's escalation, or to keep it paused. Returns the updated group. */
-function* applyPause(tx: Transaction, group: Group, command: Flush): Steps<Group> {
+function* applyPause(tx: Transaction, group: Group, command: Flush): Interruptible<Group> {
   if (group.escalation === undefined) return group;
   const muted = yield* mutedAmong(group.escalation.alerts, command.muted);
   yield* markInhibitors(tx, muted);
@@ -133,7 +133,7 @@ function* withAwaited(
   before: Escalation | undefined,
   { escalation: change, group: key, muted }: Flush,
   firing: readonly string[],
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   if (before === undefined || before.alerts.every((each, i) => each === firing[i])) return firing;
   if (resumeWithinMsOf(tx, before) === 0) return firing;
   const { silenced } = yield* mutedAmong(before.alerts, muted);
@@ -156,7 +156,7 @@ function* withAwaited(
  * Flags the alerts whose inhibition keeps an escalation paused, so that the escalation is reviewed when one of them
  * resolves.
  */
-function* markInhibitors(tx: Transaction, { inhibited }: MutedAlerts): Steps<void> {
+function* markInhibitors(tx: Transaction, { inhibited }: MutedAlerts): Interruptible<void> {
   for (const key of new Set(inhibited.values())) {
     yield;
     const alert = tx.get('alerts', key);

@@ -7,7 +7,7 @@ import { removeUnlessPaused } from '../alerts/groups.ts';
 import { routeOfGroup } from '../../state/match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import type { Group } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Pause } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { EscalationEndCause } from '../../state/transitions.ts';
@@ -19,7 +19,7 @@ import { resumeWithinMsOf, wake } from './pauses.ts';
 import { recordLastStep } from './requested-steps.ts';
 
 /** Checks each group in `tx.escalationsToReview` once, and ends or pauses its escalation if necessary. */
-export function* reviewEscalations(tx: Transaction): Steps<void> {
+export function* reviewEscalations(tx: Transaction): Interruptible<void> {
   for (const key of tx.escalationsToReview) {
     yield;
     const group = yield* withSuccessorsEscalated(tx, key);
@@ -54,7 +54,7 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
   }
 }
 
-function* hasAlertInDip(tx: Transaction, alerts: readonly string[]): Steps<boolean> {
+function* hasAlertInDip(tx: Transaction, alerts: readonly string[]): Interruptible<boolean> {
   for (const [i, fingerprint] of alerts.entries()) {
     if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     if (isExpectedToReturn(tx.get('alerts', fingerprint), tx.at)) return true;
@@ -75,7 +75,7 @@ const ALERTS_PER_YIELD = 1_024;
  * If an edit of a check has replaced alerts of an escalation with successors in the same group, makes the escalation
  * continue with the successors. Returns the updated group.
  */
-function* withSuccessorsEscalated(tx: Transaction, key: string): Steps<Group | undefined> {
+function* withSuccessorsEscalated(tx: Transaction, key: string): Interruptible<Group | undefined> {
   const group = tx.get('groups', key);
   if (group?.escalation === undefined || !tx.hasReplacedAlerts) return group;
   const alerts = new Set(group.escalation.alerts);

@@ -8,9 +8,9 @@
 
 import type { Flush } from '../../../commands/notifications/decisions.ts';
 import { configOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group, Notification } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation, LastStep } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { EscalationEndCause } from '../../state/transitions.ts';
@@ -26,7 +26,7 @@ export function* escalatingAmong(
   tx: Transaction,
   group: Group,
   alerts: readonly string[],
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   if (!hasRule(tx, 'reassignments')) return alerts;
   const kept: string[] = [];
   for (const [i, fingerprint] of alerts.entries()) {
@@ -41,7 +41,7 @@ export function* hasOpenAlert(
   tx: Transaction,
   alerts: readonly string[],
   index: number,
-): Steps<boolean> {
+): Interruptible<boolean> {
   for (const [i, fingerprint] of alerts.entries()) {
     if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     if (
@@ -61,7 +61,7 @@ export function* isEscalationOutdated(
   tx: Transaction,
   group: Group,
   { escalation, firing }: Flush,
-): Steps<boolean> {
+): Interruptible<boolean> {
   const running = group.escalation;
   if ((escalation?.basedOn ?? 0) !== (running?.index ?? 0)) return true;
   if (escalation === undefined || escalation.next === null) return false;

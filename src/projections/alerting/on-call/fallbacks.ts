@@ -11,7 +11,7 @@ import { integrationKey, type Config } from '../../../commands/config/config.ts'
 import type { Flush, Reach } from '../../../commands/notifications/decisions.ts';
 import { logTimeOf } from '../../state/time/client-time.ts';
 import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { isNotifiedOfNewAlerts } from './announced.ts';

@@ -5,7 +5,7 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import type { Group } from '../../state/state.ts';
-import { isEmpty } from '../../state/store/pages.ts';
+import { isEmpty } from '../../state/store/paged-table.ts';
 import { directoryOf } from './directory.ts';
 
 type Part = 'ackHolds' | 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';

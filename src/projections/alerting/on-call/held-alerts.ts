@@ -12,10 +12,10 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { ID_LABELS, summaryWithoutMachine, withoutMachine } from '../alerts/machines.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, Group, State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { openAlertKey } from '../../state/config/intakes.ts';
 import type { AckHold } from '../../state/tables/groups.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
@@ -148,9 +148,9 @@ export function releaseAlert(tx: Transaction, fingerprint: string): void {
 }
 
 /** Ends or updates the acknowledgement of each held alert among `alerts`, after holds have ended or changed. */
-export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Steps<void> {
+export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Interruptible<void> {
   // Sort the alerts, because their order in a group or a table differs between members.
-  for (const fingerprint of yield* sortInSteps(alerts, compareStrings)) {
+  for (const fingerprint of yield* sortInterruptibly(alerts, compareStrings)) {
     yield;
     const [before, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
     if (before?.isHeld !== true || alert === undefined) continue;
@@ -170,7 +170,7 @@ export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Steps<v
 }
 
 /** Reviews all held alerts, after an edit that may have changed their groups, their labels or their policies. */
-export function* reviewAllHeld(tx: Transaction): Steps<void> {
+export function* reviewAllHeld(tx: Transaction): Interruptible<void> {
   if (!tx.mayHaveRows('acks')) return;
   const held = yield* tx.selected('acks', ({ isHeld }) => isHeld === true);
   yield* reviewHeld(tx, [...held.keys()]);

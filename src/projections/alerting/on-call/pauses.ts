@@ -9,11 +9,11 @@ import { causeFrom } from '../../../commands/notifications/causes.ts';
 import type { Muted, Verdict } from '../../../commands/notifications/decisions.ts';
 import { RESUME_WITHIN_MS_DEFAULT } from '../../../commands/on-call/escalations.ts';
 import { configOf, routeOfGroup } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
 import type { State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { directoryOf } from './directory.ts';
@@ -64,7 +64,7 @@ export interface MutedAlerts {
 export function* mutedAmong(
   alerts: readonly string[],
   muted: readonly Muted[],
-): Steps<MutedAlerts> {
+): Interruptible<MutedAlerts> {
   const [silenced, inhibited] = [new Set<string>(), new Map<string, string>()];
   const notified = new Set(muted.length === 0 ? [] : alerts);
   for (const [i, { by, fingerprint }] of muted.entries()) {
@@ -102,7 +102,7 @@ function decideAgain(tx: Transaction, key: string): void {
  * Wakes the escalations that this entry affects: escalations whose policy has changed or uses a changed schedule, also
  * if they could not start, and paused escalations whose inhibition may have ended. Called at the end of the entry.
  */
-export function* wakeAffected(tx: Transaction): Steps<void> {
+export function* wakeAffected(tx: Transaction): Interruptible<void> {
   const policies = new Set(tx.changedPolicies);
   for (const { name, steps } of tx.config?.command.config.escalations ?? []) {
     yield;
@@ -120,7 +120,7 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
     return tx.hasEndedInhibition && escalation.pause.cause === 'inhibited' && alerts.length > 0;
   });
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sortInSteps([...affected.keys()], compareStrings)) {
+  for (const key of yield* sortInterruptibly([...affected.keys()], compareStrings)) {
     yield;
     const escalation = affected.get(key)?.escalation;
     if (escalation === undefined) scheduleExtraTick(tx, key);

@@ -9,10 +9,10 @@ import type { Reach } from '../../../commands/notifications/decisions.ts';
 import { settingsOf } from '../../state/config/settings.ts';
 import { hasObstacle, rowKeyOf } from '../notifications/obstacles.ts';
 import { withStepsDue } from '../reload/notified.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group, State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { recipientOf } from './directory.ts';
@@ -22,7 +22,7 @@ import { wake } from './pauses.ts';
  * Wakes each running escalation that has reached an obstructed integration, if this entry has added an obstacle. Its step may
  * have to stop waiting, or its policy may wake nobody any more.
  */
-export function* wakeObstructed(tx: Transaction): Steps<void> {
+export function* wakeObstructed(tx: Transaction): Interruptible<void> {
   const hasNewObstacle = tx.transitions.some((each) => each.kind === 'obstacle' && !each.isGone);
   if (!hasNewObstacle || !hasRule(tx, 'wakingTeams')) return;
   const isObstructed = ({ integration }: Reach): boolean =>
@@ -33,11 +33,12 @@ export function* wakeObstructed(tx: Transaction): Steps<void> {
       escalation?.pause === undefined && escalation?.reached.some(isObstructed) === true,
   );
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sortInSteps([...groups.keys()], compareStrings)) yield wake(tx, key);
+  for (const key of yield* sortInterruptibly([...groups.keys()], compareStrings))
+    yield wake(tx, key);
 }
 
 /** Called at the end of an entry that may have ended an obstacle. A paused escalation pages anyway when it resumes. */
-export function* resendRefusedPages(tx: Transaction): Steps<void> {
+export function* resendRefusedPages(tx: Transaction): Interruptible<void> {
   const isDue = ({ dueAt, integration, isOffCall, status }: Reach): boolean =>
     status === 'refused' &&
     dueAt === 0 &&
@@ -50,7 +51,7 @@ export function* resendRefusedPages(tx: Transaction): Steps<void> {
       : escalation.reached.filter(isDue).map(({ integration }) => integration);
   const groups = yield* tx.selected('groups', (group) => dueIn(group).length > 0);
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sortInSteps([...groups.keys()], compareStrings)) {
+  for (const key of yield* sortInterruptibly([...groups.keys()], compareStrings)) {
     yield;
     const group = groups.get(key);
     if (group?.escalation === undefined) continue;

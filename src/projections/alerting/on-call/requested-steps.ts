@@ -12,9 +12,9 @@ import type { Escalate } from '../../../commands/on-call/acks.ts';
 import { markEscalatedSirens } from '../answers/messages.ts';
 import { audit } from '../../state/audit.ts';
 import { groupOf, routeOfGroup } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, Group, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Escalation, LastStep } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -108,7 +108,7 @@ export function continuedEscalation(
 }
 
 /** Folds an `escalate` command. An alert without an escalation policy is skipped, and keeps its acknowledgement. */
-export function* requestNextStep(tx: Transaction, command: Escalate): Steps<void> {
+export function* requestNextStep(tx: Transaction, command: Escalate): Interruptible<void> {
   const { actor, author } = command;
   const requests = new StepRequests(tx, (key) => tx.get('groups', key));
   const escalated = new Map<string, Alert>();
@@ -156,7 +156,7 @@ function* requestStepsInDips(
   tx: Transaction,
   alerts: ReadonlyMap<string, Alert>,
   { actor, author }: Escalate,
-): Steps<void> {
+): Interruptible<void> {
   const requests = new StepRequests(tx, (key) => tx.get('groups', key));
   const groupsOf = (alert: Alert): readonly string[] =>
     escalatingRoutesOf(tx, alert).map((node) => groupOf(node, alert.labels).key);
@@ -192,7 +192,7 @@ function* requestStepsInDips(
  * Makes the steps due that people requested during the dips which have ended in this entry. A group that has taken a
  * step since the request takes no further step, so alerts that return one after the other cause one step.
  */
-export function* requestStepsOfReturns(tx: Transaction): Steps<void> {
+export function* requestStepsOfReturns(tx: Transaction): Interruptible<void> {
   const requests = new StepRequests(tx, (key) => tx.get('groups', key));
   for (const [fingerprint, { lastSteps }] of tx.escalatedReturns) {
     yield;
@@ -255,7 +255,7 @@ function newEscalation(tx: Transaction, { group, lastStep, policy }: StepRequest
  * Records the last step of an escalation in the acknowledgements of its alerts. The acknowledgement of the last open
  * alert removes the escalation, so a later request could not otherwise know which step comes next.
  */
-export function* recordLastStep(tx: Transaction, escalation: Escalation): Steps<void> {
+export function* recordLastStep(tx: Transaction, escalation: Escalation): Interruptible<void> {
   const { alerts, name, round, step } = escalation;
   if (step === 0 || !hasRule(tx, 'requestedSteps')) return;
   const last = lastStepOf(escalation);

@@ -4,7 +4,7 @@
  * person gave during that dip. A hold may also acknowledge the alert. A return is recorded in the alert's row.
  */
 
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert } from '../../state/state.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { announcedBySteps } from './ack-holds.ts';

@@ -10,7 +10,7 @@ import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts'
 import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
 import { takesNotices } from '../notifications/notices.ts';
 import { obstaclesOf } from '../notifications/obstacles.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { AlertingState } from '../../state/state.ts';
 import { get } from '../../state/store/table.ts';
 import { directoryOf, isPersonIn } from './directory.ts';

@@ -19,10 +19,10 @@ import { replaceNotification } from '../notifications/notifications.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { isEmptied } from '../on-call/emptied-groups.ts';
 import { withPause } from '../on-call/escalation-ends.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
 import type { LargeMap } from '../../state/store/large-map.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { mergeShares, RELOAD } from './merges.ts';
 import { groupsOf, movesOf } from './moves.ts';
@@ -57,7 +57,10 @@ export interface Continuations {
  * Matches the old groups to the new groups. Returns null if on-call was not in use, in which case groups are matched by
  * key as in Alertmanager.
  */
-export function* findContinuations(tx: Transaction, reload: Reload): Steps<Continuations | null> {
+export function* findContinuations(
+  tx: Transaction,
+  reload: Reload,
+): Interruptible<Continuations | null> {
   const { before, keys, pairing, previous } = reload;
   if (before === undefined || !hasRule(tx, 'movedGroups') || !directoryOf(before).isInUse)
     return null;
@@ -138,7 +141,7 @@ function* routeAlertsInDips(
   { escalation }: Group,
   awaitedIn: Map<string, readonly string[]>,
   create: (node: RouteNode, labels: Labels) => string,
-): Steps<void> {
+): Interruptible<void> {
   const routing = routingOf(configOf(tx).command.config);
   for (const fingerprint of escalation?.alerts ?? []) {
     const alert = tx.get('alerts', fingerprint);

@@ -8,14 +8,18 @@ import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withoutEscalation } from '../on-call/escalations.ts';
 import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
 import { RELOAD } from './merges.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /**
  * Takes `alerts` out of group `key`. The group keeps as departed the alerts whose resolution it still owes, and is
  * removed if nothing is left.
  */
-export function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
+export function* leave(
+  tx: Transaction,
+  key: string,
+  alerts: readonly string[],
+): Interruptible<void> {
   yield;
   const stored = tx.get('groups', key);
   if (stored === undefined) return;

@@ -14,7 +14,7 @@ import { recordedKeys } from '../on-call/announced.ts';
 import { withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../../state/state.ts';
 import { addToList } from '../../state/store/collections.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { GivenUp } from '../../state/transitions.ts';
@@ -44,7 +44,11 @@ export interface Merged {
  * Merges `all` shares into the row that the new group `target` inherits. If `target` already existed, its own share
  * must come first.
  */
-export function* mergeShares(tx: Transaction, target: Group, all: readonly Share[]): Steps<Merged> {
+export function* mergeShares(
+  tx: Transaction,
+  target: Group,
+  all: readonly Share[],
+): Interruptible<Merged> {
   const first = all.find(({ group, isPrimary }) => isPrimary && recordedKeys(group).length > 0);
   const text = first === undefined ? target.text : sentText(first.group);
   const shares = first === undefined ? all : [first, ...all.filter((each) => each !== first)];
@@ -102,7 +106,7 @@ function withOwedTaken(
  * Combines `rows` into one row with all their alerts, notifications, deadlines and escalations. `rows` must not be
  * empty.
  */
-function* unionOf(tx: Transaction, rows: readonly Group[]): Steps<Group> {
+function* unionOf(tx: Transaction, rows: readonly Group[]): Interruptible<Group> {
   const [first] = rows as readonly [Group];
   const told = yield* mergeByIntegration(rows, (row) => row.told, mergeLastNotified);
   const held = yield* mergeByIntegration(rows, (row) => row.held, mergeHeld);
@@ -138,8 +142,8 @@ type Some<Value> = readonly [Value, ...Value[]];
 function* mergeByIntegration<Value>(
   rows: readonly Group[],
   recordOf: (row: Group) => Readonly<Record<string, Value>> | undefined,
-  merge: (values: Some<Value>) => Steps<Value>,
-): Steps<Record<string, Value>> {
+  merge: (values: Some<Value>) => Interruptible<Value>,
+): Interruptible<Record<string, Value>> {
   const byKey = new Map<string, [Value, ...Value[]]>();
   for (const row of rows) {
     yield;
@@ -154,7 +158,7 @@ function* mergeByIntegration<Value>(
 /** The number of fingerprints to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 4_096;
 
-function* unionOfLists(lists: readonly (readonly string[])[]): Steps<readonly string[]> {
+function* unionOfLists(lists: readonly (readonly string[])[]): Interruptible<readonly string[]> {
   if (lists.length === 1) return lists[0] as readonly string[];
   const all = new Set<string>();
   let count = 0;
@@ -167,12 +171,14 @@ function* unionOfLists(lists: readonly (readonly string[])[]): Steps<readonly st
   return [...all];
 }
 
-function* earliest(times: Some<number>): Steps<number> {
+function* earliest(times: Some<number>): Interruptible<number> {
   yield;
   return times.reduce((a, b) => Math.min(a, b));
 }
 
-function* shortest<Paused extends { readonly leftMs: number }>(all: Some<Paused>): Steps<Paused> {
+function* shortest<Paused extends { readonly leftMs: number }>(
+  all: Some<Paused>,
+): Interruptible<Paused> {
   yield;
   return all.reduce((a, b) => (b.leftMs < a.leftMs ? b : a));
 }
@@ -181,7 +187,7 @@ function* shortest<Paused extends { readonly leftMs: number }>(all: Some<Paused>
  * Merges an integration's last notifications. The earliest time is kept, so that no repeat comes later than it would
  * have without the merge.
  */
-function* mergeLastNotified(all: Some<LastNotified>): Steps<LastNotified> {
+function* mergeLastNotified(all: Some<LastNotified>): Interruptible<LastNotified> {
   const unresolved = yield* unionOfLists(all.map((each) => each.unresolved ?? []));
   const leftUntold = yield* unionOfLists(all.map((each) => each.leftUntold ?? []));
   return {
@@ -201,7 +207,7 @@ function* mergeLastNotified(all: Some<LastNotified>): Steps<LastNotified> {
  */
 function* mergeUnconfirmed(
   all: Some<LastNotified>,
-): Steps<Pick<LastNotified, 'notification' | 'unconfirmed'> | null> {
+): Interruptible<Pick<LastNotified, 'notification' | 'unconfirmed'> | null> {
   const open = all.flatMap(({ unconfirmed }) => unconfirmed ?? []);
   const undelivered = open.filter(({ isUndelivered }) => isUndelivered === true);
   const ordered = open.filter(({ isUndelivered }) => isUndelivered !== true).concat(undelivered);
@@ -226,7 +232,7 @@ function* mergeUnconfirmed(
  */
 function* mergeUncertainDeliveries(
   rows: readonly Group[],
-): Steps<Record<string, UncertainDelivery>> {
+): Interruptible<Record<string, UncertainDelivery>> {
   const doubts = yield* mergeByIntegration(rows, (row) => row.doubts, mergeUncertainDelivery);
   for (const [key, doubt] of Object.entries(doubts)) {
     const certain = rows.map((row) => row.doubts?.[key]?.surely ?? row.told[key]?.firing ?? []);
@@ -235,13 +241,13 @@ function* mergeUncertainDeliveries(
   return doubts;
 }
 
-function* mergeUncertainDelivery(all: Some<UncertainDelivery>): Steps<UncertainDelivery> {
+function* mergeUncertainDelivery(all: Some<UncertainDelivery>): Interruptible<UncertainDelivery> {
   return { ...all[0], maybe: yield* unionOfLists(all.map(({ maybe }) => maybe)) };
 }
 
 type Held = NonNullable<Group['held']>[string];
 
-function* mergeHeld(all: Some<Held>): Steps<Held> {
+function* mergeHeld(all: Some<Held>): Interruptible<Held> {
   const alerts = yield* unionOfLists(all.map((each) => each.alerts));
   const sent = all.flatMap((each) => each.sent ?? []);
   const [first] = sent;
@@ -254,7 +260,7 @@ function* mergeHeld(all: Some<Held>): Steps<Held> {
 
 type ActiveFallback = NonNullable<Group['fallbacks']>[string];
 
-function* mergeActiveFallbacks(all: Some<ActiveFallback>): Steps<ActiveFallback> {
+function* mergeActiveFallbacks(all: Some<ActiveFallback>): Interruptible<ActiveFallback> {
   yield;
   return all.find(({ isOwed }) => isOwed) ?? all[0];
 }
@@ -266,7 +272,7 @@ function* mergeActiveFallbacks(all: Some<ActiveFallback>): Steps<ActiveFallback>
 export function* mergeEscalations(
   tx: Transaction,
   all: readonly Escalation[],
-): Steps<Escalation | undefined> {
+): Interruptible<Escalation | undefined> {
   if (all.length === 0) return undefined;
   // Prefer running escalations. A paused escalation may be further along, but its people must not be notified of
   // another escalation's alerts.

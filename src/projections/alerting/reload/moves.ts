@@ -16,7 +16,7 @@ import { receiverOfKey } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import type { Group } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { redirectFollowed } from './notified.ts';
 import {
@@ -52,7 +52,7 @@ export type Move = readonly [key: string, share: Share];
  * Splits an old group into shares, and returns each share with the key of its new group. The list is empty if no group
  * continues the old group. The alerts must already have been routed to their new groups.
  */
-export function* movesOf(tx: Transaction, former: FormerGroup): Steps<readonly Move[]> {
+export function* movesOf(tx: Transaction, former: FormerGroup): Interruptible<readonly Move[]> {
   const { group, policies, same } = former;
   const receiver = routingOf(configOf(tx).command.config).receivers.get(group.receiver);
   const moves = policies.length > 0 || (receiver?.fallback ?? receiver?.digest) !== undefined;
@@ -162,9 +162,9 @@ function* splitGroup(
   group: Group,
   same: string | undefined,
   targets: ReadonlyMap<string, string>,
-): Steps<readonly Move[]> {
+): Interruptible<readonly Move[]> {
   // Sort the keys, because the order of a group's alerts depends on whether the group was loaded from a snapshot.
-  const keys = yield* sortInSteps([...new Set(targets.values())], compareStrings);
+  const keys = yield* sortInterruptibly([...new Set(targets.values())], compareStrings);
   const hasSentText = (key: string): boolean => tx.get('groups', key)?.text === sentText(group);
   const isLeft =
     group.departed === undefined &&
@@ -185,7 +185,7 @@ function* withEscalationsKept(
   { group, key: formerKey, same }: FormerGroup,
   moves: readonly Move[],
   hasPolicy: Test,
-): Steps<readonly Move[]> {
+): Interruptible<readonly Move[]> {
   const { escalation, labels } = group;
   if (escalation === undefined) return moves;
   const after: Move[] = [];

@@ -5,7 +5,7 @@
 
 import { replaceNotification } from '../notifications/notifications.ts';
 import type { Group } from '../../state/state.ts';
-import { isEmpty } from '../../state/store/pages.ts';
+import { isEmpty } from '../../state/store/paged-table.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { GivenUp } from '../../state/transitions.ts';

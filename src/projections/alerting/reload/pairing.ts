@@ -17,7 +17,7 @@ import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts'
 import { peopleOfTurn, type OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { fileConfigOf } from '../../state/config/lists.ts';
 import { addToList } from '../../state/store/collections.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { destinationOf } from './destinations.ts';
 import { stepPositions, type StepNames, type StepPositions } from './step-positions.ts';
 
@@ -62,7 +62,7 @@ export function newKey({ integrations }: Pairing, key: string): string | null {
 }
 
 /** Returns what was renamed, moved or removed between two configurations. */
-export function* pairingOf(before: Config, after: Config): Steps<Pairing> {
+export function* pairingOf(before: Config, after: Config): Interruptible<Pairing> {
   const uses = { before: yield* usesIn(before), after: yield* usesIn(after) };
   const paired = yield* pairReceivers(before, after, uses);
   const receivers = renamesOf(paired);
@@ -105,7 +105,7 @@ class Pairs<Item> {
   *by(
     keysOf: (item: Item, side: Side) => readonly string[],
     accepts: (former: Item, item: Item) => boolean = () => true,
-  ): Steps<void> {
+  ): Interruptible<void> {
     const { after, before } = this.#unpaired;
     if (before.size === 0 || after.size === 0) return;
     const byKey = new Map<string, Item[]>();
@@ -144,7 +144,7 @@ function renamesOf(pairs: ReadonlyMap<Named, Named>): Renames {
  */
 type Uses = Readonly<Record<Side, ReadonlyMap<string, readonly string[]>>>;
 
-function* usesIn(config: Config): Steps<Uses[Side]> {
+function* usesIn(config: Config): Interruptible<Uses[Side]> {
   const uses = new Map<string, string[]>();
   const routes: Route[] = [config.route];
   // This loop also visits the children that it appends.
@@ -184,7 +184,7 @@ function* pairReceivers(
   before: Config,
   after: Config,
   uses: Uses,
-): Steps<ReadonlyMap<Receiver, Receiver>> {
+): Interruptible<ReadonlyMap<Receiver, Receiver>> {
   const pairs = new Pairs(before.receivers, after.receivers);
   const destinations = {
     before: yield* destinationsOf(before.receivers),
@@ -234,7 +234,7 @@ interface Destinations {
   readonly owners: ReadonlyMap<string, number>;
 }
 
-function* destinationsOf(receivers: readonly Receiver[]): Steps<Destinations> {
+function* destinationsOf(receivers: readonly Receiver[]): Interruptible<Destinations> {
   const [all, owners] = [new Map<Receiver, string>(), new Map<string, number>()];
   for (const receiver of receivers) {
     yield;
@@ -252,7 +252,7 @@ function* pairSchedules(
   { schedules: after = [] }: Config,
   people: Renames,
   uses: Uses,
-): Steps<ReadonlyMap<OnCallSchedule, OnCallSchedule>> {
+): Interruptible<ReadonlyMap<OnCallSchedule, OnCallSchedule>> {
   const pairs = new Pairs(before, after);
   // Leave out the names of time intervals, because the same reload may rename them.
   const content = ({ rotations, zone }: OnCallSchedule, side: Side): string =>
@@ -290,7 +290,7 @@ function* pairPolicies(
   { escalations: before = [] }: Config,
   { escalations: after = [] }: Config,
   names: Renames,
-): Steps<ReadonlyMap<EscalationPolicy, EscalationPolicy>> {
+): Interruptible<ReadonlyMap<EscalationPolicy, EscalationPolicy>> {
   const pairs = new Pairs(before, after);
   const notified = (policy: EscalationPolicy, side: Side): StepNames =>
     stepNames(policy, side === 'before' ? names : undefined);
@@ -312,7 +312,7 @@ function* pairIntegrations(
   former: Receiver,
   receiver: Receiver | undefined,
   changed: Map<string, PairedIntegration | null>,
-): Steps<void> {
+): Interruptible<void> {
   const pairs = new Pairs<Integration>(former.integrations, receiver?.integrations ?? []);
   yield* pairs.by((each) => [`${each.afterMs ?? 0} ${destinationOf(each)}`]);
   yield* pairs.by((each) => [destinationOf(each)]);

@@ -3,14 +3,18 @@
 import type { Config } from '../../../commands/config/config.ts';
 import { configOf, routingOf } from '../../state/match/routing.ts';
 import { directoryOf } from '../on-call/directory.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { newName, type Pairing } from './pairing.ts';
 
 /** Gives each page the new name of its policy, schedule or person, and has the page routed again. */
-export function* renamePages(tx: Transaction, before: Config, pairing: Pairing): Steps<void> {
+export function* renamePages(
+  tx: Transaction,
+  before: Config,
+  pairing: Pairing,
+): Interruptible<void> {
   if (!hasRule(tx, 'pages')) return;
   const { policies, schedules } = directoryOf(before);
   const renamed = (name: string): string => {
@@ -27,7 +31,7 @@ export function* renamePages(tx: Transaction, before: Config, pairing: Pairing):
     ({ page, reassigned }) => (page ?? reassigned) !== undefined,
   );
   // Sort the keys, because members iterate over a table in different orders.
-  for (const fingerprint of yield* sortInSteps([...pages.keys()], compareStrings)) {
+  for (const fingerprint of yield* sortInterruptibly([...pages.keys()], compareStrings)) {
     yield;
     const stored = tx.get('alerts', fingerprint);
     if (stored?.reassigned !== undefined) {
@@ -46,7 +50,7 @@ export function* renamePages(tx: Transaction, before: Config, pairing: Pairing):
   if (pairing.policies.size === 0) return;
   // The group of a reassignment may wait for an alert in a dip, which no longer lists the group.
   const groups = yield* tx.selected('groups', ({ isReassignment }) => isReassignment === true);
-  for (const key of yield* sortInSteps([...groups.keys()], compareStrings))
+  for (const key of yield* sortInterruptibly([...groups.keys()], compareStrings))
     yield renameGroup(tx, key, newName(pairing.policies, groups.get(key)?.pageTo ?? ''));
 }
 

@@ -19,9 +19,9 @@ import { withPart } from '../on-call/group-parts.ts';
 import { renameOverrides } from '../on-call/schedules/overrides.ts';
 import { renameWatches } from '../on-call/schedules/watches.ts';
 import { withdrawNotice } from '../notifications/notices.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group, Notification, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { DigestWindow } from '../../state/tables/digests.ts';
 import type { OnCallContext } from '../../state/tables/notifications.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -47,7 +47,7 @@ const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null 
 export function* pairingSince(
   state: Pick<State, 'config' | 'reducers'>,
   before: Config | undefined,
-): Steps<Pairing> {
+): Interruptible<Pairing> {
   const { config } = configOf(state).command;
   if (before === undefined || !hasRule(state, 'pairedReloads')) return NOTHING_CHANGED;
   if (!directoryOf(before).isInUse && !directoryOf(config).isInUse) return NOTHING_CHANGED;
@@ -59,7 +59,10 @@ export function* pairingSince(
  * sessions of deleted people, and returns the pairing. Call this after the new configuration is applied, but before the
  * alerts are regrouped.
  */
-export function* followRenames(tx: Transaction, before: Config | undefined): Steps<Pairing> {
+export function* followRenames(
+  tx: Transaction,
+  before: Config | undefined,
+): Interruptible<Pairing> {
   const pairing = yield* pairingSince(tx, before);
   yield* renumberSteps(tx, pairing);
   yield* applyRenames(tx, pairing);
@@ -69,7 +72,7 @@ export function* followRenames(tx: Transaction, before: Config | undefined): Ste
   return pairing;
 }
 
-function* applyRenames(tx: Transaction, pairing: Pairing): Steps<void> {
+function* applyRenames(tx: Transaction, pairing: Pairing): Interruptible<void> {
   const { integrations, policies, receivers, schedules } = pairing;
   if (integrations.size + policies.size + receivers.size + schedules.size === 0) return;
   for (const row of tx.walk('groups')) {
@@ -91,7 +94,7 @@ function* applyRenames(tx: Transaction, pairing: Pairing): Steps<void> {
 }
 
 /** Only its author can change an acknowledgement, so the author must follow the rename of a person. */
-function* renameAuthors(tx: Transaction, { receivers }: Pairing): Steps<void> {
+function* renameAuthors(tx: Transaction, { receivers }: Pairing): Interruptible<void> {
   for (const [fingerprint, ack] of tx.entries('acks')) {
     yield;
     const author = receivers.get(ack.author);
@@ -225,7 +228,7 @@ function renamedVerdict(pairing: Pairing, verdict: Verdict): Verdict | null {
  * Moves digest windows to the new keys of their integrations. All affected rows are removed before any is stored again,
  * because two integrations may have swapped their keys.
  */
-function* renameDigests(tx: Transaction, pairing: Pairing): Steps<void> {
+function* renameDigests(tx: Transaction, pairing: Pairing): Interruptible<void> {
   const moved: (readonly [key: string, row: DigestWindow])[] = [];
   for (const former of pairing.integrations.keys()) {
     yield;
@@ -292,7 +295,10 @@ function renamedContext(pairing: Pairing, context: OnCallContext): OnCallContext
   };
 }
 
-function* renameCalendarLinks(tx: Transaction, { receivers, schedules }: Pairing): Steps<void> {
+function* renameCalendarLinks(
+  tx: Transaction,
+  { receivers, schedules }: Pairing,
+): Interruptible<void> {
   for (const [id, link] of tx.entries('calendarLinks')) {
     yield;
     const schedule = newName(schedules, link.schedule);

@@ -1,14 +1,14 @@
 /** Renumbers the steps in escalations, acknowledgements and dips, after an edit has moved the steps of a policy. */
 
 import type { Group } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { Pairing } from './pairing.ts';
 import type { StepPositions } from './step-positions.ts';
 
 /** Call this before the policies are renamed. The time of each next step stays the same. */
-export function* renumberSteps(tx: Transaction, { steps }: Pairing): Steps<void> {
+export function* renumberSteps(tx: Transaction, { steps }: Pairing): Interruptible<void> {
   if (steps.size === 0) return;
   for (const row of tx.walk('groups')) {
     yield;

@@ -11,10 +11,10 @@ import { isExpectedToReturn } from '../on-call/dips.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withPart } from '../on-call/group-parts.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, Group, LastNotified } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { ensureGroup, settleEmptied } from './continuations.ts';
@@ -26,7 +26,10 @@ import { storeAndReview } from './successor-escalations.ts';
 /**
  * Moves the escalations that wait for any of `alerts`, which are all alerts of the changed definitions, by fingerprint.
  */
-export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): Steps<void> {
+export function* moveDips(
+  tx: Transaction,
+  alerts: ReadonlyMap<string, Alert>,
+): Interruptible<void> {
   if (!hasRule(tx, 'movedGroups') || configOf(tx).command.config.escalations === undefined) return;
   const isInDip = (each: string): boolean => isExpectedToReturn(alerts.get(each), tx.at);
   const waiting = yield* tx.selected(
@@ -35,7 +38,7 @@ export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): 
   );
   const touched: string[] = [];
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sortInSteps([...waiting.keys()], compareStrings))
+  for (const key of yield* sortInterruptibly([...waiting.keys()], compareStrings))
     yield* moveFrom(tx, key, isInDip, touched);
   for (const key of touched) {
     yield;
@@ -52,7 +55,7 @@ function* moveFrom(
   key: string,
   isInDip: (fingerprint: string) => boolean,
   touched: string[],
-): Steps<void> {
+): Interruptible<void> {
   const group = tx.get('groups', key);
   if (group?.escalation === undefined) return;
   const { escalation } = group;
@@ -96,7 +99,7 @@ function* unsentResolutionsOf(
   tx: Transaction,
   { told }: Group,
   { reached }: Escalation,
-): Steps<UnsentResolutions> {
+): Interruptible<UnsentResolutions> {
   const unsent = new Map<string, ReadonlySet<string>>();
   for (const { integration } of reached) {
     yield;
@@ -119,7 +122,7 @@ function* adoptEscalation(
   former: Group,
   moved: Escalation,
   unsent: UnsentResolutions,
-): Steps<void> {
+): Interruptible<void> {
   const before = tx.get('groups', key) as Group;
   const all = before.escalation === undefined ? [moved] : [moved, before.escalation];
   const escalation = (yield* mergeEscalations(tx, all)) ?? moved;

@@ -6,9 +6,9 @@
 import { inherit } from '../alerts/regroup.ts';
 import { configOf, routeOfGroup } from '../../state/match/routing.ts';
 import { directoryOf } from '../on-call/directory.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { mergeShares } from './merges.ts';
@@ -23,7 +23,7 @@ export function* moveNotified(
   tx: Transaction,
   key: string,
   alerts: readonly string[],
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const stored = tx.get('groups', key);
   const { isInUse } = directoryOf(configOf(tx).command.config);
   if (stored === undefined || !isInUse || !hasRule(tx, 'movedGroups')) return alerts;

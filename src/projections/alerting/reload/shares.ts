@@ -9,7 +9,7 @@ import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../../state/state.ts';
 import { addToList, mapValues } from '../../state/store/collections.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { owedSteps, withDoubts } from './notified.ts';
 
@@ -43,7 +43,7 @@ export function* sharesOf(
   group: Group,
   primaryKey: string,
   targets: ReadonlyMap<string, string>,
-): Steps<ReadonlyMap<string, Share>> {
+): Interruptible<ReadonlyMap<string, Share>> {
   const keys = new Set([primaryKey, ...targets.values()]);
   if (keys.size === 1) return new Map([[primaryKey, wholeShare(group)]]);
   const partOf = yield* partitionLists(
@@ -79,7 +79,7 @@ const ALERTS_PER_YIELD = 4_096;
 function* partitionLists(
   lists: Iterable<readonly string[]>,
   targetOf: (alert: string) => string,
-): Steps<(list: readonly string[], key: string) => readonly string[]> {
+): Interruptible<(list: readonly string[], key: string) => readonly string[]> {
   const parts = new Map<readonly string[], Map<string, string[]>>();
   for (const list of new Set(lists)) {
     const byKey = new Map<string, string[]>();

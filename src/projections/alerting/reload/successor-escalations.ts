@@ -10,10 +10,10 @@ import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { DEADLINE_MISSED } from '../on-call/fallbacks.ts';
 import { wake } from '../on-call/pauses.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { mergeEscalations } from './merges.ts';
 import { noteMove, routeOfKey } from './moves.ts';
@@ -24,17 +24,17 @@ import { withoutEscalationPart } from './shares.ts';
  * Moves the escalations of the alerts in `tx.linkedAlerts`. Called at the end of an entry that has linked replaced
  * alerts to successors.
  */
-export function* followSuccessors(tx: Transaction): Steps<void> {
+export function* followSuccessors(tx: Transaction): Interruptible<void> {
   if (!hasRule(tx, 'movedGroups')) return;
   const keys = new Set<string>();
   for (const fingerprint of tx.linkedAlerts) {
     yield;
     for (const key of tx.get('alerts', fingerprint)?.groups ?? []) keys.add(key);
   }
-  for (const key of yield* sortInSteps([...keys], compareStrings)) yield* follow(tx, key);
+  for (const key of yield* sortInterruptibly([...keys], compareStrings)) yield* follow(tx, key);
 }
 
-function* follow(tx: Transaction, key: string): Steps<void> {
+function* follow(tx: Transaction, key: string): Interruptible<void> {
   const group = tx.get('groups', key);
   const policy = routeOfKey(tx, key)?.escalation;
   if (group?.escalation === undefined || policy === undefined) return;

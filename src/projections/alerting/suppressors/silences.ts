@@ -14,9 +14,9 @@ import {
   logTimeOf,
   postponeRow,
 } from '../../state/time/client-time.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Silence, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { forgetWithheld } from './withheld.ts';
@@ -89,7 +89,7 @@ export function expireSilence(tx: Transaction, command: ExpireSilence): void {
 }
 
 /** Shifts the start and the end of every unexpired silence after log time has jumped forward by `jumpMs`. */
-export function* postponeSilences(tx: Transaction, jumpMs: number): Steps<void> {
+export function* postponeSilences(tx: Transaction, jumpMs: number): Interruptible<void> {
   for (const [id, silence] of tx.entries('silences')) {
     yield;
     if (silenceStatus(silence, tx.at - jumpMs) === 'expired') continue;

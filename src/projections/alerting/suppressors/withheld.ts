@@ -8,7 +8,7 @@
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import type { Flush, Muted } from '../../../commands/notifications/decisions.ts';
 import { labelsText } from '../../../commands/labels.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { routeOfGroup } from '../../state/match/routing.ts';
 import type { Group, Withheld, WithheldAlert } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';

@@ -16,7 +16,7 @@ import { alertsNow } from '../group-alerts.ts';
 import type { DecideOptions } from '../decide.ts';
 import { configOf } from '../../state/match/routing.ts';
 import type { Group, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { existing, get } from '../../state/store/table.ts';
 import { someDue } from '../../state/store/timers.ts';
 import { Suppressions } from '../suppressors/suppressions.ts';
@@ -32,7 +32,7 @@ export function* decideDigests(
   state: State,
   now: number,
   { dueBy = now, groupsMax, localTimeIn, startBudget }: DecideOptions,
-): Steps<readonly Digest[]> {
+): Interruptible<readonly Digest[]> {
   if (state.digests.size === 0) return [];
   const due = someDue(state.flushTimers, dueBy, groupsMax).flatMap(
     ({ key }) => integrationOfTimer(key) ?? [],
@@ -51,7 +51,11 @@ export function* decideDigests(
   return digests;
 }
 
-function* digestOf(state: State, integration: string, suppressions: Suppressions): Steps<Digest> {
+function* digestOf(
+  state: State,
+  integration: string,
+  suppressions: Suppressions,
+): Interruptible<Digest> {
   const row = existing(state.digests, integration);
   const isSending = get(state.notifications, row.owed ?? '')?.status === 'trying';
   const groups: Digest['groups'][number][] = [];
@@ -81,7 +85,7 @@ function* heldAlerts(
   group: Group,
   key: string,
   suppressions: Suppressions,
-): Steps<Selection> {
+): Interruptible<Selection> {
   const { config } = configOf(state).command;
   const recipient = recipientOf(config, key);
   if (recipient === undefined) return NOTHING;

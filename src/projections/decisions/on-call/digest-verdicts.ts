@@ -4,9 +4,9 @@ import type { Matcher } from '../../../commands/matchers.ts';
 import { COVERED, type Reason, type Verdict } from '../../../commands/notifications/decisions.ts';
 import { matchesAll } from '../../state/match/matching.ts';
 import { configOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { HELD, NO_WINDOW } from '../../alerting/on-call/digest-windows.ts';
 import { recipientOf } from '../../alerting/on-call/directory.ts';
@@ -43,7 +43,7 @@ export class DigestCounts {
     verdicts: readonly Verdict[],
     group: Group,
     firing: readonly string[],
-  ): Steps<readonly Verdict[]> {
+  ): Interruptible<readonly Verdict[]> {
     const { config } = configOf(this.#state).command;
     const exempt = new Map<readonly Matcher[], boolean>();
     const applied: Verdict[] = [];
@@ -83,7 +83,7 @@ export class DigestCounts {
     return { ...verdict, isCounted: true };
   }
 
-  *#hasMatch(matchers: readonly Matcher[], firing: readonly string[]): Steps<boolean> {
+  *#hasMatch(matchers: readonly Matcher[], firing: readonly string[]): Interruptible<boolean> {
     if (matchers.length === 0) return false;
     for (const [i, fingerprint] of firing.entries()) {
       if (i % ALERTS_PER_YIELD === 0) yield;

@@ -16,9 +16,9 @@ import {
 } from '../../../commands/notifications/decisions.ts';
 import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
 import { configOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Group, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Escalation } from '../../state/tables/groups.ts';
 import { isOccurrenceBefore } from '../../alerting/on-call/acks.ts';
@@ -79,7 +79,7 @@ const ALERTS_PER_YIELD = 1_024;
 const BUSY_PAUSE_MS = 1_000;
 
 /** Returns how a group's escalation changes in this decision, and whom it notifies. */
-export function* planEscalation(each: EscalationInput): Steps<EscalationPlan> {
+export function* planEscalation(each: EscalationInput): Interruptible<EscalationPlan> {
   const { group, isTick, route, state } = each;
   const before = group.escalation;
   if (route.escalation === undefined && before === undefined) return NO_PLAN;
@@ -120,7 +120,7 @@ interface Fate {
 }
 
 /** Decides whether the group's existing escalation continues, pauses or ends. */
-function* fateOf({ firing, group, muted, now, state }: EscalationInput): Steps<Fate> {
+function* fateOf({ firing, group, muted, now, state }: EscalationInput): Interruptible<Fate> {
   const before = group.escalation;
   const notified = new Set(before?.alerts);
   const open: string[] = [];
@@ -203,7 +203,7 @@ class Planner {
    * person has seen the problem go away. After an inhibition, only an integration that knows none of the `open` alerts
    * is notified.
    */
-  *announceReturn(open: readonly string[]): Steps<void> {
+  *announceReturn(open: readonly string[]): Interruptible<void> {
     const { group, isTick, now, state } = this.#input;
     const dueAt = group.flushed || isTick ? now : Math.max(now, group.nextFlush);
     const isOpen = new Set(open);
@@ -385,7 +385,7 @@ class Planner {
    * Restores the integrations that the steps of this round notified before an acknowledgement ended the escalation.
    * Otherwise a request for the next step would page their people again, as if they had just come on call.
    */
-  *restoreReached(open: readonly string[]): Steps<void> {
+  *restoreReached(open: readonly string[]): Interruptible<void> {
     const { owed, told } = this.#input.group;
     const isOpen = new Set(open);
     for (let step = 1; step <= this.#step; step++) {

@@ -13,7 +13,7 @@ import {
 import { STILL_SENDING } from '../../alerting/alerts/missed-ticks.ts';
 import { configOf } from '../../state/match/routing.ts';
 import type { Group, State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { logTimeOf } from '../../state/time/client-time.ts';
 import {
@@ -48,7 +48,7 @@ export interface VerdictInput {
 export function* addEscalationVerdicts(
   own: readonly Verdict[],
   each: VerdictInput,
-): Steps<readonly Verdict[]> {
+): Interruptible<readonly Verdict[]> {
   const { group, isTick, plan, integrationTypes, state } = each;
   const { config } = configOf(state).command;
   const reached = (plan.change?.next?.reached ?? []).filter(isNotifiedOfNewAlerts);

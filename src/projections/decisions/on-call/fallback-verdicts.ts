@@ -10,7 +10,7 @@ import {
 } from '../../../commands/notifications/decisions.ts';
 import { STILL_SENDING } from '../../alerting/alerts/missed-ticks.ts';
 import { configOf } from '../../state/match/routing.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { selectionFor, type Selection } from '../../alerting/on-call/announced.ts';
 import { recipientOf, type Recipient } from '../../alerting/on-call/directory.ts';
@@ -36,7 +36,7 @@ export interface FallbackPlan {
 export function* addFallbackVerdicts(
   others: readonly Verdict[],
   each: FallbackInput,
-): Steps<FallbackPlan> {
+): Interruptible<FallbackPlan> {
   const { alerts, group, isTick, now, plan, state } = each;
   if (group.deadlines === undefined) return { verdicts: others, overdue: [] };
   const { config } = configOf(state).command;

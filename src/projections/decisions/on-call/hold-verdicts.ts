@@ -5,7 +5,7 @@ import { COVERED, type Verdict } from '../../../commands/notifications/decisions
 import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
 import { hasMissedTick, STILL_SENDING } from '../../alerting/alerts/missed-ticks.ts';
 import { quietIntegrations } from '../../alerting/notifications/notices.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { alertsKnownTo } from '../../alerting/on-call/announced.ts';
 import { escalatesIn, policyOfGroup } from '../../alerting/on-call/directory.ts';
@@ -24,7 +24,7 @@ interface HoldInput extends VerdictInput {
 export function* addHoldVerdicts(
   others: readonly Verdict[],
   input: HoldInput,
-): Steps<readonly Verdict[]> {
+): Interruptible<readonly Verdict[]> {
   const { alerts, group, state } = input;
   const policy = policyOfGroup(state, group);
   if (policy === undefined) return others;

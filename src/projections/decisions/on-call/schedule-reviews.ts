@@ -17,9 +17,9 @@ import {
   type ScheduleReview,
 } from '../../../commands/on-call/schedules.ts';
 import { configOf, routingOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { existing } from '../../state/store/table.ts';
 import { someDue } from '../../state/store/timers.ts';
 import type { LocalTimeIn } from '../../alerting/suppressors/muting.ts';
@@ -54,7 +54,7 @@ export function* dueReviews(
   state: State,
   now: number,
   localTimeIn: LocalTimeIn,
-): Steps<readonly ScheduleReview[]> {
+): Interruptible<readonly ScheduleReview[]> {
   const reviews: ScheduleReview[] = [];
   let parts = 0;
   for (const { key } of someDue(state.reviewTimers, now, REVIEWS_PER_ENTRY)) {
@@ -72,7 +72,7 @@ export function reviewOf(
   schedule: string,
   now: number,
   localTimeIn: LocalTimeIn,
-): Steps<ScheduleReview> {
+): Interruptible<ScheduleReview> {
   return new Reviewer(state, schedule, now, localTimeIn).review();
 }
 
@@ -108,7 +108,7 @@ class Reviewer {
     [this.#now, this.#clock, this.#nextAt] = [now, clock, clock + REVIEW_MS_MAX];
   }
 
-  *review(): Steps<ScheduleReview> {
+  *review(): Interruptible<ScheduleReview> {
     const { changes, version } = this.#row;
     const head = {
       kind: 'scheduleReview',
@@ -133,7 +133,7 @@ class Reviewer {
   }
 
   /** Returns who is on call, if a notice can depend on that, and makes a review due when other people come on call. */
-  *#duty(): Steps<ScheduleReview['duty']> {
+  *#duty(): Interruptible<ScheduleReview['duty']> {
     const [roster, clock, known] = [this.#roster, this.#clock, this.#row.duty];
     const { announce } = roster.schedule;
     if (announce === undefined && !this.#comparesDuty) return undefined;
@@ -166,7 +166,7 @@ class Reviewer {
    * Returns the people who have gained or lost the running shift. Until the change of shifts that the last review has
    * foreseen, the people of that review should be on call. Otherwise the schedule from before an edit says who should be.
    */
-  *#movedShifts(): Steps<NonNullable<ScheduleReview['movedShifts']>> {
+  *#movedShifts(): Interruptible<NonNullable<ScheduleReview['movedShifts']>> {
     const [{ beforeEdit, duty }, roster] = [this.#row, this.#roster];
     const isCurrent = this.#comparesDuty && this.#clock < (duty?.changesAt ?? Infinity);
     const known = isCurrent ? duty : undefined;
@@ -212,7 +212,10 @@ class Reviewer {
   }
 
   /** Returns when each of `people` next comes on call or goes off call. Omits a person with no such change in sight. */
-  *#nextChanges(roster: Roster, people: readonly string[]): Steps<ReadonlyMap<string, number>> {
+  *#nextChanges(
+    roster: Roster,
+    people: readonly string[],
+  ): Interruptible<ReadonlyMap<string, number>> {
     const onCallNow = this.#peopleNow(roster);
     const changes = new Map<string, number>();
     for (const part of this.#partsOf(roster, this.#clock, this.#clock + END_SEARCH_MS)) {
@@ -226,7 +229,7 @@ class Reviewer {
   }
 
   /** Returns what remains of an override's period, and the people who would be on call in it without the override. */
-  *#change(change: OverrideChange): Steps<NonNullable<ScheduleReview['change']>> {
+  *#change(change: OverrideChange): Interruptible<NonNullable<ScheduleReview['change']>> {
     const [from, to] = [Math.max(change.startsAt, this.#clock), change.endsAt];
     const period = this.#period(change.startsAt, to);
     if (change.away !== undefined)
@@ -252,7 +255,10 @@ class Reviewer {
   }
 
   /** Returns the absent person of a covered shift, unless they do not get that shift back because an edit has moved it. */
-  *#absent(person: string, { endsAt, isCancelled, startsAt }: OverrideChange): Steps<string[]> {
+  *#absent(
+    person: string,
+    { endsAt, isCancelled, startsAt }: OverrideChange,
+  ): Interruptible<string[]> {
     if (!isCancelled) return [person];
     for (const { people } of this.#partsOf(this.#roster, Math.max(startsAt, this.#clock), endsAt)) {
       yield;
@@ -262,7 +268,7 @@ class Reviewer {
   }
 
   /** Returns the shifts that have not begun, and that begin within the `shift_notice` of their person. */
-  *#upcoming(): Steps<NonNullable<ScheduleReview['outlook']>['upcoming']> {
+  *#upcoming(): Interruptible<NonNullable<ScheduleReview['outlook']>['upcoming']> {
     const { absences = [], overrides, schedule } = this.#roster;
     const clock = this.#clock;
     const everybody = [
@@ -307,7 +313,7 @@ class Reviewer {
   }
 
   /** Returns the first gap that is running or that begins within `warn_before`, or null if there is none. */
-  *#gap(): Steps<Period | null> {
+  *#gap(): Interruptible<Period | null> {
     const { gapWarningMs } = this.#roster.schedule;
     if (gapWarningMs === undefined) return null;
     const clock = this.#clock;

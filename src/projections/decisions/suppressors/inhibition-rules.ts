@@ -5,8 +5,8 @@ import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.t
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { IndexPart, MatcherIndex } from '../../state/match/matcher-index.ts';
-import { hasRule } from '../../state/rules.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 
 /**
  * The source side of an inhibition rule: its source matchers and its `equal` labels. Rules that have the same source
@@ -37,7 +37,10 @@ export interface InhibitionRules {
 
 const known = new WeakMap<Config['inhibitRules'], InhibitionRules>();
 
-export function* inhibitionRulesOf(config: Config, reducerVersion: number): Steps<InhibitionRules> {
+export function* inhibitionRulesOf(
+  config: Config,
+  reducerVersion: number,
+): Interruptible<InhibitionRules> {
   const borrowedNamesDiffer = hasRule(reducerVersion, 'borrowedNamesDiffer');
   const before = known.get(config.inhibitRules);
   if (before?.borrowedNamesDiffer === borrowedNamesDiffer) return before;
@@ -64,7 +67,7 @@ const RULES_PER_YIELD = 128;
 function* indexOf<Item>(
   items: readonly Item[],
   matchersOf: (item: Item) => readonly Matcher[],
-): Steps<MatcherIndex<Item>> {
+): Interruptible<MatcherIndex<Item>> {
   const parts: IndexPart<Item>[] = [];
   for (let i = 0; i < items.length; i += RULES_PER_YIELD) {
     const some = items.slice(i, i + RULES_PER_YIELD);
@@ -94,7 +97,7 @@ const lastActive = new WeakMap<InhibitionRules, Active>();
 export function* activeTargetsOf(
   rules: InhibitionRules,
   firing: ReadonlyMap<SourceKind, number>,
-): Steps<MatcherIndex<NumberedRule>> {
+): Interruptible<MatcherIndex<NumberedRule>> {
   const last = lastActive.get(rules);
   if (last?.kinds.length === firing.size && last.kinds.every((kind) => firing.has(kind)))
     return last.targets;

@@ -11,9 +11,9 @@ import type { Labels } from '../../../commands/labels.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { positionOf } from '../../state/store/row-page.ts';
 import type { Alert } from '../../state/state.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { changedDirectories, changesIn, type RowChange } from '../../state/store/table-changes.ts';
-import { changedTableInSteps, emptyTable, get, type Table } from '../../state/store/table.ts';
+import { changedTableInterruptibly, emptyTable, get, type Table } from '../../state/store/table.ts';
 import {
   canBeEqual,
   sourceKey,
@@ -66,7 +66,7 @@ export class Sources {
   }
 
   /** Returns a new index for `alerts`, by applying the given edits to this index. */
-  *applyEdits(alerts: Table<Alert>, { all, targeted, added }: Edits): Steps<Sources> {
+  *applyEdits(alerts: Table<Alert>, { all, targeted, added }: Edits): Interruptible<Sources> {
     const counts = new Map(this.counts);
     for (const [kind, more] of added) {
       const count = (counts.get(kind) ?? 0) + more;
@@ -154,7 +154,10 @@ const LISTS_PER_YIELD = 512;
 /** The number of edits to merge into one list before yielding to the event loop. */
 const SORTED_AT_ONCE = 4_096;
 
-function* editLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table<Fingerprints>> {
+function* editLists(
+  lists: Table<Fingerprints>,
+  edits: ListEdits,
+): Interruptible<Table<Fingerprints>> {
   const changes = new Map<string, Fingerprints | null>();
   let [count, length] = [0, 0];
   for (const [key, edit] of edits) {
@@ -166,17 +169,20 @@ function* editLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table<F
     length = 0;
     yield;
   }
-  return yield* changedTableInSteps(lists, changes);
+  return yield* changedTableInterruptibly(lists, changes);
 }
 
 /**
  * Returns a sorted list with the edits applied. It finds each edit by binary search, because one list may hold all
  * alerts, while there are usually few edits.
  */
-function* editList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): Steps<Fingerprints> {
+function* editList(
+  list: Fingerprints,
+  edit: ReadonlyMap<string, boolean>,
+): Interruptible<Fingerprints> {
   const keys = [...edit.keys()];
   const inOrder =
-    keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sortInSteps(keys, compareStrings);
+    keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sortInterruptibly(keys, compareStrings);
   const edited: string[] = [];
   let next = 0;
   for (const [i, fingerprint] of inOrder.entries()) {
@@ -203,7 +209,7 @@ const EDITS_MAX = 65_536;
  * entries per alert, so edits are applied in batches. The cache is updated only at the end, so an abandoned run has no
  * effect.
  */
-export function* sourcesOf(alerts: Table<Alert>, rules: InhibitionRules): Steps<Sources> {
+export function* sourcesOf(alerts: Table<Alert>, rules: InhibitionRules): Interruptible<Sources> {
   const before =
     latest.get(rules) ?? new Sources(emptyTable(), emptyTable(), emptyTable(), new Map());
   if (before.alerts === alerts) return before;

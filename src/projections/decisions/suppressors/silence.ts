@@ -4,7 +4,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import { IndexPart, MatcherIndex } from '../../state/match/matcher-index.ts';
 import { silenceStatus } from '../../alerting/suppressors/silences.ts';
 import type { Silence } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { entriesOf } from '../../state/store/table-changes.ts';
 import type { Table } from '../../state/store/table.ts';
 import type { Suppressor } from './suppressor.ts';
@@ -32,7 +32,10 @@ export interface MatchingSilences {
 }
 
 /** Returns a lookup of the active and pending silences that match given labels. */
-export function* matchingSilences(silences: Table<Silence>, now: number): Steps<MatchingSilences> {
+export function* matchingSilences(
+  silences: Table<Silence>,
+  now: number,
+): Interruptible<MatchingSilences> {
   const index = yield* indexOf(silences, now);
   return {
     lookInto: (labels) => index.lookInto(labels),

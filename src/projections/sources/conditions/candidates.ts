@@ -16,7 +16,7 @@ import {
   STALE_AFTER_MS,
   type ExpressionCheck,
 } from '../../../commands/config/expression-checks.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
 import { breachOf } from '../../state/tables/series.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -50,7 +50,7 @@ export interface Candidate {
   readonly decidesInMs: number;
   phaseOf(level: number): Phase;
   /** Returns the result of each level, evaluated on the data that has arrived so far. */
-  results(orphan: Orphan): Steps<readonly Result[]>;
+  results(orphan: Orphan): Interruptible<readonly Result[]>;
   /** Gives a level the phase and the start time of the orphan. */
   adopt(level: number, orphan: Orphan): void;
 }
@@ -120,7 +120,7 @@ interface InstanceAccess {
   readonly subject: Subject;
   read(): Instance;
   write(instance: Instance): void;
-  evaluate(instance: Instance, now: number): Steps<Evaluation>;
+  evaluate(instance: Instance, now: number): Interruptible<Evaluation>;
 }
 
 /**

@@ -20,7 +20,7 @@ import { seriesMatching } from '../series/matching-series.ts';
 import { requireSeries, watch, watchers } from '../series/series.ts';
 import type { AppliedConfig, Facts } from '../../state/state.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /**
@@ -30,7 +30,7 @@ export function* changeChecks(
   tx: Transaction,
   next: AppliedConfig,
   names: ReadonlySet<string>,
-): Steps<void> {
+): Interruptible<void> {
   const last = tx.config as AppliedConfig;
   const [before, expressionsBefore] = [checksOf(last, tx.facts), expressionChecksOf(tx)];
   const [old, now] = [last.command.config, next.command.config];
@@ -116,7 +116,7 @@ function* watchMissing(
   ids: readonly number[],
   gone: readonly CompiledCheck[],
   come: readonly CompiledCheck[],
-): Steps<void> {
+): Interruptible<void> {
   if (gone.length + come.length === 0) return;
   const timingOf = ({ check, glob, id }: CompiledCheck): string =>
     JSON.stringify([id, glob.key, check.condition.missingMs]);

@@ -28,8 +28,8 @@ import { forCandidates, SEARCHED_MAX } from '../series/matching-series.ts';
 import { addToList } from '../../state/store/collections.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import { comparedRows, pagesIn, rowAt } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { comparedRows, pagesIn, rowAt } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get, pagesOf } from '../../state/store/table.ts';
 import { rowsVisited } from '../../state/store/visited.ts';
 import type { Instance, Track } from '../../state/tables/conditions.ts';
@@ -117,15 +117,18 @@ const counted = new WeakMap<object, Counted>();
 const WORK_PER_YIELD = 1_024;
 
 /** Counts the series that each check matches. */
-export function* seriesCounts(state: State): Steps<SeriesCounts> {
+export function* seriesCounts(state: State): Interruptible<SeriesCounts> {
   const plain = yield* plainCounts(checksOf(state.config, state.facts), state.series);
   const others = yield* expressionCounts(expressionChecksOf(state), state.series);
   return (id) => plain.get(id) ?? others.get(id) ?? NO_MATCHES;
 }
 
 /** Counts the series of one check, without counting the series of all others. */
-export function* seriesCountOf(compiled: AnyCheck, series: State['series']): Steps<Matches> {
-  const countOf = function* (globs: readonly Glob[]): Steps<number> {
+export function* seriesCountOf(
+  compiled: AnyCheck,
+  series: State['series'],
+): Interruptible<Matches> {
+  const countOf = function* (globs: readonly Glob[]): Interruptible<number> {
     let count = 0;
     yield* forCandidates(series, globs, () => count++);
     return count;
@@ -143,7 +146,7 @@ export function* seriesCountOf(compiled: AnyCheck, series: State['series']): Ste
 function* lastCounts(
   { all, index }: Checks | ExpressionChecks,
   series: State['series'],
-): Steps<Counted> {
+): Interruptible<Counted> {
   const last = counted.get(index.lineage) ?? { all: [], series, byCheck: new Map() };
   if (last.all === all) return last;
   const { added, removed } = listChanges<AnyCheck>(last.all, all);
@@ -156,7 +159,7 @@ function* lastCounts(
   return carried;
 }
 
-function* plainCounts(checks: Checks, series: State['series']): Steps<Counted['byCheck']> {
+function* plainCounts(checks: Checks, series: State['series']): Interruptible<Counted['byCheck']> {
   const before = yield* lastCounts(checks, series);
   if (before.series === series || checks.all.length === 0) return before.byCheck;
   // Sum the changes for each distinct list of checks first. Series with the same checks share that list, so a thousand
@@ -181,7 +184,7 @@ function* plainCounts(checks: Checks, series: State['series']): Steps<Counted['b
 function* expressionCounts(
   checks: ExpressionChecks,
   series: State['series'],
-): Steps<Counted['byCheck']> {
+): Interruptible<Counted['byCheck']> {
   const before = yield* lastCounts(checks, series);
   if (before.series === series || checks.byId.size === 0) return before.byCheck;
   const changed = new Map<number, { all: number; readonly byInput: number[] }>();
@@ -209,7 +212,7 @@ function* forChangedNames(
   before: State['series'],
   after: State['series'],
   take: (name: string, change: number) => void,
-): Steps<void> {
+): Interruptible<void> {
   let [work, yieldAt] = [0, 0];
   for (const [from, to, change] of [
     [before, after, 1],
@@ -243,7 +246,7 @@ export function unmatchedInputs(
 }
 
 /** Returns the distinct names of the checks that have an input which matches no series. */
-export function* unmatchedChecks(state: State): Steps<readonly string[]> {
+export function* unmatchedChecks(state: State): Interruptible<readonly string[]> {
   const counts = yield* seriesCounts(state);
   const names: string[] = [];
   let seen = 0;
@@ -267,7 +270,7 @@ const NO_TALLY: AlertTally = new Map();
 const tallies = new WeakMap<object, AlertTally>();
 
 /** Counts the pending and firing alerts of all checks, by check id. A check without alerts is absent. */
-export function* alertCounts(state: State): Steps<AlertTally> {
+export function* alertCounts(state: State): Interruptible<AlertTally> {
   const sums = new Map<number, AlertCounts>();
   const addPage = <Row>(
     page: { readonly rows: readonly Row[] },
@@ -288,7 +291,10 @@ export function* alertCounts(state: State): Steps<AlertTally> {
 }
 
 /** Counts the pending and firing alerts of one check, reading only the rows of its own series and instances. */
-export function* alertCountOf(compiled: AnyCheck, state: State): Steps<Readonly<AlertCounts>> {
+export function* alertCountOf(
+  compiled: AnyCheck,
+  state: State,
+): Interruptible<Readonly<AlertCounts>> {
   const counts = { pending: 0, firing: 0 };
   const add: Add = (id, isFiring) => {
     if (id === compiled.id) counts[isFiring ? 'firing' : 'pending']++;

@@ -12,7 +12,7 @@ import { GlobList } from '../../state/match/glob-list.ts';
 import type { Glob } from '../../state/match/glob.ts';
 import type { AppliedConfig, Facts, State } from '../../state/state.ts';
 import { positionsIn } from '../../state/store/list-changes.ts';
-import { runToCompletion, type Steps } from '../../state/store/steps.ts';
+import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
 import { compileFormula, type Formula } from './formula.ts';
 import { quietRangeOf, type QuietRange } from './quiet-range.ts';
 import { isSameData } from '../../state/store/collections.ts';
@@ -70,7 +70,7 @@ export function* compileExpressionChecks(
   { config, facts }: Configured,
   before: ExpressionChecks = NONE,
   by: ChangedBy = 'reload',
-): Steps<ExpressionChecks> {
+): Interruptible<ExpressionChecks> {
   if (config === null) return NONE;
   const all =
     cache.get(config) ?? (yield* compileAll(config.command.config, facts.checkIds, before, by));
@@ -86,7 +86,7 @@ export function* plannedChecks(
   config: Config,
   state: Configured,
   by: ChangedBy,
-): Steps<ExpressionChecks> {
+): Interruptible<ExpressionChecks> {
   const before = yield* compileExpressionChecks(state);
   return yield* compileAll(config, state.facts.checkIds, before, by);
 }
@@ -96,7 +96,7 @@ function* compileAll(
   checkIds: Facts['checkIds'],
   before: ExpressionChecks,
   by: ChangedBy,
-): Steps<ExpressionChecks> {
+): Interruptible<ExpressionChecks> {
   if (checks === undefined) return NONE;
   if (checks === before.checks) return before;
   const positions = positionsIn(before.checks, checks);
@@ -121,7 +121,7 @@ function* buildIndex(
   checks: readonly ExpressionCheck[],
   all: readonly CompiledExpressionCheck[],
   similar: GlobList | null,
-): Steps<ExpressionChecks> {
+): Interruptible<ExpressionChecks> {
   const [feeds, globs] = inputsIn(all);
   const index = yield* GlobList.of(globs, similar);
   const feedsOf = (series: string): readonly Feed[] =>

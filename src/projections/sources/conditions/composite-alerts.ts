@@ -1,6 +1,6 @@
 /** Evaluates a composite alert of Hosted Graphite's API, and gives its alert the cause that `composites.ts` finds. */
 
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { NamedInstance } from '../../state/tables/conditions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
@@ -16,7 +16,7 @@ export function* evaluateComposite(
   before: NamedInstance,
   evaluation: Evaluation,
   occasion: Occasion,
-): Steps<NamedInstance> {
+): Interruptible<NamedInstance> {
   const seriesOf = seriesOfInputs(rowsIn(tx), compiled, before);
   const subject = subjectOf(yield* withCause(tx, compiled, seriesOf, evaluation), before);
   const row = evaluateInstance(tx, subject, before, evaluation, occasion);

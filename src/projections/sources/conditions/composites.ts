@@ -14,9 +14,9 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { nameInPart } from '../../state/match/one-part.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { seriesName } from '../series/series-ids.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from './evaluation.ts';
@@ -65,7 +65,7 @@ export function* withCause(
   compiled: CompiledExpressionCheck,
   seriesOf: SeriesOfInput,
   evaluation: Evaluation,
-): Steps<CompiledExpressionCheck> {
+): Interruptible<CompiledExpressionCheck> {
   const { check, formula } = compiled;
   if (formula.when === null || formula.captures.length > 0) return compiled;
   const alert = tx.get('alerts', fingerprint(labelsOfLevel(compiled, [], 0)));
@@ -122,7 +122,7 @@ interface Search {
  * Returns the current cause if it still makes the condition true, and otherwise the first cause found. Criteria that
  * are met are searched before negated criteria, and thresholds before `missing`.
  */
-function* causeAmong(search: Search, reasons: readonly Reason[]): Steps<Cause | null> {
+function* causeAmong(search: Search, reasons: readonly Reason[]): Interruptible<Cause | null> {
   const rank = ({ isMet, value }: Reason): number => (isMet ? 0 : 2) + (value === null ? 1 : 0);
   let first: Cause | null = null;
   for (const reason of reasons.toSorted((a, b) => rank(a) - rank(b))) {
@@ -137,7 +137,10 @@ function* causeAmong(search: Search, reasons: readonly Reason[]): Steps<Cause | 
 }
 
 /** Returns the last cause with its current value, for use once the condition has become false. */
-function* recoveredCause(search: Search, criteria: readonly Criterion[]): Steps<Cause | null> {
+function* recoveredCause(
+  search: Search,
+  criteria: readonly Criterion[],
+): Interruptible<Cause | null> {
   if (search.known === null) return null;
   for (const criterion of criteria) {
     for (const cause of causesOf(search, criterion, null)) {

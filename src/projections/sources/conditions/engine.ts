@@ -3,7 +3,7 @@
  * is evaluated. `engines.ts` selects the engine of the reducer version.
  */
 
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
 import type { Resumptions } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -48,13 +48,13 @@ export interface Engine {
     row: NamedInstance,
     occasion: Occasion,
     shared: SharedResults,
-  ): Steps<readonly [row: NamedInstance, deadline: number]>;
+  ): Interruptible<readonly [row: NamedInstance, deadline: number]>;
   /** Marks the instances that use a shared row for evaluation, and returns the new shared row. */
   markListed(
     tx: Transaction,
     row: NamedInstance,
     occasion: 'reading' | 'timer',
-  ): Steps<NamedInstance>;
+  ): Interruptible<NamedInstance>;
   /** Returns an evaluation of a single pattern on one series, at the listening time `now`. */
   evaluationOfSeries(
     compiled: CompiledExpressionCheck,
@@ -71,5 +71,5 @@ export interface Engine {
     row: NamedInstance,
     now: number,
     shared?: SharedResults,
-  ): Steps<Evaluation>;
+  ): Interruptible<Evaluation>;
 }

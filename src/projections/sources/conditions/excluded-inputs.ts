@@ -11,7 +11,7 @@ import { exclusionOf } from '../../state/match/exclusions.ts';
 import { seriesName } from '../series/series-ids.ts';
 import type { LargeMap } from '../../state/store/large-map.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { namedCandidate } from './candidates.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
@@ -26,7 +26,7 @@ export function* endAlertsOfExcludedInputs(
   compiled: CompiledExpressionCheck,
   key: string,
   orphans: LargeMap<string, Orphan>,
-): Steps<void> {
+): Interruptible<void> {
   if (compiled.check.exclude === undefined || orphans.size === 0) return;
   const candidate = namedCandidate(tx, compiled, key);
   for (const [level, labels] of candidate.levels.entries()) {
@@ -44,7 +44,7 @@ function* hasExcludedInput(
   tx: Transaction,
   { formula }: CompiledExpressionCheck,
   orphan: Orphan,
-): Steps<boolean> {
+): Interruptible<boolean> {
   for (const series of orphan.series) {
     let isExcluded = false;
     for (const id of itemsOf(series)) {

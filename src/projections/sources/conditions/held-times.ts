@@ -3,7 +3,7 @@
  * list consists of pairs of a key and a start time.
  */
 
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 
 /** The number of pairs to read between two yields. They take about a millisecond. */
@@ -13,7 +13,7 @@ const PAIRS_PER_YIELD = 2_048;
 export function* heldWithout(
   held: readonly number[],
   series: ReadonlySet<number>,
-): Steps<readonly number[]> {
+): Interruptible<readonly number[]> {
   const kept: number[] = [];
   for (let i = 0; i < held.length; i += 2) {
     if (i > 0 && i % (2 * PAIRS_PER_YIELD) === 0) yield;

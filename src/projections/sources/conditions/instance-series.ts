@@ -1,7 +1,7 @@
 /** Finds the series of an instance of named inputs, in the rows of a state or of a transaction. */
 
 import type { State } from '../../state/state.ts';
-import { rowAt } from '../../state/store/pages.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
 import { get } from '../../state/store/table.ts';
 import { visitRow } from '../../state/store/visited.ts';

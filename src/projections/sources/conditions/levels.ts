@@ -20,7 +20,7 @@ import {
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { inBreach } from '../../state/match/checks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { expectsHandOvers, hasRecover } from '../series/undecided.ts';

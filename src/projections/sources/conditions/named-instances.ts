@@ -7,9 +7,9 @@
  */
 
 import { shardOf } from '../../state/match/ownership.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { NamedInstance } from '../../state/tables/conditions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { isHomeOf } from './check-placement.ts';
@@ -31,7 +31,7 @@ const FEW_CHUNKS = 8;
 /**
  * Drops the `held` times of series that were removed, because a new series may reuse the id before the next evaluation.
  */
-function* dropHeldOfLeftSeries(tx: Transaction): Steps<void> {
+function* dropHeldOfLeftSeries(tx: Transaction): Interruptible<void> {
   for (const [key, ids] of tx.seriesLeft) {
     yield* dropHeld(tx, key, ids);
     for (const each of itemsOf(tx.get('instances', key)?.instances ?? EMPTY_LIST))
@@ -39,7 +39,7 @@ function* dropHeldOfLeftSeries(tx: Transaction): Steps<void> {
   }
 }
 
-function* dropHeld(tx: Transaction, key: string, ids: ReadonlySet<number>): Steps<void> {
+function* dropHeld(tx: Transaction, key: string, ids: ReadonlySet<number>): Interruptible<void> {
   yield;
   const row = tx.get('instances', key);
   if (row === undefined) return;
@@ -61,7 +61,7 @@ export function instanceDue(tx: Transaction, key: string): void {
  * Evaluates the instances that this entry has marked. If an instance was evaluated too recently, sets its timer
  * instead.
  */
-export function* evaluateMarkedInstances(tx: Transaction): Steps<void> {
+export function* evaluateMarkedInstances(tx: Transaction): Interruptible<void> {
   yield* dropHeldOfLeftSeries(tx);
   const checks = expressionChecksOf(tx);
   const shared: SharedResults = new Map();

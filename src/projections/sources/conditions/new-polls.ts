@@ -8,7 +8,7 @@ import type { Replacement } from '../../alerting/life-cycle/life-cycle.ts';
 import { checksOf } from '../../state/match/checks.ts';
 import { textSetting } from '../../state/config/settings.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { expressionChecksOf } from './compiled-checks.ts';
 
@@ -20,7 +20,9 @@ const POLLS_AWAITED = 3;
 const PREFIXES_MAX = 64;
 
 /** Returns, by check name, how long the resolution of the check's old alert waits for the new series. */
-export function* checksOfNewPolls(tx: Transaction): Steps<ReadonlyMap<string, Replacement>> {
+export function* checksOfNewPolls(
+  tx: Transaction,
+): Interruptible<ReadonlyMap<string, Replacement>> {
   const awaited = new Map<string, Replacement>();
   const known = yield* monitorsByPrefix(tx.base);
   const fresh = [...(yield* monitorsByPrefix(tx))]
@@ -43,7 +45,9 @@ export function* checksOfNewPolls(tx: Transaction): Steps<ReadonlyMap<string, Re
   return awaited;
 }
 
-function* monitorsByPrefix({ config }: Pick<State, 'config'>): Steps<ReadonlyMap<string, Monitor>> {
+function* monitorsByPrefix({
+  config,
+}: Pick<State, 'config'>): Interruptible<ReadonlyMap<string, Monitor>> {
   const byPrefix = new Map<string, Monitor>();
   for (const monitor of config?.command.config.monitors ?? []) {
     yield;

@@ -6,7 +6,7 @@
 import type { Check, Condition } from '../../../commands/config/config.ts';
 import { labelsOfAlert, type SourceAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { phaseOfBreach, plainAlert } from '../series/breaches.ts';
 import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
 import type { SortedList } from '../../state/store/sorted-list.ts';

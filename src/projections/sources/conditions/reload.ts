@@ -12,7 +12,7 @@ import type { ExpressionCheck } from '../../../commands/config/expression-checks
 import { fingerprint, labelValue, sameLabels } from '../../../commands/labels.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import { alertLabels } from '../../state/match/checks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { adoptBreach, dropBreach, endBreach } from '../series/breaches.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
@@ -20,7 +20,7 @@ import { requireSeries, watchers } from '../series/series.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import {
   newInstance,
   type Instance,
@@ -110,7 +110,7 @@ export class ConditionsReload {
     return this.#started.length > 0 || this.#before.byId.size !== this.#after.byId.size;
   }
 
-  *run(): Steps<void> {
+  *run(): Interruptible<void> {
     yield* this.#stopBreaches();
     if (!this.hasChanges) return;
     yield* this.#stopInstances();
@@ -126,7 +126,7 @@ export class ConditionsReload {
   }
 
   /** Drops the breaches of plain checks that no longer watch their series. */
-  *#stopBreaches(): Steps<void> {
+  *#stopBreaches(): Interruptible<void> {
     const tx = this.#tx;
     for (const row of tx.rowsAmong('breaches', this.#series)) {
       yield* tx.yieldWithTimers('foldTimers');
@@ -185,7 +185,7 @@ export class ConditionsReload {
     }
   }
 
-  *#stopInstances(): Steps<void> {
+  *#stopInstances(): Interruptible<void> {
     const tx = this.#tx;
     for (const entry of this.#series === null ? tx.walk('instances') : this.#changedInstances()) {
       yield* tx.yieldWithTimers('foldTimers');
@@ -230,7 +230,7 @@ export class ConditionsReload {
     }
   }
 
-  *#stopTracks(): Steps<void> {
+  *#stopTracks(): Interruptible<void> {
     const tx = this.#tx;
     for (const row of tx.rowsAmong('tracks', this.#series)) {
       yield* tx.yieldWithTimers('foldTimers');
@@ -245,7 +245,7 @@ export class ConditionsReload {
     }
   }
 
-  *#startTracks(): Steps<void> {
+  *#startTracks(): Interruptible<void> {
     const tx = this.#tx;
     for (const row of tx.rowsAmong('series', this.#series)) {
       yield* tx.yieldWithTimers('foldTimers');
@@ -311,7 +311,7 @@ export class ConditionsReload {
     return { samples, earlier: keptInstance(compiled, fresh, { compiled: old, instance }) };
   }
 
-  *#continueInstances(): Steps<void> {
+  *#continueInstances(): Interruptible<void> {
     const tx = this.#tx;
     for (const key of tx.instancesToEvaluate.keys()) {
       yield;
@@ -373,7 +373,7 @@ export class ConditionsReload {
     return missingFrom === undefined ? row : { ...row, missingFrom };
   }
 
-  *#settleOrphans(): Steps<void> {
+  *#settleOrphans(): Interruptible<void> {
     let left: (readonly [key: string, orphan: Orphan])[] = [];
     for (const [key, orphan] of this.#orphans) {
       yield;
@@ -381,7 +381,7 @@ export class ConditionsReload {
     }
     // Sort, because members iterate over a table in different orders, and a successor stores its predecessors in order.
     if (this.#succession !== null)
-      left = [...(yield* sortInSteps(left, ([a], [b]) => compareStrings(a, b)))];
+      left = [...(yield* sortInterruptibly(left, ([a], [b]) => compareStrings(a, b)))];
     const others: Orphan[] = [];
     for (const [, orphan] of left) {
       yield* this.#tx.yieldWithTimers('foldTimers');
@@ -406,7 +406,7 @@ export class ConditionsReload {
     return true;
   }
 
-  *#settle(orphan: Orphan): Steps<void> {
+  *#settle(orphan: Orphan): Interruptible<void> {
     const { alert, labels, shape } = orphan;
     yield* this.#tx.yieldWithTimers('foldTimers');
     if (this.#succession !== null) return yield* this.#succession.settle(orphan);

@@ -15,7 +15,7 @@ import { checksOf, type Checks, type CompiledCheck } from '../../state/match/che
 import { watchers } from '../series/series.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import {
   namedCandidate,
@@ -79,7 +79,7 @@ export class Succession {
     this.#newestOf = newestOf;
   }
 
-  *settle(orphan: Orphan): Steps<void> {
+  *settle(orphan: Orphan): Interruptible<void> {
     const { alert, source } = orphan;
     if (alert.phase === 'clear') return;
     const successors: string[] = [];
@@ -120,7 +120,7 @@ export class Succession {
    * Returns the instances of related checks that watch a series of the orphan. If there are none, returns the instances
    * with the orphan's captures.
    */
-  *#relatedTo(orphan: Orphan): Steps<readonly Related[]> {
+  *#relatedTo(orphan: Orphan): Interruptible<readonly Related[]> {
     const tx = this.#tx;
     const found: Related[] = [];
     const seen = new LargeMap<string | number, true>();

@@ -5,9 +5,9 @@
 
 import { emptySamples } from '../legacy/buckets.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { seriesName } from '../series/series-ids.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { visitRows } from '../../state/store/visited.ts';
 import { newInstance, type Instance, type Track } from '../../state/tables/conditions.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
@@ -89,7 +89,7 @@ export function trackDue(tx: Transaction, checkId: number, id: number): void {
 }
 
 /** Evaluates the instances of single patterns that the readings of this entry have marked. */
-export function* evaluateMarkedTracks(tx: Transaction): Steps<void> {
+export function* evaluateMarkedTracks(tx: Transaction): Interruptible<void> {
   for (const key of tx.tracksToEvaluate) {
     const [checkId = 0, id = 0] = key.split(':').map(Number);
     evaluateTrack(tx, checkId, id, false);

@@ -21,11 +21,11 @@ import {
   type AlertContent,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import { owns, shardOf } from '../../state/match/ownership.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Down, DownReason, HeartbeatRow, Instant } from '../../state/tables/heartbeats.ts';
 import type { TimersName, Transaction } from '../../state/transaction.ts';
@@ -157,7 +157,7 @@ export function* reloadHeartbeats(
   tx: Transaction,
   before: ReadonlyMap<string, Heartbeat>,
   all = heartbeatsOf(tx),
-): Steps<void> {
+): Interruptible<void> {
   for (const [name, heartbeat] of all) {
     yield* tx.yieldWithTimers('foldTimers');
     // A renamed heartbeat already has a row, although its name is not in `before`.
@@ -182,7 +182,7 @@ export function* endHeartbeats(
   tx: Transaction,
   before: ReadonlyMap<string, Heartbeat>,
   after = heartbeatsOf(tx),
-): Steps<void> {
+): Interruptible<void> {
   const hasSuccessors = hasRule(tx, 'successors');
   const renamed = hasSuccessors ? yield* renamedHeartbeats(before, after) : null;
   for (const [name, last] of before) {
@@ -252,7 +252,7 @@ export function expectsPings(
  * Shifts the times of all heartbeats after log time has jumped forward. Recorded `cron` times are cleared, because they
  * were computed with the old clock.
  */
-export function* postponeHeartbeats(tx: Transaction, jumpMs: number): Steps<void> {
+export function* postponeHeartbeats(tx: Transaction, jumpMs: number): Interruptible<void> {
   const moved = (instant: Instant): Instant => ({ ...instant, at: instant.at + jumpMs });
   for (const [name, heartbeat] of heartbeatsOf(tx)) {
     yield* tx.yieldWithTimers('foldTimers');

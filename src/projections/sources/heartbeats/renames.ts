@@ -3,7 +3,7 @@
 import type { Heartbeat } from '../../../commands/input/heartbeats.ts';
 import { labelPairs } from '../../../commands/labels.ts';
 import { addToList } from '../../state/store/collections.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 
 function scheduleOf({ cron, intervalMs }: Heartbeat): unknown {
   return [intervalMs, cron?.expression, cron?.zone];
@@ -30,7 +30,7 @@ const SIGNATURES: readonly ((heartbeat: Heartbeat) => string | null)[] = [
 export function* renamedHeartbeats(
   before: ReadonlyMap<string, Heartbeat>,
   after: ReadonlyMap<string, Heartbeat>,
-): Steps<ReadonlyMap<string, Heartbeat>> {
+): Interruptible<ReadonlyMap<string, Heartbeat>> {
   const removed = new Set([...before.values()].filter(({ name }) => !after.has(name)));
   const added = new Set([...after.values()].filter(({ name }) => !before.has(name)));
   const renamed = new Map<string, Heartbeat>();
@@ -53,7 +53,7 @@ export function* renamedHeartbeats(
 function* groupBySignature(
   heartbeats: ReadonlySet<Heartbeat>,
   signatureOf: (heartbeat: Heartbeat) => string | null,
-): Steps<ReadonlyMap<string, readonly Heartbeat[]>> {
+): Interruptible<ReadonlyMap<string, readonly Heartbeat[]>> {
   const all = new Map<string, Heartbeat[]>();
   for (const heartbeat of heartbeats) {
     yield;

@@ -3,7 +3,7 @@
 import { INTAKE_LABEL, type Intake } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelsFrom, labelValue, type Labels } from '../../../commands/labels.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { OpenAlert } from '../../state/tables/intakes.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { intakesOf, intakeWithKey } from '../../state/config/intakes.ts';
@@ -13,7 +13,10 @@ import { closeAlert, replaceWith, statusOf, store } from './open-alerts.ts';
  * Ends the alerts of removed intakes, passes the alerts of a renamed intake to successors, and applies a shorter
  * `close_after`. An intake counts as renamed if a new name has its key. `before` has the intakes from before the edit.
  */
-export function* followIntakes(tx: Transaction, before: ReadonlyMap<string, Intake>): Steps<void> {
+export function* followIntakes(
+  tx: Transaction,
+  before: ReadonlyMap<string, Intake>,
+): Interruptible<void> {
   const after = intakesOf(tx);
   if (after === before) return;
   /** The intake that continues each edited intake; undefined for a removed intake. */
@@ -27,7 +30,7 @@ export function* followIntakes(tx: Transaction, before: ReadonlyMap<string, Inta
   if (edited.size === 0) return;
   const rows = yield* tx.selected('intakeAlerts', ({ intake }) => edited.has(intake));
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sortInSteps([...rows.keys()], compareStrings)) {
+  for (const key of yield* sortInterruptibly([...rows.keys()], compareStrings)) {
     yield* tx.yieldWithTimers('foldTimers');
     const row = rows.get(key) as OpenAlert;
     const next = edited.get(row.intake);

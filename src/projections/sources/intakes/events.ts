@@ -23,8 +23,8 @@ import { audit } from '../../state/audit.ts';
 import { alertsPerYield } from '../../state/match/routing.ts';
 import { acknowledge, unacknowledge } from '../../alerting/on-call/ack-commands.ts';
 import { addNote } from '../../alerting/on-call/work/note-commands.ts';
-import { hasRule } from '../../state/rules.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Origin } from '../../state/tables/alerts.ts';
 import type { IntakeEffect, OpenAlert } from '../../state/tables/intakes.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
@@ -43,7 +43,7 @@ import { hasRisen } from './severities.ts';
 import { rankOfSeverity } from '../../alerting/alerts/severity-ranks.ts';
 
 /** Folds the `intake` command. Its events apply in the order of the list. */
-export function* takeEvents(tx: Transaction, command: IntakeRequest): Steps<void> {
+export function* takeEvents(tx: Transaction, command: IntakeRequest): Interruptible<void> {
   const { events, format, intake: name, refusal } = command;
   const intake = intakesOf(tx).get(name);
   if (intake === undefined)
@@ -143,7 +143,12 @@ function rankOfLabels({ labels }: { readonly labels: Labels }): number {
 }
 
 /** Ends the occurrence of an open alert, and opens the alert again for the new problem that a trigger reports. */
-function* reopen(tx: Transaction, intake: Intake, row: OpenAlert, event: IntakeEvent): Steps<void> {
+function* reopen(
+  tx: Transaction,
+  intake: Intake,
+  row: OpenAlert,
+  event: IntakeEvent,
+): Interruptible<void> {
   yield* forgetAnswer(tx, row, isFlap(row, event));
   closeAlert(tx, row, { cause: 'pushed', pushedBy: intake.name });
   notifyNow(tx, row);
@@ -151,7 +156,12 @@ function* reopen(tx: Transaction, intake: Intake, row: OpenAlert, event: IntakeE
 }
 
 /** Applies a trigger or an update whose severity has risen. */
-function* raise(tx: Transaction, intake: Intake, row: OpenAlert, event: IntakeEvent): Steps<void> {
+function* raise(
+  tx: Transaction,
+  intake: Intake,
+  row: OpenAlert,
+  event: IntakeEvent,
+): Interruptible<void> {
   const changed = changedRow(tx, row, event);
   if (isReplacing(tx, row, event)) {
     const labels = raisedLabels(row, event);
@@ -193,7 +203,12 @@ function withPairs(list: Labels, changed: Labels): Labels {
 }
 
 /** Folds the sender's note like the note of a person. */
-function noteOf(tx: Transaction, row: OpenAlert, { user }: IntakeEvent, text: string): Steps<void> {
+function noteOf(
+  tx: Transaction,
+  row: OpenAlert,
+  { user }: IntakeEvent,
+  text: string,
+): Interruptible<void> {
   const about = { alerts: [fingerprint(row.labels)], actor: actorOf('intake', row.intake) };
   return addNote(tx, {
     kind: 'note',
@@ -205,7 +220,11 @@ function noteOf(tx: Transaction, row: OpenAlert, { user }: IntakeEvent, text: st
 }
 
 /** Folds the sender's acknowledgement, or its withdrawal, like the same command of a person, but without a hold. */
-function answer(tx: Transaction, row: OpenAlert, { action, user }: IntakeEvent): Steps<void> {
+function answer(
+  tx: Transaction,
+  row: OpenAlert,
+  { action, user }: IntakeEvent,
+): Interruptible<void> {
   const about = { alerts: [fingerprint(row.labels)], actor: actorOf('intake', row.intake) };
   if (action === 'unacknowledge') return unacknowledge(tx, { kind: 'unack', ...about });
   const terms = { author: user || row.intake, comment: '', durationMs: null };

@@ -15,7 +15,7 @@ import {
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { withdrawAlert, type Withdrawal } from '../../alerting/life-cycle/raised-alerts.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Facts } from '../../state/state.ts';
 import type { IntakeRow, OpenAlert } from '../../state/tables/intakes.ts';
 import { endOfWait, gapsSince } from '../../state/time/gaps.ts';

@@ -10,7 +10,7 @@ import { endHolds } from '../../alerting/on-call/ack-holds.ts';
 import { endAck } from '../../alerting/on-call/acks.ts';
 import { DIP_MS_MAX } from '../../alerting/on-call/dips.ts';
 import { scheduleExtraTick } from '../../alerting/on-call/pauses.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { OpenAlert } from '../../state/tables/intakes.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { notifyNow, openAlert } from './open-alerts.ts';
@@ -38,14 +38,18 @@ export function isFlap(row: OpenAlert, { senderAt }: IntakeEvent): boolean {
 }
 
 /** Ends the acknowledgement of an open alert, and the holds that cover no other alert. */
-export function* forgetAnswer(tx: Transaction, row: OpenAlert, keepsAck: boolean): Steps<void> {
+export function* forgetAnswer(
+  tx: Transaction,
+  row: OpenAlert,
+  keepsAck: boolean,
+): Interruptible<void> {
   const key = fingerprint(row.labels);
   if (!keepsAck) endAck(tx, key, 'resolved');
   if (labelValue(row.labels, 'alertname') === row.intake) yield* endHolds(tx, [key]);
 }
 
 /** Opens an alert that was not open. An answer to a warning must not cover its return with a higher `senderRank`. */
-export function* openOrRenew(tx: Transaction, intake: Intake, row: OpenAlert): Steps<void> {
+export function* openOrRenew(tx: Transaction, intake: Intake, row: OpenAlert): Interruptible<void> {
   if (row.senderRank === undefined) return void openAlert(tx, intake, row);
   const key = fingerprint(row.labels);
   const { renewedAt, senderRank } = tx.get('alerts', key) ?? {};

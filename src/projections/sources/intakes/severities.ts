@@ -10,7 +10,7 @@ import {
 } from '../../../commands/labels.ts';
 import { configOf, routesOf, routingOf, type RouteNode } from '../../state/match/routing.ts';
 import { policyOf } from '../../alerting/on-call/directory.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { rankOfSeverity, spellingOf } from '../../alerting/alerts/severity-ranks.ts';
 

@@ -6,7 +6,7 @@
  */
 
 import { listeningTime } from '../../state/time/gaps.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { NamedInstance } from '../../state/tables/conditions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { endOfPointsUntil, pointsAt } from '../windows/layout.ts';
@@ -25,7 +25,7 @@ export function* withCountedSteps(
   compiled: CompiledExpressionCheck,
   before: NamedInstance,
   shared: SharedResults,
-): Steps<NamedInstance> {
+): Interruptible<NamedInstance> {
   const { changedFrom = Infinity, ...rest } = before;
   const [rows, now] = [rowsIn(tx), listeningTime(tx.facts, tx.at)];
   const times = yield* stepTimesOf(rows, compiled, before, now, shared);

@@ -7,7 +7,7 @@
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import { endOfWait, RETURN_MS, type Resumptions } from '../../state/time/gaps.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
 import { valueOfBuckets } from './buckets.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
@@ -146,7 +146,7 @@ export class LegacyEvaluation implements Evaluation {
     { aggregates, cost }: Formula,
     seriesOf: SeriesOfInput,
     shared?: Map<Aggregate, AggregateResult>,
-  ): Steps<void> {
+  ): Interruptible<void> {
     const { held } = this.#instance;
     for (let from = 0; from < held.length; from += 2 * SERIES_PER_YIELD) {
       if (from > 0) yield;
@@ -165,7 +165,7 @@ export class LegacyEvaluation implements Evaluation {
     { input, name, of }: Aggregate,
     seriesOf: SeriesOfInput,
     cost: number,
-  ): Steps<AggregateResult> {
+  ): Interruptible<AggregateResult> {
     const outside = this.samples[input];
     const values: number[] = [];
     let [total, low, high, weight, incomplete] = [0, 0, 0, 0, 0];
@@ -189,7 +189,7 @@ export class LegacyEvaluation implements Evaluation {
     if (this.#series === -1) this.#doubts |= DOUBTS.unread;
     this.#series = -1;
     this.samples[input] = outside;
-    const ordered = name === 'median' ? yield* sortInSteps(values, (a, b) => a - b) : null;
+    const ordered = name === 'median' ? yield* sortInterruptibly(values, (a, b) => a - b) : null;
     return {
       value: ordered ? medianOf(weight, (rank) => ordered[rank]) : resultOf(name, total, weight),
       range: rangeBetween(resultOf(name, low, weight), resultOf(name, high, weight)),

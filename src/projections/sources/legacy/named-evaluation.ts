@@ -13,8 +13,8 @@ import {
   type ConditionRows,
   type SharedResults,
 } from '../conditions/instance-series.ts';
-import { hasRule } from '../../state/rules.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { NamedInstance } from '../../state/tables/conditions.ts';
 import { READ_AT, type Samples } from '../windows/samples.ts';
 import { LegacyEvaluation, type AggregateResult, type Step } from './evaluation.ts';
@@ -55,7 +55,7 @@ function* positionsOf(
   seriesOf: SeriesOfInput,
   now: number,
   shared: SharedOfCheck,
-): Steps<Positions | null> {
+): Interruptible<Positions | null> {
   if (shared.positions === undefined) {
     const common = new Positions(now, null);
     for (const input of inputsOf(formula, true)) yield* common.addAll(seriesOf(input));
@@ -77,7 +77,7 @@ export function* evaluationOf(
   now: number,
   allShared: SharedResults = new Map(),
   step: Step | null = null,
-): Steps<LegacyEvaluation> {
+): Interruptible<LegacyEvaluation> {
   const { check, formula } = compiled;
   const seriesOf = seriesOfInputs(rows, compiled, row);
   const shared = sharedOf(allShared, formula);
@@ -104,7 +104,7 @@ export function* stepTimesOf(
   row: NamedInstance,
   now: number,
   allShared: SharedResults,
-): Steps<StepTimes> {
+): Interruptible<StepTimes> {
   const { check, formula } = compiled;
   const seriesOf = seriesOfInputs(rows, compiled, row);
   const shared = sharedOf(allShared, formula);
@@ -131,7 +131,7 @@ export function* stepTimesOf(
  * Returns the samples of the series that reported last. Even a pattern without wildcards can match several series, if
  * they differ in a tag that the pattern does not name.
  */
-function* newestOf(all: ReturnType<SeriesOfInput>): Steps<Samples | undefined> {
+function* newestOf(all: ReturnType<SeriesOfInput>): Interruptible<Samples | undefined> {
   let newest: Samples | undefined;
   for (const [, samples] of all) {
     if (newest !== undefined) yield;

@@ -8,9 +8,9 @@ import { subjectOf } from '../conditions/instance-rows.ts';
 import { rowsIn, type SharedResults } from '../conditions/instance-series.ts';
 import { logTimeOfDeadline, needsTimer } from '../conditions/instance-timers.ts';
 import { evaluateInstance, type Occasion } from '../conditions/levels.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { NamedInstance } from '../../state/tables/conditions.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -65,7 +65,7 @@ export function* evaluateNamed(
   before: NamedInstance,
   occasion: Occasion,
   shared: SharedResults,
-): Steps<readonly [row: NamedInstance, deadline: number]> {
+): Interruptible<readonly [row: NamedInstance, deadline: number]> {
   const counts = compiled.formula.countsSteps && occasion !== 'start';
   let row = counts ? yield* withCountedSteps(tx, compiled, before, shared) : before;
   const now = listeningTime(tx.facts, tx.at);
@@ -104,7 +104,7 @@ export function* markListedInstances(
   tx: Transaction,
   { changedFrom, ...row }: NamedInstance,
   occasion: 'reading' | 'timer',
-): Steps<NamedInstance> {
+): Interruptible<NamedInstance> {
   for (const key of itemsOf(row.instances)) {
     if (changedFrom !== undefined) noteChange(tx, key, changedFrom);
     yield void tx.instancesToEvaluate.set(key, occasion);

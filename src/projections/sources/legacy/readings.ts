@@ -13,8 +13,8 @@ import {
   subjectOfSeries,
   type Occasion,
 } from '../conditions/levels.ts';
-import { hasRule } from '../../state/rules.ts';
-import { runToCompletion } from '../../state/store/steps.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { runToCompletion } from '../../state/store/interruptible.ts';
 import { visitRows } from '../../state/store/visited.ts';
 import type { Instance, Track } from '../../state/tables/conditions.ts';
 import { listeningTime, type Resumptions } from '../../state/time/gaps.ts';

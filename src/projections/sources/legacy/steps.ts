@@ -8,7 +8,7 @@
  * other series by about one step.
  */
 
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
 import { BEFORE_BURST, BURST_AT, CLOCK, CLOCKS, POLL_MS, STEP } from './header.ts';
 import { momentMs, stepWaitMs } from './points.ts';
@@ -48,7 +48,7 @@ export class Positions {
     this.#now = now;
   }
 
-  *addAll(all: Iterable<readonly [id: number, samples: Samples]>): Steps<void> {
+  *addAll(all: Iterable<readonly [id: number, samples: Samples]>): Interruptible<void> {
     let count = 0;
     for (const [, samples] of all) {
       if (++count % SERIES_PER_YIELD === 0) yield;
@@ -198,7 +198,7 @@ export class StepTimes {
     all: Iterable<readonly [id: number, samples: Samples]>,
     heldAt: (samples: Samples) => number,
     freshFrom: number,
-  ): Steps<void> {
+  ): Interruptible<void> {
     let work = 0;
     for (const [, samples] of all) {
       if (newestTime(samples) === 0 || (samples[READ_AT] as number) < freshFrom) continue;

@@ -17,7 +17,7 @@ import { STEP_ENGINE } from '../steps/engine.ts';
 import { addOwed, IN_A_ROW, INTERVAL } from '../steps/owed.ts';
 import { FAR_MS, IS_POLLED, roundedInterval, STAMP, VOTES, VOTES_KNOWN } from '../steps/points.ts';
 import { traitsOf } from '../steps/traits.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance } from '../../state/tables/conditions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { endOfSection, newestTime, pointsAt, spliceSection } from '../windows/layout.ts';
@@ -26,7 +26,7 @@ import { withPointTimes } from './buckets-to-points.ts';
 import { HOLES, POLL_MS, STEP } from './header.ts';
 
 /** `tx` must already have the new reducer version. */
-export function* upgradeConditions(tx: Transaction): Steps<void> {
+export function* upgradeConditions(tx: Transaction): Interruptible<void> {
   yield* markWrittenStaleAfter(tx);
   const checks = expressionChecksOf(tx);
   if (checks.byId.size === 0) return;
@@ -72,7 +72,7 @@ export function* upgradeConditions(tx: Transaction): Steps<void> {
  * Marks the checks of the API whose text has `stale_after: 10m`, so that their inputs go on keeping their last values.
  * Earlier versions do not store that mark. Checks of the file get it when the members apply their file after the switch.
  */
-function* markWrittenStaleAfter(tx: Transaction): Steps<void> {
+function* markWrittenStaleAfter(tx: Transaction): Interruptible<void> {
   const last = tx.config;
   const before = last?.command.config.expressionChecks;
   if (last === null || before === undefined) return;

@@ -7,14 +7,14 @@
 
 import type { Monitor } from '../../../commands/config/config.ts';
 import type { ReportedPoll, ReportPolls, SetPollers } from '../../../commands/input/polls.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { POLL_FAILURES_MAX, type PollFailure, type PollRow } from '../../state/tables/polls.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { monitorsOf, needsPollers } from '../../state/config/placement.ts';
 
-export function* setPollers(tx: Transaction, command: SetPollers): Steps<void> {
+export function* setPollers(tx: Transaction, command: SetPollers): Interruptible<void> {
   tx.facts = { ...tx.facts, pollers: { voters: command.voters, learners: command.learners } };
   tx.note(command);
   yield* prunePolls(tx);
@@ -74,13 +74,13 @@ function withResult(
 }
 
 /** Drops the recorded pollers and results that no longer apply. Call this after a configuration was applied. */
-export function* reloadPolls(tx: Transaction): Steps<void> {
+export function* reloadPolls(tx: Transaction): Interruptible<void> {
   const { pollers, ...facts } = tx.facts;
   if (pollers !== undefined && !needsPollers(tx)) tx.facts = facts;
   yield* prunePolls(tx);
 }
 
-function* prunePolls(tx: Transaction): Steps<void> {
+function* prunePolls(tx: Transaction): Interruptible<void> {
   for (const entry of tx.walk('polls')) {
     yield;
     if (entry === undefined) continue;

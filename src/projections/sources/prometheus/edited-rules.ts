@@ -4,8 +4,8 @@
  */
 
 import { labelPairs, sameLabels, type Labels } from '../../../commands/labels.ts';
-import { groupByInSteps } from '../../state/store/collections.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { groupByInterruptibly } from '../../state/store/collections.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { RuleEdit, RuleRow } from '../../state/tables/prometheus.ts';
 import type { ConfiguredRule, RuleIndex } from './definitions.ts';
 import { bySimilarity, similarityOf, queryOf } from './similarity.ts';
@@ -54,7 +54,7 @@ const ROUNDS: readonly Round[] = [
 export function* continuationsOf(
   before: RuleIndex,
   after: RuleIndex,
-): Steps<ReadonlyMap<string, ConfiguredRule>> {
+): Interruptible<ReadonlyMap<string, ConfiguredRule>> {
   const continuations = new Map<string, ConfiguredRule>();
   const [left, free] = [new Set<ConfiguredRule>(), new Set(after.rules.values())];
   for (const [id, last] of before.rules) {
@@ -74,8 +74,8 @@ export function* continuationsOf(
       if (left.size === 0 || free.size === 0) return continuations;
       const keyOf = (configured: ConfiguredRule): string =>
         JSON.stringify([scope(configured), key(configured)]);
-      const candidates = yield* groupByInSteps(free, keyOf);
-      for (const [shared, alike] of yield* groupByInSteps(left, keyOf)) {
+      const candidates = yield* groupByInterruptibly(free, keyOf);
+      for (const [shared, alike] of yield* groupByInterruptibly(left, keyOf)) {
         const lasts = alike.filter((last) => !needsLostQuery || !queries.has(queryOf(last).text));
         for (const { last, next } of yield* rankedPairs(
           lasts,
@@ -111,7 +111,7 @@ function* rankedPairs(
   lasts: readonly ConfiguredRule[],
   nexts: readonly ConfiguredRule[],
   names: ReadonlySet<string>,
-): Steps<readonly Pair[]> {
+): Interruptible<readonly Pair[]> {
   const pairs: Pair[] = [];
   const isFull = lasts.length * nexts.length <= PAIRS_MAX;
   for (const [i, last] of lasts.entries()) {

@@ -9,12 +9,12 @@
 import type { Evaluation, RuleResult } from '../../../commands/input/evaluation.ts';
 import { duringEdit } from '../../alerting/life-cycle/successors.ts';
 import { alertsPerYield } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import { stateLimitsOf } from '../../state/state-limits.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { RuleRow } from '../../state/tables/prometheus.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { EndCause } from '../../state/transitions.ts';
@@ -37,7 +37,7 @@ export function ruleTimer(id: string): string {
 /**
  * Folds an `evaluation` command, which has the results of one Prometheus rule group. An outdated command is ignored.
  */
-export function* evaluate(tx: Transaction, command: Evaluation): Steps<void> {
+export function* evaluate(tx: Transaction, command: Evaluation): Interruptible<void> {
   const { at, group: id, isAnswered, previousAt, results } = command;
   const { groups, rules } = ruleIndexOf(tx);
   const group = groups.get(id);
@@ -74,7 +74,7 @@ function* foldResult(
   before: RuleRow,
   at: number,
   result: RuleResult,
-): Steps<void> {
+): Interruptible<void> {
   const { error, hasMore, tookMs } = result;
   const { replicas: replicasBefore, ...others } = before;
   const replicas = error === null ? result.replicas : replicasBefore;
@@ -109,7 +109,7 @@ function* forEach<Item>(
   tx: Transaction,
   items: Iterable<Item>,
   act: (item: Item) => void,
-): Steps<void> {
+): Interruptible<void> {
   const perYield = alertsPerYield(tx);
   let count = 0;
   for (const item of items) {
@@ -119,7 +119,7 @@ function* forEach<Item>(
 }
 
 /** Handles the timer of a rule: ends its label sets if it has had no result for too long, or sets the timer again. */
-export function* ruleDue(tx: Transaction, id: string): Steps<void> {
+export function* ruleDue(tx: Transaction, id: string): Interruptible<void> {
   const [configured, stored] = [ruleIndexOf(tx).rules.get(id), tx.get('alertingRules', id)];
   if (configured === undefined || stored === undefined) return;
   const row = { ...stored, wakeAt: 0 };
@@ -131,7 +131,7 @@ export function* ruleDue(tx: Transaction, id: string): Steps<void> {
  * Updates the rules after a reload. Each rule's row moves to the rule that continues it. The alerts of rules that were
  * removed are ended.
  */
-export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
+export function* reloadRules(tx: Transaction, before: RuleIndex): Interruptible<void> {
   const after = ruleIndexOf(tx);
   for (const id of before.groups.keys()) {
     if (!after.groups.has(id) && tx.get('ruleGroups', id) !== undefined)
@@ -184,7 +184,7 @@ function* withoutSets(
   configured: ConfiguredRule,
   row: RuleRow,
   cause: EndCause,
-): Steps<RuleRow> {
+): Interruptible<RuleRow> {
   const alerts = new RuleLabelSets(tx, configured, row);
   yield* forEach(tx, itemsOf(row.sets), (key) => alerts.end(key, cause));
   return alerts.row;

@@ -7,9 +7,9 @@
  */
 
 import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
-import { groupByInSteps } from '../../state/store/collections.ts';
+import { groupByInterruptibly } from '../../state/store/collections.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { RuleAlert, RuleEdit } from '../../state/tables/prometheus.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { ConfiguredRule } from './definitions.ts';
@@ -34,7 +34,7 @@ export function* settleEdit(
   configured: ConfiguredRule,
   sets: RuleLabelSets,
   edit: RuleEdit,
-): Steps<void> {
+): Interruptible<void> {
   const former = new Set<string>();
   for (const key of itemsOf(edit.formerSets)) yield void former.add(key);
   const [gone, fresh]: [KeyedSet[], KeyedSet[]] = [[], []];
@@ -98,16 +98,22 @@ function* link(
   gone: readonly KeyedSet[],
   fresh: readonly KeyedSet[],
   ignored: ReadonlySet<string>,
-): Steps<void> {
+): Interruptible<void> {
   const unlinked = (): readonly KeyedSet[] => gone.filter((set) => !links.has(set));
   if (fresh.length === 0 || unlinked().length === 0) return;
   const isCompared = (name: string): boolean => !ignored.has(name);
   yield* linkEqual(links, unlinked(), fresh, isCompared);
   const shapeOf = ({ labels }: KeyedSet): string =>
     JSON.stringify(namesOf(labels).filter(isCompared));
-  const oldShapes = [...(yield* groupByInSteps(unlinked(), shapeOf)).values()].slice(0, SHAPES_MAX);
+  const oldShapes = [...(yield* groupByInterruptibly(unlinked(), shapeOf)).values()].slice(
+    0,
+    SHAPES_MAX,
+  );
   if (oldShapes.length === 0) return;
-  const newShapes = [...(yield* groupByInSteps(fresh, shapeOf)).values()].slice(0, SHAPES_MAX);
+  const newShapes = [...(yield* groupByInterruptibly(fresh, shapeOf)).values()].slice(
+    0,
+    SHAPES_MAX,
+  );
   for (const olds of oldShapes) {
     const inOld = new Set(namesOf(olds[0]?.labels ?? []).filter(isCompared));
     for (const news of newShapes) {
@@ -128,11 +134,11 @@ function* linkEqual(
   gone: readonly KeyedSet[],
   fresh: readonly KeyedSet[],
   isCompared: (name: string) => boolean,
-): Steps<void> {
+): Interruptible<void> {
   const keyOf = ({ labels }: KeyedSet): string =>
     fingerprint([...labelPairs(labels)].filter(([name]) => isCompared(name)).flat());
-  const candidates = yield* groupByInSteps(fresh, keyOf);
-  for (const [key, olds] of yield* groupByInSteps(gone, keyOf)) {
+  const candidates = yield* groupByInterruptibly(fresh, keyOf);
+  for (const [key, olds] of yield* groupByInterruptibly(gone, keyOf)) {
     const news = candidates.get(key) ?? [];
     const isFull = olds.length * news.length <= FULL_LINKS_MAX;
     const count = isFull ? olds.length * news.length : Math.max(olds.length, news.length);

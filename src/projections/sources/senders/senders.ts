@@ -17,14 +17,14 @@ import {
   fireAlert,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { ForwardingShard } from '../../state/tables/senders.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { SenderChange } from '../../state/transitions.ts';
-import { isSilent } from '../../alerting/alerts/holds.ts';
+import { isSilent } from '../../alerting/alerts/forward-holds.ts';
 import { isMoving } from '../../alerting/alerts/shard-moves.ts';
 import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
 
@@ -52,7 +52,7 @@ export function shardDownLabels(name: string): Labels {
 }
 
 /** Folds a `sender` command: a shard's announcement, its goodbye, or an operator's request to forget it. */
-export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<void> {
+export function* senderSignal(tx: Transaction, command: SenderSignal): Interruptible<void> {
   const { actor, sender: name, signal } = command;
   const row = tx.get('senders', name);
   const terms = command.terms ?? row?.terms;
@@ -75,7 +75,7 @@ function* foldAnnouncement(
   name: string,
   terms: SenderTerms,
   before: ForwardingShard | undefined,
-): Steps<void> {
+): Interruptible<void> {
   if (before === undefined && countOf(tx) >= SENDERS_MAX) {
     return ignore(tx, name, `there are ${SENDERS_MAX} senders`);
   }
@@ -114,7 +114,7 @@ function readySince(tx: Transaction, readyAt = 0): Pick<ForwardingShard, 'readyA
  * Retires the shards that are down or expected and that their peers no longer list. Called whenever the lists of the
  * shards that are up may have changed.
  */
-function* retireUnlisted(tx: Transaction): Steps<void> {
+function* retireUnlisted(tx: Transaction): Interruptible<void> {
   const isRetired = yield* retirementTest(tx);
   const awaited = yield* tx.selected(
     'senders',
@@ -148,7 +148,7 @@ function* expectShards(
   tx: Transaction,
   terms: SenderTerms,
   listed: ReadonlySet<string>,
-): Steps<void> {
+): Interruptible<void> {
   let count = countOf(tx);
   for (const name of terms.shards) {
     yield;
@@ -166,7 +166,9 @@ function* expectShards(
  * Returns a function that tells whether a shard is retired: some of its peers are up, and none of them lists it. A peer
  * that is itself being retired does not count, because it keeps announcing its old list until it stops.
  */
-function* retirementTest(tx: Transaction): Steps<(name: string, row: ForwardingShard) => boolean> {
+function* retirementTest(
+  tx: Transaction,
+): Interruptible<(name: string, row: ForwardingShard) => boolean> {
   const lists = new Map<string, ReadonlySet<string>>();
   for (const [name, { state, terms }] of tx.entries('senders')) {
     yield;
@@ -191,7 +193,7 @@ function* retirementTest(tx: Transaction): Steps<(name: string, row: ForwardingS
  * Handles the timer of a forwarding shard, which was set for `timerAt`. Depending on its state, the shard is marked as
  * down, is retired or is removed.
  */
-export function* senderDue(tx: Transaction, name: string, timerAt: number): Steps<void> {
+export function* senderDue(tx: Transaction, name: string, timerAt: number): Interruptible<void> {
   const stored = tx.get('senders', name);
   if (stored?.wakeAt !== timerAt) return;
   const row = { ...stored, wakeAt: 0 };
@@ -210,7 +212,11 @@ export function* senderDue(tx: Transaction, name: string, timerAt: number): Step
 }
 
 /** Whether a shard that has left still has alerts that are waiting to be raised by their new shards. */
-function* hasMovingAlerts(tx: Transaction, name: string, row: ForwardingShard): Steps<boolean> {
+function* hasMovingAlerts(
+  tx: Transaction,
+  name: string,
+  row: ForwardingShard,
+): Interruptible<boolean> {
   const isKept = listeningTime(tx.facts, tx.at) - row.since < SENDER_KEEP_MS;
   if (row.readyAt === undefined || !isKept) return false;
   for (const [, alert] of tx.entries('alerts')) {
@@ -303,7 +309,7 @@ function store(tx: Transaction, name: string, row: ForwardingShard): void {
 }
 
 function countOf(tx: Transaction): number {
-  // oxlint-disable-next-line walks/in-steps -- at most SENDERS_MAX rows
+  // oxlint-disable-next-line walks/interruptible -- at most SENDERS_MAX rows
   return [...tx.entries('senders')].length;
 }
 

@@ -12,9 +12,9 @@ import {
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { checksOf, type CompiledCheck } from '../../state/match/checks.ts';
 import { alertsPerYield } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/rules.ts';
-import { rowsOf } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { rowsOf } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../../state/tables/series.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { EndCause } from '../../state/transitions.ts';
@@ -98,7 +98,7 @@ function fireOrDefer(
 }
 
 /** Fires deferred alerts in the order of their series ids, until a limit is reached. */
-export function* fireDeferred(tx: Transaction): Steps<void> {
+export function* fireDeferred(tx: Transaction): Interruptible<void> {
   const checks = checksOf(tx.config, tx.facts);
   let yieldAt = alertsPerYield(tx);
   for (const [id] of rowsOf(tx.base.deferred)) {

@@ -7,8 +7,8 @@
 
 import { GlobIndex } from '../../state/match/glob-index.ts';
 import { globMatches, literalOfTokens, type Glob } from '../../state/match/glob.ts';
-import { idAt, pagesIn, type Page, type Pages } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { idAt, pagesIn, type StorePage, type PagedTable } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { rowsVisited, visitNodes, visitRow } from '../../state/store/visited.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { mayHave, neededBitsOf, summarize, summaryOf, type NeededBits } from './name-summaries.ts';
@@ -25,13 +25,16 @@ export const SEARCHED_MAX = 16;
 const SUMMARIES_PER_SEARCH = 16;
 const ROWS_PER_YIELD = 1_024;
 
-type Take = (name: string, id: number, page: Page<string>) => void;
+type Take = (name: string, id: number, page: StorePage<string>) => void;
 
 /**
  * Returns the ids of the series that match any of `globs`, in ascending order. Series that this entry has added or
  * removed are taken into account.
  */
-export function* seriesMatching(tx: Transaction, globs: readonly Glob[]): Steps<readonly number[]> {
+export function* seriesMatching(
+  tx: Transaction,
+  globs: readonly Glob[],
+): Interruptible<readonly number[]> {
   const ids = new Set<number>();
   const patterns: Glob[] = [];
   for (const glob of distinct(globs)) {
@@ -65,10 +68,10 @@ export function* seriesMatching(tx: Transaction, globs: readonly Glob[]): Steps<
  * {@link SEARCHED_MAX} globs, it calls `take` for every series, and the caller must filter.
  */
 export function* forCandidates(
-  series: Pages<string>,
+  series: PagedTable<string>,
   globs: readonly Glob[],
   take: Take,
-): Steps<void> {
+): Interruptible<void> {
   if (globs.length === 0) return;
   const searches = globs.length > SEARCHED_MAX ? null : distinct(globs).map(searchOf);
   let summariesLeft = SUMMARIES_PER_SEARCH;
@@ -111,7 +114,7 @@ interface Search {
   /** The estimated cost of matching one name, in the unit of `visitNodes`. */
   readonly cost: number;
   /** Caches the indexes of the matching rows of each page. This takes at most 2 MB for a million series. */
-  readonly found: WeakMap<Page<string>, Uint16Array>;
+  readonly found: WeakMap<StorePage<string>, Uint16Array>;
 }
 
 const NO_ROWS = new Uint16Array(0);
@@ -137,7 +140,7 @@ function searchOf(glob: Glob): Search {
   return search;
 }
 
-function* searchPage(page: Page<string>, search: Search): Steps<Uint16Array> {
+function* searchPage(page: StorePage<string>, search: Search): Interruptible<Uint16Array> {
   const found: number[] = [];
   for (let next = 0; next < page.rows.length; yield) {
     next = searchFrom(next, page, search, found);
@@ -153,7 +156,7 @@ function* searchPage(page: Page<string>, search: Search): Steps<Uint16Array> {
  */
 function searchFrom(
   first: number,
-  page: Page<string>,
+  page: StorePage<string>,
   { bits: { ofName }, cost, glob, texts }: Search,
   found: number[],
 ): number {

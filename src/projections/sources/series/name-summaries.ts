@@ -6,8 +6,8 @@
  */
 
 import { literalOfTokens, type Glob, type Part } from '../../state/match/glob.ts';
-import { isFull, pagesIn, type Page, type Pages } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { isFull, pagesIn, type StorePage, type PagedTable } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { visitNodes } from '../../state/store/visited.ts';
 
 /** A page's filter has 2^BITS bits. If every name has one unique part, about one page in sixty is a false positive. */
@@ -26,7 +26,7 @@ export interface NeededBits {
   readonly ofName: number;
 }
 
-const summaries = new WeakMap<Page<string>, Summary>();
+const summaries = new WeakMap<StorePage<string>, Summary>();
 
 export function neededBitsOf({ parts, tags }: Glob): NeededBits {
   const needed = { ofPage: [] as number[], ofName: 0 };
@@ -39,7 +39,7 @@ export function neededBitsOf({ parts, tags }: Glob): NeededBits {
   return needed;
 }
 
-export function summaryOf(page: Page<string>): Summary | undefined {
+export function summaryOf(page: StorePage<string>): Summary | undefined {
   return summaries.get(page);
 }
 
@@ -55,13 +55,13 @@ export function mayHave({ ofPage }: Summary, needed: NeededBits): boolean {
  * Builds the missing filters of all full pages. It runs in the background, so that searches do not have to. Pages that
  * are not full are skipped, because they will soon be replaced.
  */
-export function* summarizeFullPages(series: Pages<string>): Steps<void> {
+export function* summarizeFullPages(series: PagedTable<string>): Interruptible<void> {
   for (const [, page] of pagesIn(series)) {
     if (isFull(page) && !summaries.has(page)) yield void summarize(page);
   }
 }
 
-export function summarize(page: Page<string>): Summary {
+export function summarize(page: StorePage<string>): Summary {
   const ofPage = new Int32Array(1 << (BITS - 5));
   const set = (bit: number): void => {
     ofPage[bit >>> 5] = (ofPage[bit >>> 5] as number) | (1 << bit);

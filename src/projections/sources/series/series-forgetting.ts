@@ -16,14 +16,14 @@ import { forgetTracks } from '../conditions/tracks.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import { checksOf, checksOfSeries, type CompiledCheck } from '../../state/match/checks.ts';
 import { countsFailures } from '../../alerting/notifications/failures.ts';
-import { rowAt } from '../../state/store/pages.ts';
-import { hasRule } from '../../state/rules.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { forgetReadTime } from './read-times.ts';
 import { freeSeriesIds, isFreedSince } from './series-ids.ts';
 import { endBreach } from './breaches.ts';
 import { unwatch, watchers } from './series.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { RemovalCause } from '../../state/transitions.ts';
 import { audit } from '../../state/audit.ts';
@@ -33,7 +33,7 @@ import { ensureInstance, removeInstance } from '../conditions/instance-rows.ts';
  * Folds the `forgetSeries` command. A series is skipped if a check requires it. An expired series is also skipped if it
  * had a reading after the leader chose it.
  */
-export function* forgetSeries(tx: Transaction, command: ForgetSeries): Steps<void> {
+export function* forgetSeries(tx: Transaction, command: ForgetSeries): Interruptible<void> {
   const { byHand, ids, knownUntil } = command;
   if (!hasRule(tx, byHand === undefined ? 'stateLimits' : 'forgettingByHand')) {
     const subject = `${ids.length} series`;
@@ -46,7 +46,7 @@ export function* forgetSeries(tx: Transaction, command: ForgetSeries): Steps<voi
   }
 }
 
-function* forgetByHand(tx: Transaction, ids: Int32Array, byHand: ByHand): Steps<void> {
+function* forgetByHand(tx: Transaction, ids: Int32Array, byHand: ByHand): Interruptible<void> {
   const { actor, author, generation, subject } = byHand;
   const isKept = (id: number): boolean => isFreedSince(tx, id, generation);
   const instances = new Set<string>();
@@ -91,7 +91,7 @@ function* removeAll(
   tx: Transaction,
   ids: Int32Array,
   isKept: (id: number) => boolean,
-): Steps<number> {
+): Interruptible<number> {
   const freed: number[] = [];
   for (const id of ids) {
     if ((tx.rowAt('tracks', id) ?? tx.breachesAt(id)) !== undefined) yield;

@@ -9,12 +9,12 @@
 
 import type { Facts, State } from '../../state/state.ts';
 import { NameIndex } from '../../state/store/name-index.ts';
-import { rowsOf } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { rowsOf } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /** Builds the index from series names to series ids. */
-export function* seriesIdsOf(state: State): Steps<NameIndex> {
+export function* seriesIdsOf(state: State): Interruptible<NameIndex> {
   const ids = new NameIndex();
   for (const [id, name] of rowsOf(state.series)) {
     ids.set(name, id);

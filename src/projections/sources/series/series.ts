@@ -25,8 +25,8 @@ import {
 import { beginBreach, endBreach } from './breaches.ts';
 import { listeningTime, missingAt } from '../../state/time/gaps.ts';
 import type { IdSet } from '../../state/store/id-set.ts';
-import { rowAt } from '../../state/store/pages.ts';
-import { hasRule } from '../../state/rules.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { alertsPerYield } from '../../state/match/routing.ts';
 import {
   isOlderPoint,
@@ -42,7 +42,7 @@ import { decideBy, markUndecided } from './undecided.ts';
 import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
 import { owns, refusesFrom, shardOf } from '../../state/match/ownership.ts';
 import { stateLimitsOf } from '../../state/state-limits.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { breachOf, type SeriesBreaches } from '../../state/tables/series.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { rowsVisited } from '../../state/store/visited.ts';
@@ -64,7 +64,7 @@ const ROWS_PER_YIELD = 2_048;
  * Folds an `observe` command: assigns ids to new names, and then evaluates each reading against the checks of its
  * series.
  */
-export function* observe(tx: Transaction, command: Observe): Steps<void> {
+export function* observe(tx: Transaction, command: Observe): Interruptible<void> {
   const newIds = yield* internAll(tx, command);
   noteReadings(tx, command, newIds);
   let next = 0;
@@ -187,7 +187,7 @@ const REFUSED = -1;
  * Returns the id of each name in the command, creating series as far as `max_series` allows. A refused name gets
  * {@link REFUSED}.
  */
-function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly number[]> {
+function* internAll(tx: Transaction, { names, source }: Observe): Interruptible<readonly number[]> {
   const seriesMax = hasRule(tx, 'stateLimits') ? stateLimitsOf(tx).maxSeries : Infinity;
   const ids: number[] = [];
   // Refuse the names of other shards. The listeners already drop them, but a reload may have changed the shards since

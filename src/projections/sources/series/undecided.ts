@@ -8,7 +8,7 @@
 
 import type { Condition } from '../../../commands/config/config.ts';
 import { isShortOfRecover, type CompiledCheck } from '../../state/match/checks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { shardOf } from '../../state/match/ownership.ts';
 import type { Transaction } from '../../state/transaction.ts';
 

@@ -9,15 +9,15 @@ import type { MovedSeries, HandOverSeries } from '../../../commands/input/sender
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { continueLevels } from '../conditions/continued-levels.ts';
 import { alertLabels, checksOf, checksOfSeries } from '../../state/match/checks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { seriesTotal } from '../series/series-ids.ts';
 import { continueBreach, requireSeries, watchers } from '../series/series.ts';
 import { stateLimitsOf } from '../../state/state-limits.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { breachOf } from '../../state/tables/series.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
-export function* acceptHandOver(tx: Transaction, command: HandOverSeries): Steps<void> {
+export function* acceptHandOver(tx: Transaction, command: HandOverSeries): Interruptible<void> {
   for (const moved of command.series) {
     yield;
     const { alerts, name } = moved;

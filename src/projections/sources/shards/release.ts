@@ -20,7 +20,7 @@ import { dropBreach, plainAlert } from '../series/breaches.ts';
 import { requireSeries, watchers } from '../series/series.ts';
 import type { Group } from '../../state/state.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { integrationOfSeries } from '../../state/tables/failures.ts';
 import { breachOf } from '../../state/tables/series.ts';
 import { removeNotes } from '../../alerting/on-call/work/notes.ts';
@@ -35,7 +35,7 @@ const IDS_PER_YIELD = 1_024;
  * Removes everything that moves to another shard under the setting `next`. Call this while the old configuration is
  * still applied. It may leave empty groups, so the reload must regroup afterwards.
  */
-export function* releaseMoved(tx: Transaction, next: Shard | undefined): Steps<void> {
+export function* releaseMoved(tx: Transaction, next: Shard | undefined): Interruptible<void> {
   const first = tx.transitions.length;
   yield* releaseSeries(tx, next);
   yield* restartInstances(tx, next);
@@ -47,14 +47,14 @@ export function* releaseMoved(tx: Transaction, next: Shard | undefined): Steps<v
  * Creates the series that expression checks require and that this shard now owns, so that they can be reported as
  * missing. Call this once the new checks are compiled.
  */
-export function* requireOwnSeries(tx: Transaction): Steps<void> {
+export function* requireOwnSeries(tx: Transaction): Interruptible<void> {
   for (const compiled of expressionChecksOf(tx).all) {
     yield;
     requireSeries(tx, requiredSeries(compiled));
   }
 }
 
-function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
+function* releaseSeries(tx: Transaction, next: Shard | undefined): Interruptible<void> {
   const last = shardOf(tx);
   const freed: number[] = [];
   for (const row of tx.rows('series')) {
@@ -79,7 +79,7 @@ function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
  * Restarts the instances without captures whose responsible shard changes. Such an instance exists on every shard. It
  * is left alone if it still has series, which then come from monitors.
  */
-function* restartInstances(tx: Transaction, next: Shard | undefined): Steps<void> {
+function* restartInstances(tx: Transaction, next: Shard | undefined): Interruptible<void> {
   for (const compiled of expressionChecksOf(tx).all) {
     yield* tx.yieldWithTimers('foldTimers');
     const { check, formula, id } = compiled;
@@ -97,7 +97,7 @@ function* restartInstances(tx: Transaction, next: Shard | undefined): Steps<void
  * Removes the rows of the heartbeats that change their owner; the reload then creates fresh rows. A heartbeat that
  * moves here and is already getting pings keeps its row.
  */
-function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Steps<void> {
+function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Interruptible<void> {
   for (const [name, heartbeat] of heartbeatsOf(tx)) {
     yield* tx.yieldWithTimers('foldTimers');
     const row = tx.get('heartbeats', name);
@@ -111,7 +111,7 @@ function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Steps<voi
  * Removes the alerts that were resolved by the transitions from index `first` on, so that no notification reports their
  * resolution.
  */
-function* removeReleasedAlerts(tx: Transaction, first: number): Steps<void> {
+function* removeReleasedAlerts(tx: Transaction, first: number): Interruptible<void> {
   const released = new LargeMap<string, true>();
   for (const transition of tx.transitions.slice(first)) {
     yield* tx.yieldWithTimers('foldTimers');

@@ -15,7 +15,7 @@ import {
   type Subject,
 } from '../conditions/levels.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { visitRows } from '../../state/store/visited.ts';
 import { withFields } from '../../state/store/with-fields.ts';
 import {
@@ -51,7 +51,7 @@ export function* advance<Row extends Instance>(
   sources: Sources,
   before: Row,
   occasion: Occasion,
-): Steps<readonly [row: Row, deadline: number]> {
+): Interruptible<readonly [row: Row, deadline: number]> {
   const { compiled, inputs } = sources;
   const course = yield* courseOf(sources, before);
   if (course === null) return yield* evaluateWithoutSteps(tx, subject, sources, before, occasion);
@@ -130,7 +130,7 @@ function* evaluateWithoutSteps<Row extends Instance>(
   sources: Sources,
   before: Row,
   occasion: Occasion,
-): Steps<readonly [row: Row, deadline: number]> {
+): Interruptible<readonly [row: Row, deadline: number]> {
   const { check, formula } = sources.compiled;
   const isMarked = traitsOf(sources.compiled).usesSteps && (before.hadValue || check.isNamed);
   let row = isMarked ? withProgress(before, NOT_BEGUN) : before;

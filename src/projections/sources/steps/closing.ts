@@ -6,7 +6,7 @@
  */
 
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Progress, Wait } from '../../state/tables/conditions.ts';
 import { RETURN_MS, type Resumptions } from '../../state/time/gaps.ts';
 import { newestTime } from '../windows/layout.ts';
@@ -130,7 +130,7 @@ export function* closingOf(
   before: Progress | undefined,
   now: number,
   gaps: Resumptions,
-): Steps<Closing> {
+): Interruptible<Closing> {
   const { delayMs, stepMs } = pace;
   let reached = stepEndAt(front.newest, stepMs);
   for (const { newestPushed } of inputs)

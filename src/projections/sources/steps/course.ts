@@ -6,7 +6,7 @@
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Aggregate } from '../conditions/formula.ts';
 import { resultOfLevel } from '../conditions/levels.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance, Progress } from '../../state/tables/conditions.ts';
 import type { Resumptions } from '../../state/time/gaps.ts';
 import { READ_AT } from '../windows/samples.ts';
@@ -60,7 +60,7 @@ const PAIRING_MS = 90_000;
 export function* courseOf(
   { compiled, gaps, inputs, now }: Sources,
   instance: Instance,
-): Steps<Course | null> {
+): Interruptible<Course | null> {
   const front = traitsOf(compiled).usesSteps ? frontOf(inputs) : null;
   if (front === null) return null;
   const pace = paceOf(compiled, inputs);
@@ -147,7 +147,7 @@ export function* stepOf(
   { compiled, gaps, inputs, now }: Sources,
   course: Course,
   end: number,
-): Steps<Step & { readonly next: number }> {
+): Interruptible<Step & { readonly next: number }> {
   const {
     front,
     pace,
@@ -201,7 +201,7 @@ export function* evaluationOn(
   sources: Sources,
   instance: Instance,
   step: Step | null,
-): Steps<StepEvaluation> {
+): Interruptible<StepEvaluation> {
   const { compiled, gaps, hasLongWindows, inputs, now, shared } = sources;
   const context = { compiled, instance, inputs, now, gaps, step, hasLongWindows };
   const sharedOf = (isFilled: boolean): Map<Aggregate, AggregateResult> | undefined => {
@@ -240,7 +240,10 @@ function mayChange(
 }
 
 /** Returns the evaluation of the newest closed step, as views show it. */
-export function* newestEvaluation(sources: Sources, instance: Instance): Steps<StepEvaluation> {
+export function* newestEvaluation(
+  sources: Sources,
+  instance: Instance,
+): Interruptible<StepEvaluation> {
   const course = yield* courseOf(sources, instance);
   return yield* evaluationOn(
     sources,

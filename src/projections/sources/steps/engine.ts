@@ -20,9 +20,9 @@ import {
 } from '../conditions/instance-series.ts';
 import { withDeadline } from '../conditions/instance-timers.ts';
 import { hasFired, subjectOfSeries, type Occasion } from '../conditions/levels.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import { runToCompletion, type Steps } from '../../state/store/steps.ts';
+import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
 import { visitRows } from '../../state/store/visited.ts';
 import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
 import { listeningTime, type Resumptions } from '../../state/time/gaps.ts';
@@ -177,7 +177,7 @@ function* evaluateNamed(
   row: NamedInstance,
   occasion: Occasion,
   shared: SharedResults,
-): Steps<readonly [row: NamedInstance, deadline: number]> {
+): Interruptible<readonly [row: NamedInstance, deadline: number]> {
   const sources = yield* sourcesOfNamed(
     rowsIn(tx),
     compiled,
@@ -197,7 +197,7 @@ function* markListed(
   tx: Transaction,
   row: NamedInstance,
   occasion: 'reading' | 'timer',
-): Steps<NamedInstance> {
+): Interruptible<NamedInstance> {
   let closed = Number.MAX_SAFE_INTEGER;
   for (const key of itemsOf(row.instances)) {
     closed = Math.min(closed, tx.get('instances', key)?.progress?.closed ?? 0);
@@ -230,7 +230,7 @@ function* sourcesOfNamed(
   now: number,
   all: SharedResults,
   hasLongWindows: boolean,
-): Steps<Sources> {
+): Interruptible<Sources> {
   const { formula } = compiled;
   const shared = (all.get(formula) as Shared | undefined) ?? { inputs: [], aggregates: new Map() };
   all.set(formula, shared);

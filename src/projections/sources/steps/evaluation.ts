@@ -19,7 +19,7 @@ import { addPairs } from '../conditions/held-times.ts';
 import { resultOfLevel } from '../conditions/levels.ts';
 import { applyOperator, decidesAlone } from '../conditions/operators.ts';
 import { isSameList } from '../../state/store/collections.ts';
-import { sortInSteps, type Steps } from '../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { LevelAlert } from '../../state/tables/conditions.ts';
 import { endOfWait, RETURN_MS } from '../../state/time/gaps.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
@@ -94,7 +94,7 @@ export class StepEvaluation implements Evaluation {
   }
 
   /** Computes the functions over series. Call it first. `shared` caches the results that all instances share. */
-  *prepare(shared?: Map<Aggregate, AggregateResult>): Steps<this> {
+  *prepare(shared?: Map<Aggregate, AggregateResult>): Interruptible<this> {
     const { compiled, instance } = this.#context;
     for (let from = 0; from < instance.held.length; from += 2 * SERIES_PER_YIELD) {
       if (from > 0) yield;
@@ -111,7 +111,7 @@ export class StepEvaluation implements Evaluation {
     return this;
   }
 
-  *#over({ input, name, of, percent }: Aggregate): Steps<AggregateResult> {
+  *#over({ input, name, of, percent }: Aggregate): Interruptible<AggregateResult> {
     const { compiled, inputs } = this.#context;
     const [outside, values] = [this.samples[input], [] as number[]];
     let [total, weight, work] = [0, 0, 0];
@@ -127,7 +127,7 @@ export class StepEvaluation implements Evaluation {
     if (this.#series === -1) this.#doubts |= DOUBTS.unread;
     this.select(input, -1, outside);
     this.#input = -1;
-    const sorted = yield* sortInSteps(values, (a, b) => a - b);
+    const sorted = yield* sortInterruptibly(values, (a, b) => a - b);
     let value =
       name === 'median'
         ? percentileOf(weight, percent, (rank) => sorted[rank])

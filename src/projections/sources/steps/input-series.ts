@@ -4,7 +4,7 @@
  * All instances of a check use the same survey of an input without captures, so each of its results is cached.
  */
 
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import {
   endOfPointsUntil,
   newestTime,
@@ -84,7 +84,7 @@ export class InputSeries {
     this.#surroundings = isShared ? new Map() : null;
   }
 
-  static *of(series: Iterable<Series>, isShared: boolean): Steps<InputSeries> {
+  static *of(series: Iterable<Series>, isShared: boolean): Interruptible<InputSeries> {
     const input = new InputSeries(isShared);
     for (const each of series) if (input.add(each).all.length % SERIES_PER_YIELD === 0) yield;
     return input;
@@ -125,7 +125,7 @@ export class InputSeries {
   }
 
   /** `front` is the end of the newest step that any series of the instance has reached. */
-  *progression(pace: Pace, front: number, now: number): Steps<Progression> {
+  *progression(pace: Pace, front: number, now: number): Interruptible<Progression> {
     const known = this.#progressions?.get(`${pace.stepMs} ${front}`);
     if (known !== undefined) return known;
     const found = { active: Infinity, silent: Infinity, changesAt: Infinity };
@@ -149,7 +149,7 @@ export class InputSeries {
   }
 
   /** `keepsValueMs` is the least time for which a point is the value of its series. */
-  *surroundings(pace: Pace, end: number, keepsValueMs: number): Steps<Surroundings> {
+  *surroundings(pace: Pace, end: number, keepsValueMs: number): Interruptible<Surroundings> {
     const known = this.#surroundings?.get(`${pace.stepMs} ${end}`);
     if (known !== undefined) return known;
     const found = {

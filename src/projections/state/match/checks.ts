@@ -14,7 +14,7 @@ import type { Glob } from './glob.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
 import { positionsIn } from '../store/list-changes.ts';
-import { runToCompletion, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Interruptible } from '../store/interruptible.ts';
 
 export interface CompiledCheck {
   /** The id of the check, which stays the same across reloads. */
@@ -99,7 +99,7 @@ export function* recompileChecks(
   before: AppliedConfig | null,
   config: AppliedConfig,
   facts: Facts,
-): Steps<Checks> {
+): Interruptible<Checks> {
   const known = checksOf(before, facts);
   if (!(yield* areCompiledIn(known, config.command.config.checks))) {
     return yield* compileAll(config, facts, known);
@@ -116,7 +116,7 @@ export function* compileChangedChecks(
   before: AppliedConfig,
   config: AppliedConfig,
   facts: Facts,
-): Steps<Checks> {
+): Interruptible<Checks> {
   const known = checksOf(before, facts);
   const [last, { checks }] = [before.command.config.checks, config.command.config];
   if (checks === last) {
@@ -134,7 +134,7 @@ export function* compileChangedChecks(
   return after;
 }
 
-function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolean> {
+function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Interruptible<boolean> {
   if (all.length !== checks.length) return false;
   for (const [i, { check }] of all.entries()) {
     if (check === checks[i]) continue;
@@ -145,7 +145,7 @@ function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolea
 }
 
 /** Compiles all checks. It reuses the parsed patterns of `known`, because parsing is most of the work. */
-function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<Checks> {
+function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Interruptible<Checks> {
   const globs = new Map(known.all.map(({ glob }) => [glob.key, glob]));
   const unchanged = new Map(known.all.map((each) => [each.check, each]));
   const all: CompiledCheck[] = [];
@@ -173,7 +173,7 @@ function compiledCheck(
   return { id, check, glob };
 }
 
-function* checksWith(all: readonly CompiledCheck[], similar: Checks | null): Steps<Checks> {
+function* checksWith(all: readonly CompiledCheck[], similar: Checks | null): Interruptible<Checks> {
   const globs = all.map(({ glob }) => glob);
   return new Checks(all, yield* GlobList.of(globs, similar?.index), similar?.largestBytes ?? 0);
 }

@@ -1,7 +1,7 @@
 /** Finds the routes in a long list that may match an alert, without testing each route. */
 
 import type { Labels } from '../../../commands/labels.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import { CandidateIndex } from './candidate-index.ts';
 import { NeedCounts, needsOf, type Needs } from './demands.ts';
 import { PREPARED_PER_YIELD, type RouteNode } from './route-nodes.ts';
@@ -12,7 +12,7 @@ export type ChildIndex = (labels: Labels) => readonly RouteNode[];
 /** The fewest children for which a lookup structure is built. Fewer are faster to test one by one. */
 export const INDEXED_MIN = 16;
 
-export function* indexOf(children: readonly RouteNode[]): Steps<ChildIndex> {
+export function* indexOf(children: readonly RouteNode[]): Interruptible<ChildIndex> {
   const all: (readonly [RouteNode, Needs])[] = [];
   const counts = new NeedCounts();
   for (const child of children) {

@@ -7,7 +7,7 @@
 
 import { definitionKey } from '../../../commands/config/definitions.ts';
 import { listChanges } from '../store/list-changes.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import type { OwnRoutes } from '../tables/config.ts';
 import { nodeOf, type RouteNode } from './route-nodes.ts';
 
@@ -44,7 +44,10 @@ interface OwnNodes {
 }
 
 /** Returns the route nodes for a list of definitions. The result is cached for each list. */
-export function* definedNodesOf(list: readonly OwnRoutes[], root: RouteNode): Steps<DefinedNodes> {
+export function* definedNodesOf(
+  list: readonly OwnRoutes[],
+  root: RouteNode,
+): Interruptible<DefinedNodes> {
   const known = definedByList.get(list);
   if (known !== undefined) return known;
   // Give the empty list no base. It is a shared constant, so its cache entry would keep the routes of one file alive
@@ -69,7 +72,7 @@ export function* definedNodesOf(list: readonly OwnRoutes[], root: RouteNode): St
   return defined;
 }
 
-function* ownNodesOf(own: OwnRoutes, root: RouteNode): Steps<OwnNodes> {
+function* ownNodesOf(own: OwnRoutes, root: RouteNode): Interruptible<OwnNodes> {
   yield;
   const [all, children]: [RouteNode[], RouteNode[]] = [[], []];
   for (const route of own.removed.toReversed()) yield* nodeOf(route, root, all);

@@ -5,7 +5,7 @@ import type { DefinitionChange, WrittenRoute } from '../../../commands/config/de
 import { routeOfSubscription } from '../../../commands/config/route-inheritance.ts';
 import type { Subscription } from '../../../commands/config/subscriptions.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import { runToCompletion } from '../store/steps.ts';
+import { runToCompletion } from '../store/interruptible.ts';
 import { nodeOf, type RouteNode } from './route-nodes.ts';
 import { routingOf, type Routing } from './routing.ts';
 import { Yielding } from './yielding.ts';

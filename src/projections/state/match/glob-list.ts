@@ -7,7 +7,7 @@
  */
 
 import { positionsIn } from '../store/list-changes.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import { GlobIndex } from './glob-index.ts';
 import type { Glob } from './glob.ts';
 
@@ -48,7 +48,7 @@ export class GlobList {
   }
 
   /** Creates a list. If `similar` is given, its index is reused, and only the patterns that it lacks are added. */
-  static *of(globs: readonly Glob[], similar: GlobList | null = null): Steps<GlobList> {
+  static *of(globs: readonly Glob[], similar: GlobList | null = null): Interruptible<GlobList> {
     // Never share the index of an empty list. That list may be a global constant, whose index would collect the
     // patterns of all histories.
     const isShared =

@@ -17,7 +17,7 @@ import { NeedCounts, needsOf, type Demand, type Needs } from './demands.ts';
 import { combineRegexps, writtenOutSize, type CombinedRegexps } from './regexps.ts';
 import { MatcherSet, type MatcherList } from './matcher-set.ts';
 import { matchesAll } from './matching.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 
 interface Entry<Item> extends MatcherList {
   readonly item: Item;
@@ -123,7 +123,7 @@ export class MatcherIndex<Item> {
   static *of<Item>(
     parts: readonly IndexPart<Item>[],
     isWanted: (item: Item) => boolean = () => true,
-  ): Steps<MatcherIndex<Item>> {
+  ): Interruptible<MatcherIndex<Item>> {
     const counts = new NeedCounts();
     for (const part of parts) {
       for (const { item, needs } of part.entries) if (isWanted(item)) counts.add(needs);
@@ -169,7 +169,7 @@ export class MatcherIndex<Item> {
   }
 
   /** Compiles sets for every slot in which at least `countMin` lists are waiting. Called at the end of each part. */
-  *#addSets(part: IndexPart<Item>, waiting: Waiting<Item>, countMin: number): Steps<void> {
+  *#addSets(part: IndexPart<Item>, waiting: Waiting<Item>, countMin: number): Interruptible<void> {
     const automata = new Map<string, CombinedRegexps>();
     const combine = (regexps: readonly string[]): CombinedRegexps => {
       const key = JSON.stringify(regexps);
@@ -205,7 +205,7 @@ export class MatcherIndex<Item> {
     const all = this.#candidates(labels);
     const length = all.length === 0 ? 0 : this.#longestScanned(labels);
     const work = all.reduce((sum, { count, size }) => sum + count * LIST_WORK + size * length, 0);
-    if (work > WORK_MAX) return this.#inSteps(labels, length);
+    if (work > WORK_MAX) return this.#findInterruptibly(labels, length);
     return this.#shouldYieldAfter(work) ? ONE_YIELD : NO_YIELD;
   }
 
@@ -220,7 +220,7 @@ export class MatcherIndex<Item> {
    * Computes an expensive result in advance, yielding regularly. A set runs as a whole only if that is quick; otherwise
    * its lists run one by one, with yields between them.
    */
-  *#inSteps(labels: Labels, length: number): Steps<void> {
+  *#findInterruptibly(labels: Labels, length: number): Interruptible<void> {
     const found: IndexedList<Item>[] = [];
     const alone: (readonly IndexedList<Item>[])[] = [];
     for (const { sets, single } of this.#candidates(labels)) {

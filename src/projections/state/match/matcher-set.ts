@@ -7,7 +7,7 @@ import { labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { CombinedRegexps } from './regexps.ts';
 import { matchesAll } from './matching.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 
 export interface MatcherList {
   readonly matchers: readonly Matcher[];
@@ -57,7 +57,7 @@ export class MatcherSet<List extends MatcherList> {
   static *of<List extends MatcherList>(
     lists: readonly List[],
     combine: (regexps: readonly string[]) => CombinedRegexps,
-  ): Steps<MatcherSet<List>> {
+  ): Interruptible<MatcherSet<List>> {
     const set = new MatcherSet(lists);
     const names = new Set<string>();
     for (const [name, byRegexp] of usesIn(lists)) {

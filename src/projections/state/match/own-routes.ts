@@ -17,7 +17,7 @@ import {
   type Inherited,
 } from '../../../commands/config/route-inheritance.ts';
 import { keyPartOf, type RouteNode } from './route-nodes.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
 
@@ -140,7 +140,7 @@ function groupingOf(route: DefinedRoute): string {
 export function* withoutUnusedRoutes(
   tx: Transaction,
   all: readonly OwnRoutes[],
-): Steps<readonly OwnRoutes[]> {
+): Interruptible<readonly OwnRoutes[]> {
   const unsettled = all.filter((own) => !isSettled(own));
   if (unsettled.length === 0) return all;
   const asked = new Set(unsettled.flatMap(({ removed }) => positionsOf(removed)));

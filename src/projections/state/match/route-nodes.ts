@@ -2,7 +2,7 @@
 
 import type { Route } from '../../../commands/config/config.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import type { DefinedRoute } from '../tables/config.ts';
 
 export interface RouteNode {
@@ -27,7 +27,7 @@ export function* nodeOf(
   route: Route | DefinedRoute,
   parent: RouteNode | null,
   nodes: RouteNode[],
-): Steps<RouteNode> {
+): Interruptible<RouteNode> {
   const own = keyPartOf(route);
   const key = parent === null ? own : `${parent.key}/${own}`;
   const index = 'position' in route ? route.position : nodes.length;

@@ -31,7 +31,7 @@ import {
 } from './subscriptions.ts';
 import { Yielding } from './yielding.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
-import { runToCompletion, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Interruptible } from '../store/interruptible.ts';
 import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 
 export { groupKeyOf, groupOf, type GroupIdentity } from './group-identity.ts';
@@ -111,11 +111,11 @@ export function allRoutes({ defined, nodes }: Routing): readonly RouteNode[] {
 
 /** Returns the routing of a configuration. It is built once for each configuration object. */
 export function routingOf(config: Config): Routing {
-  return routings.get(config) ?? runToCompletion(routingInSteps(config));
+  return routings.get(config) ?? runToCompletion(routingInterruptibly(config));
 }
 
 /** Like {@link routingOf}, but yields while it builds. Use it for a configuration that may be new. */
-export function* routingInSteps(config: MergedConfig): Steps<Routing> {
+export function* routingInterruptibly(config: MergedConfig): Interruptible<Routing> {
   const known = routings.get(config);
   if (known !== undefined) return known;
   const tree = trees.get(config.route) ?? (yield* treeOf(config.route));
@@ -140,7 +140,7 @@ export function* routingInSteps(config: MergedConfig): Steps<Routing> {
   return routing;
 }
 
-function* treeOf(route: Route): Steps<Tree> {
+function* treeOf(route: Route): Interruptible<Tree> {
   const nodes: RouteNode[] = [];
   const root = yield* nodeOf(route, null, nodes);
   const wide = nodes.filter(({ children }) => children.length >= INDEXED_MIN);

@@ -9,7 +9,7 @@ import { definitionKey } from '../../../commands/config/definitions.ts';
 import { INTAKE_ID_LABEL } from '../../../commands/input/intakes.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { isSameList } from '../store/collections.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import { INDEXED_MIN, indexOf, type ChildIndex } from './child-index.ts';
 import { nodesOfOwner, type DefinedNodes } from './defined-nodes.ts';
 import { matchesAll } from './matching.ts';
@@ -35,7 +35,7 @@ export function* subscriptionsOf(
   root: RouteNode,
   ofFile: readonly RouteNode[],
   defined: DefinedNodes,
-): Steps<Subscriptions> {
+): Interruptible<Subscriptions> {
   const ofApi = defined.list
     .filter(({ kind }) => kind === 'subscriptions')
     .flatMap(({ kind, name }) => nodesOfOwner(defined, definitionKey(kind, name)) ?? []);

@@ -2,7 +2,7 @@
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { hasSetting } from '../config/settings.ts';
-import type { RuleDefinition } from '../rule-definition.ts';
+import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 import { FAILURES_SERIES } from '../tables/failures.ts';
 
 export const RULES_UP_TO_8 = {
@@ -217,7 +217,7 @@ export const RULES_UP_TO_8 = {
           (each.isPerson ?? each.resolvesAlways ?? each.fallback ?? each.digest) !== undefined,
       ),
   },
-} as const satisfies Readonly<Record<string, RuleDefinition>>;
+} as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {
   return routes.length > 4_096 || routes.some(hasLongList);

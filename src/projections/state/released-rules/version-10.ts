@@ -10,7 +10,7 @@ import { hasPartialCaptures } from '../../sources/conditions/input-patterns.ts';
 import { usesPercentile } from '../../sources/conditions/formula.ts';
 import { keepsLastValue, withoutKeptValues } from '../config/written-stale-after.ts';
 import { hasSetting } from '../config/settings.ts';
-import type { RuleDefinition } from '../rule-definition.ts';
+import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 
 export const RULES_OF_10 = {
   /** An acknowledgement also covers alike alerts that fire later: see `on-call/ack-holds.ts`. */
@@ -139,4 +139,4 @@ export const RULES_OF_10 = {
     wasIgnored: true,
     onlyAffectsViews: true,
   },
-} as const satisfies Readonly<Record<string, RuleDefinition>>;
+} as const satisfies Readonly<Record<string, FoldRuleDefinition>>;

@@ -7,7 +7,7 @@ import {
   withoutReceiverLabels,
 } from '../config/alertmanager-settings.ts';
 import { withoutSenderFields } from '../../../commands/input/intakes.ts';
-import type { RuleDefinition } from '../rule-definition.ts';
+import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 
 export const RULES_OF_11 = {
   /** A backup has format 2, which includes the journal. Earlier releases cannot restore such a backup. */
@@ -131,4 +131,4 @@ export const RULES_OF_11 = {
     usedBy: ({ config }) =>
       config.subscriptions?.some(({ isOtherwise }) => isOtherwise !== undefined) === true,
   },
-} as const satisfies Readonly<Record<string, RuleDefinition>>;
+} as const satisfies Readonly<Record<string, FoldRuleDefinition>>;

@@ -3,7 +3,7 @@
 import { interactiveIntegrations } from '../../alerting/answers/interactive.ts';
 import { needsPointTimes } from '../../sources/conditions/formula.ts';
 import { hasStaleAfter, withoutStaleAfter } from '../config/plain-stale-after.ts';
-import type { RuleDefinition } from '../rule-definition.ts';
+import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 
 export const RULES_OF_9 = {
   /**
@@ -220,4 +220,4 @@ export const RULES_OF_9 = {
         (each) => (each.email ?? each.slackId ?? each.telegramId) !== undefined,
       ),
   },
-} as const satisfies Readonly<Record<string, RuleDefinition>>;
+} as const satisfies Readonly<Record<string, FoldRuleDefinition>>;

@@ -1,6 +1,6 @@
 /** Groups lists, compares lists and data, and converts the values of records. Node.js 20 has no `Map.groupBy`. */
 
-import type { Steps } from './steps.ts';
+import type { Interruptible } from './interruptible.ts';
 
 /** Appends `item` to the list of `key`, and creates that list if it is missing. */
 export function addToList<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
@@ -20,10 +20,10 @@ export function groupBy<Key, Item>(
 }
 
 /** Like {@link groupBy}, but yields before each item. */
-export function* groupByInSteps<Key, Item>(
+export function* groupByInterruptibly<Key, Item>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,
-): Steps<ReadonlyMap<Key, Item[]>> {
+): Interruptible<ReadonlyMap<Key, Item[]>> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) {
     yield;

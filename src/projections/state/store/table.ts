@@ -6,9 +6,9 @@
  * on the number of rows do.
  */
 
-import { withPages } from './pages.ts';
+import { withPages } from './paged-table.ts';
 import { changedPage, NO_ROWS, positionOf, rowIn, type OwnPage, type RowPage } from './row-page.ts';
-import type { Steps } from './steps.ts';
+import type { Interruptible } from './interruptible.ts';
 import { textHash } from './text-hash.ts';
 import { visitRow, visitRows } from './visited.ts';
 
@@ -68,10 +68,10 @@ const COPIES_PER_YIELD = 65_536;
  * Like {@link changedTable}, but if there are many changes, it applies them one directory at a time and yields in
  * between.
  */
-export function* changedTableInSteps<Row>(
+export function* changedTableInterruptibly<Row>(
   table: Table<Row>,
   changes: Iterable<[key: string, row: Row | null]> & { readonly size: number },
-): Steps<Table<Row>> {
+): Interruptible<Table<Row>> {
   const copies = (changes.size * table.size) / PAGES;
   if (changes.size <= CHANGES_PER_YIELD && copies <= COPIES_PER_YIELD) {
     return changedTable(table, changes);

@@ -7,8 +7,8 @@
  */
 
 import { compareStrings } from './compare-strings.ts';
-import { isEmpty } from './pages.ts';
-import { sortInSteps, type Steps } from './steps.ts';
+import { isEmpty } from './paged-table.ts';
+import { sortInterruptibly, type Interruptible } from './interruptible.ts';
 import { visitRow } from './visited.ts';
 import type { RowPage } from './row-page.ts';
 import { changedSlots, changesIn } from './table-changes.ts';
@@ -42,10 +42,10 @@ const CHANGES_PER_YIELD = 4_096;
  * Otherwise every batch would copy the same pages again, these copies would reach V8's old generation, and a million
  * timers would leave a gigabyte of garbage.
  */
-export function* changedTimersInSteps(
+export function* changedTimersInterruptibly(
   timers: Timers,
   changes: readonly TimerChange[],
-): Steps<Timers> {
+): Interruptible<Timers> {
   if (changes.length <= CHANGES_PER_YIELD) return changedTimers(timers, changes);
   const byDirectory = Array.from({ length: LEVEL_SLOTS }, (): TimerChange[] => []);
   for (const [i, change] of changes.entries()) {
@@ -101,7 +101,7 @@ export function dueTimers(timers: Timers, now: number, countMax: number): readon
   const due: Timer[] = [];
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now) continue;
-    // oxlint-disable-next-line walks/in-steps -- for what is due of a few, and for tools
+    // oxlint-disable-next-line walks/interruptible -- for what is due of a few, and for tools
     for (const [key, at] of entries({ size: 0, directories })) {
       if (at <= now) due.push({ key, at });
     }
@@ -113,7 +113,11 @@ export function dueTimers(timers: Timers, now: number, countMax: number): readon
  * Returns the timers with `at <= now`, sorted by time and then by key. The search goes minute by minute, and stops
  * after the directory (1/64 of a minute's timers) in which it reaches `enough` timers.
  */
-export function* allDue(timers: Timers, now: number, enough = Infinity): Steps<readonly Timer[]> {
+export function* allDue(
+  timers: Timers,
+  now: number,
+  enough = Infinity,
+): Interruptible<readonly Timer[]> {
   const due: Timer[] = [];
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now) continue;
@@ -123,7 +127,7 @@ export function* allDue(timers: Timers, now: number, enough = Infinity): Steps<r
       yield;
     }
   }
-  return yield* sortInSteps(due, byTimeThenKey);
+  return yield* sortInterruptibly(due, byTimeThenKey);
 }
 
 /**

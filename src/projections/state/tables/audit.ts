@@ -2,7 +2,7 @@
 
 import { actorText, type Actor } from '../../../commands/actor.ts';
 import type { AdminAction } from '../../../commands/cluster/admin.ts';
-import { rowsOf, type Pages } from '../store/pages.ts';
+import { rowsOf, type PagedTable } from '../store/paged-table.ts';
 import { numbered, section } from './layout.ts';
 
 /** An action of a user, or of a node on behalf of a user. Events are numbered from 1 in log order. */
@@ -66,6 +66,6 @@ export const AUDIT = {
   ]),
 } as const;
 
-function newestFirst({ audit }: { readonly audit: Pages<AuditEvent> }): readonly AuditEvent[] {
+function newestFirst({ audit }: { readonly audit: PagedTable<AuditEvent> }): readonly AuditEvent[] {
   return [...rowsOf(audit)].map(([, event]) => event).reverse();
 }

@@ -6,7 +6,7 @@
  * gaps do not count towards them.
  */
 
-import { rowAt, rowsOf, type Pages } from '../store/pages.ts';
+import { rowAt, rowsOf, type PagedTable } from '../store/paged-table.ts';
 import type { SortedList } from '../store/sorted-list.ts';
 import { entries, type Table } from '../store/table.ts';
 import type { Facts } from './facts.ts';
@@ -190,12 +190,12 @@ function unboxed(numbers: readonly number[]): readonly number[] {
 }
 
 function* alertsOfTracks(state: {
-  readonly tracks: Pages<readonly Track[]>;
-  readonly series: Pages<string>;
+  readonly tracks: PagedTable<readonly Track[]>;
+  readonly series: PagedTable<string>;
   readonly facts: Facts;
 }): Generator<ShownAlert> {
   const shown = alertsShown(state.facts);
-  // oxlint-disable-next-line walks/in-steps -- tools print it
+  // oxlint-disable-next-line walks/interruptible -- tools print it
   for (const [id, tracks] of rowsOf(state.tracks)) {
     for (const { checkId, instance } of tracks) {
       if (typeof instance === 'string') continue;

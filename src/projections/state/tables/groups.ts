@@ -7,7 +7,7 @@ import type { EscalationChange, Muted, Reason } from '../../../commands/notifica
 import type { Receipt } from '../../../commands/notifications/delivery.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sortInSteps } from '../store/steps.ts';
+import { sortInterruptibly } from '../store/interruptible.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section, type StoredForm } from './layout.ts';
 
@@ -266,7 +266,7 @@ const form: StoredForm<Group> = {
   }),
   *prepared(group) {
     if (group.alerts.length <= SORTED_AT_ONCE) return group;
-    return { ...group, alerts: yield* sortInSteps(group.alerts, compareStrings) };
+    return { ...group, alerts: yield* sortInterruptibly(group.alerts, compareStrings) };
   },
   restored: (stored) => {
     const group = stored as Omit<Group, 'alerts'> & { readonly alerts: object };

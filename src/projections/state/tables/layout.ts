@@ -3,9 +3,9 @@
  * them. Each table is defined in a file of this folder, and `../tables.ts` lists them all.
  */
 
-import type { Pages } from '../store/pages.ts';
+import type { PagedTable } from '../store/paged-table.ts';
 import type { UnderKeys } from '../store/row-page.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import { emptyTable, type Table } from '../store/table.ts';
 import type { Timers } from '../store/timers.ts';
 
@@ -39,13 +39,13 @@ export interface StoredForm<Row> {
    * Does the slow part of converting a large row in advance, yielding to the event loop. Returns an equivalent row for
    * which `stored` is fast.
    */
-  prepared?(row: Row): Steps<Row>;
+  prepared?(row: Row): Interruptible<Row>;
 }
 
 /** A table whose rows are keyed by a small integer. */
 export interface NumberedLayout<Row> {
   readonly layout: 'numbered';
-  readonly initial: Pages<Row>;
+  readonly initial: PagedTable<Row>;
   readonly form?: StoredForm<Row>;
 }
 

@@ -1,7 +1,7 @@
 /** The tables of series and plain checks: the names of series, their breaches, and their last readings. */
 
 import { labelsText } from '../../../commands/labels.ts';
-import { rowAt, rowsOf, type Pages } from '../store/pages.ts';
+import { rowAt, rowsOf, type PagedTable } from '../store/paged-table.ts';
 import type { AppliedConfig } from './config.ts';
 import type { Facts } from './facts.ts';
 import { numbered, section, type StoredForm } from './layout.ts';
@@ -114,9 +114,9 @@ interface ShownBreach extends StoredBreach {
  * instead.
  */
 function* shownBreaches(state: {
-  readonly breaches: Pages<SeriesBreaches>;
-  readonly series: Pages<string>;
-  readonly values: Pages<number>;
+  readonly breaches: PagedTable<SeriesBreaches>;
+  readonly series: PagedTable<string>;
+  readonly values: PagedTable<number>;
   readonly config: AppliedConfig | null;
   readonly facts: Facts;
 }): Generator<ShownBreach> {
@@ -126,7 +126,7 @@ function* shownBreaches(state: {
       .filter(({ condition }) => condition.kind === 'missing')
       .map(({ labels }) => labelsText(labels)),
   );
-  // oxlint-disable-next-line walks/in-steps -- tools print it
+  // oxlint-disable-next-line walks/interruptible -- tools print it
   for (const [id, breaches] of rowsOf(state.breaches)) {
     const series = rowAt(state.series, id) ?? `series ${id}`;
     for (const { checkId, ...breach } of breaches) {

@@ -7,7 +7,7 @@
 
 import { INITIAL_STATE } from '../initial.ts';
 import { mapValues } from '../store/collections.ts';
-import { pageOfNumbered, type Page } from '../store/pages.ts';
+import { pageOfNumbered, type StorePage } from '../store/paged-table.ts';
 import {
   pageOfRows,
   rowsByKey,
@@ -15,7 +15,7 @@ import {
   type RowPage,
   type UnderKeys,
 } from '../store/row-page.ts';
-import type { Steps } from '../store/steps.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import type { Table } from '../store/table.ts';
 import type { Layout } from './layout.ts';
 import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from '../tables.ts';
@@ -83,7 +83,10 @@ export function storedPage({ path, page }: StatePage, underKeys: UnderKeys = row
 }
 
 /** Like {@link storedPage}, but yields while it converts large rows, so that a running node does not stall. */
-export function* storedPageInSteps({ path, page }: StatePage, underKeys: UnderKeys): Steps<object> {
+export function* storedPageInterruptibly(
+  { path, page }: StatePage,
+  underKeys: UnderKeys,
+): Interruptible<object> {
   const form = formOf(tableOf(path));
   if (form?.prepared === undefined) return storedPage({ path, page }, underKeys);
   const rows: unknown[] = [];
@@ -122,7 +125,7 @@ function restoredRows(path: string, page: KeysAndRows): KeysAndRows {
 }
 
 type Rows = Readonly<Record<string, unknown>>;
-type Buckets<Page> = Readonly<Record<string, Page>>;
+type Buckets<StorePage> = Readonly<Record<string, StorePage>>;
 
 function layoutOf(path: string): Layout | undefined {
   return definitionOf(tableOf(path))?.layout;
@@ -184,7 +187,7 @@ function sizeOf(state: State, name: TableName): number {
   if (TABLES[name].layout === 'keyed') return (state[name] as Table<unknown>).size;
   let size = 0;
   for (const { page } of pagesUnder(name, state[name] as Levels)) {
-    size += (page as Page<unknown>).keys.length;
+    size += (page as StorePage<unknown>).keys.length;
   }
   return size;
 }

@@ -16,9 +16,9 @@ import {
   staleAfterOf,
 } from '../../sources/series/read-times.ts';
 import type { Alert, State } from '../../state/state.ts';
-import { rowAt, rowsOf } from '../../state/store/pages.ts';
+import { rowAt, rowsOf } from '../../state/store/paged-table.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { integrationOfSeries } from '../../state/tables/failures.ts';
 import { listenedSince, listeningTime } from '../../state/time/gaps.ts';
@@ -47,7 +47,7 @@ export class NoDataFinder {
   }
 
   /** Returns null unless a check fires the alert, and all series of the alert have been silent for `stale_after`. */
-  *of({ labels, origin, resolved }: Alert): Steps<NoData | null> {
+  *of({ labels, origin, resolved }: Alert): Interruptible<NoData | null> {
     if (resolved || origin === null || (origin.kind ?? 'expression') !== 'expression') return null;
     const found = checkOfAlert(this.#state.config?.command.config, labels);
     // The series of `delivery_failures` get a reading only when they change.
@@ -96,7 +96,7 @@ export class NoDataFinder {
     return { since: isInPeriod ? stamped : periodEnd, series: [id] };
   }
 
-  *#idOf(name: string): Steps<number> {
+  *#idOf(name: string): Interruptible<number> {
     const id = this.#seriesId?.(name) ?? -1;
     if (id >= 0 && rowAt(this.#state.series, id) === name) return id;
     this.#alerting ??= yield* alertingSeries(this.#state);
@@ -104,7 +104,7 @@ export class NoDataFinder {
   }
 }
 
-function* alertingSeries({ series, tracks }: State): Steps<ReadonlyMap<string, number>> {
+function* alertingSeries({ series, tracks }: State): Interruptible<ReadonlyMap<string, number>> {
   const ids = new Map<string, number>();
   for (const [id, own] of rowsOf(tracks)) {
     yield;

@@ -2,10 +2,10 @@
 
 import { failingRules } from '../prometheus/views.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 
 /** Returns the distinct names of the rules whose last evaluation failed. */
-export function* failingRuleNames(state: State): Steps<readonly string[]> {
+export function* failingRuleNames(state: State): Interruptible<readonly string[]> {
   const names = new Set<string>();
   for (const configured of failingRules(state)) {
     if (configured !== undefined) names.add(configured.rule.name);

@@ -12,8 +12,8 @@ import { rowsOfState, seriesOfInputs } from '../../sources/conditions/instance-s
 import type { Glob } from '../../state/match/glob.ts';
 import type { Alert, State } from '../../state/state.ts';
 import { BATCH_MS, IS_POLLED, knownInterval } from '../../sources/steps/points.ts';
-import { rowAt } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import { NEVER, READ_AT, READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
@@ -38,7 +38,7 @@ export function* silentMembersOf(
   state: State,
   { labels, origin, resolved }: Alert,
   at: number,
-): Steps<SilentMembers | null> {
+): Interruptible<SilentMembers | null> {
   if (resolved || origin?.kind !== 'expression') return null;
   const found = checkOfAlert(state.config?.command.config, labels);
   const compiled = expressionChecksOf(state).byId.get(origin.checkId ?? -1);

@@ -11,10 +11,10 @@ import { resultOfLevel } from '../../sources/conditions/levels.ts';
 import { READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
 import type { CompiledCheck } from '../../state/match/checks.ts';
 import { NOT_READ, readTimeOf, staleAgeOf } from '../../sources/series/read-times.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
-import { rowAt } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance, LevelAlert, NamedInstance } from '../../state/tables/conditions.ts';
 import { FAILURES_SERIES } from '../../state/tables/failures.ts';
 import type { CheckEdit } from '../../state/tables/read-times.ts';
@@ -117,7 +117,7 @@ export function* isNamedEvaluated(
   { formula, id }: CompiledExpressionCheck,
   { judgedAt }: NamedInstance,
   seriesOf: SeriesOfInput,
-): Steps<boolean> {
+): Interruptible<boolean> {
   const edit = editOf(state, id);
   if (edit === undefined || judgedAt >= edit.at) return true;
   // A reload can reset `judgedAt` without being an edit, for example by changing an annotation. So also look for a

@@ -19,15 +19,15 @@ import {
 } from '../../sources/conditions/instance-series.ts';
 import { READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
 import { checksOf, watchingOf, type Checks, type Watching } from '../../state/match/checks.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import { forCandidates } from '../../sources/series/matching-series.ts';
 import { readSince, readTimeOf, staleAgeOf } from '../../sources/series/read-times.ts';
 import { seriesTotal } from '../../sources/series/series-ids.ts';
 import type { AppliedConfig, State } from '../../state/state.ts';
-import { idAt, pagesIn, rowAt, type Page } from '../../state/store/pages.ts';
+import { idAt, pagesIn, rowAt, type StorePage } from '../../state/store/paged-table.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { rowsVisited, visitRows } from '../../state/store/visited.ts';
 import type { NamedInstance, Track } from '../../state/tables/conditions.ts';
@@ -123,7 +123,10 @@ export class InstanceStatuses {
     return mostUrgent(statuses);
   }
 
-  *ofNamed(compiled: CompiledExpressionCheck, instance: NamedInstance): Steps<InstanceStatus> {
+  *ofNamed(
+    compiled: CompiledExpressionCheck,
+    instance: NamedInstance,
+  ): Interruptible<InstanceStatus> {
     const rows = rowsOfState(this.#state);
     const evaluation = yield* engineOf(this.#state).evaluationOfNamed(
       rows,
@@ -179,7 +182,11 @@ function add(
 /**
  * Counts the unknown instances of one check at log time `at`, reading only the rows of its own series and instances.
  */
-export function* unknownCountOf(state: State, compiled: AnyCheck, at: number): Steps<UnknownTally> {
+export function* unknownCountOf(
+  state: State,
+  compiled: AnyCheck,
+  at: number,
+): Interruptible<UnknownTally> {
   const tally: Tally = new Map();
   const statuses = new InstanceStatuses(state, at);
   if ('formula' in compiled && compiled.check.isNamed) {
@@ -194,7 +201,7 @@ export function* unknownCountOf(state: State, compiled: AnyCheck, at: number): S
 }
 
 /** Counts the unknown instances of all checks at log time `at`. */
-export function* unknownCounts(state: State, at: number): Steps<UnknownTally> {
+export function* unknownCounts(state: State, at: number): Interruptible<UnknownTally> {
   const tally: Tally = new Map();
   if (state.config === null) return { unknown: tally, notes: new Map() };
   const last = lastCounts.get(state.config);
@@ -219,14 +226,14 @@ function* addNamed(
   state: State,
   compiled: CompiledExpressionCheck,
   statuses: InstanceStatuses,
-): Steps<void> {
+): Interruptible<void> {
   for (const instance of namedInstancesOf(state, compiled)) {
     yield add(tally, compiled.id, yield* statuses.ofNamed(compiled, instance), instance.captures);
   }
 }
 
 /** Counts the instances of the expression checks with a single pattern. Returns the number of tracks of all checks. */
-function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Steps<number> {
+function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Interruptible<number> {
   let tracks = 0;
   const { byId } = expressionChecksOf(state);
   let yieldAt = rowsVisited() + ROWS_PER_YIELD;
@@ -251,7 +258,7 @@ function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Ste
 /**
  * Caches which checks match each name of a page. It is filled on demand, and takes at most 8 MB for a million series.
  */
-const matched = new WeakMap<Checks, WeakMap<Page<string>, (Watching | undefined)[]>>();
+const matched = new WeakMap<Checks, WeakMap<StorePage<string>, (Watching | undefined)[]>>();
 
 /** A set of series that have the same checks and the same read time, and so the same status. */
 interface Alike {
@@ -259,12 +266,12 @@ interface Alike {
   readonly firstId: number;
 }
 
-function* addPlain(tally: Tally, state: State, now: number): Steps<void> {
+function* addPlain(tally: Tally, state: State, now: number): Interruptible<void> {
   const checks = checksOf(state.config, state.facts);
   if (checks.all.length === 0 || !hasRule(state, 'readTimes')) return;
   const staleAge = checks.all.reduce((ms, { check }) => Math.min(ms, staleAgeOf(check)), Infinity);
   const isRecent = readSince(state, Math.max(state.facts.editReadTime ?? 0, now - staleAge));
-  const byPage = matched.get(checks) ?? new WeakMap<Page<string>, (Watching | undefined)[]>();
+  const byPage = matched.get(checks) ?? new WeakMap<StorePage<string>, (Watching | undefined)[]>();
   matched.set(checks, byPage);
   const groups = new Map<Watching, Map<number, Alike>>();
   let yieldAt = rowsVisited() + ROWS_PER_YIELD;
@@ -318,7 +325,7 @@ export interface UnknownChecks {
   readonly instances: ReadonlyMap<string, number>;
 }
 
-export function* unknownChecks(state: State, at: number): Steps<UnknownChecks> {
+export function* unknownChecks(state: State, at: number): Interruptible<UnknownChecks> {
   const [{ unknown: tally }, series] = [
     yield* unknownCounts(state, at),
     yield* seriesCounts(state),

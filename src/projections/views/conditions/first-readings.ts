@@ -7,7 +7,7 @@
 
 import type { Observe } from '../../../commands/input/observe.ts';
 import { checksOf, checksOfSeries, inBreach } from '../../state/match/checks.ts';
-import { runToCompletion } from '../../state/store/steps.ts';
+import { runToCompletion } from '../../state/store/interruptible.ts';
 import { rowsVisited, visitNodes } from '../../state/store/visited.ts';
 import type { Instance } from '../../state/tables/conditions.ts';
 import {

@@ -2,8 +2,8 @@
 
 import { listeningTime } from '../../state/time/gaps.ts';
 import type { State } from '../../state/state.ts';
-import { rowAt, rowsOf } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import { rowAt, rowsOf } from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { entries } from '../../state/store/table.ts';
 import type { Instance, NamedInstance } from '../../state/tables/conditions.ts';
 import {
@@ -55,7 +55,11 @@ export function* instancesOf(state: State): Generator<InstanceView | undefined> 
  * Returns an evaluation of an instance at the log time `at`. Its `valueOf` then gives the value of any term of the
  * formula.
  */
-export function* evaluationAt(state: State, view: InstanceView, at: number): Steps<Evaluation> {
+export function* evaluationAt(
+  state: State,
+  view: InstanceView,
+  at: number,
+): Interruptible<Evaluation> {
   const { compiled, instance } = view;
   const now = listeningTime(state.facts, at);
   if ('captures' in instance)

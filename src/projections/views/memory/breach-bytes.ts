@@ -21,9 +21,9 @@ import {
   type Watchers,
 } from '../../state/match/checks.ts';
 import { NameSums } from './name-sums.ts';
-import { sumOfPages, type PageSums } from '../../state/store/pages.ts';
+import { sumOfPages, type PageSums } from '../../state/store/paged-table.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { rowsVisited } from '../../state/store/visited.ts';
 
 /** The memory needed if every check were in breach on every series that it watches, in bytes. */
@@ -58,7 +58,11 @@ export class BreachCount {
    * checks, which saves matching the names again. It is called for each series, because the fold may pass that cache on
    * to a new configuration meanwhile.
    */
-  *of(state: Counted, checks: Checks, watchers: () => Readonly<Watchers>): Steps<BreachBytes> {
+  *of(
+    state: Counted,
+    checks: Checks,
+    watchers: () => Readonly<Watchers>,
+  ): Interruptible<BreachBytes> {
     const plain = yield* this.#ofPlain(state, checks, watchers);
     const expressions = expressionChecksOf(state);
     if (expressions.byId.size === 0) return plain;
@@ -83,7 +87,7 @@ export class BreachCount {
     state: Counted,
     checks: Checks,
     watchers: () => Readonly<Watchers>,
-  ): Steps<BreachBytes> {
+  ): Interruptible<BreachBytes> {
     if (checks.all.length === 0) return NO_BREACHES;
     const worst = yield* this.#worst.of(state.series, checks, (name, id) => {
       return (watchers()[id] ?? watchingOf(checks, name)).breachBytes;

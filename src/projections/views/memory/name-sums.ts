@@ -8,8 +8,13 @@
 import type { GlobList } from '../../state/match/glob-list.ts';
 import type { Glob } from '../../state/match/glob.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
-import { pagesIn, sumOfPages, type Pages, type PageSums } from '../../state/store/pages.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import {
+  pagesIn,
+  sumOfPages,
+  type PagedTable,
+  type PageSums,
+} from '../../state/store/paged-table.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { forCandidates, SEARCHED_MAX } from '../../sources/series/matching-series.ts';
 
 interface CheckList<Check> {
@@ -34,7 +39,11 @@ export class NameSums<Check> {
     this.#globsOf = globsOf;
   }
 
-  *of(series: Pages<string>, checks: CheckList<Check>, numberOf: NumberOf): Steps<number> {
+  *of(
+    series: PagedTable<string>,
+    checks: CheckList<Check>,
+    numberOf: NumberOf,
+  ): Interruptible<number> {
     const last = this.#last?.checks.index.lineage === checks.index.lineage ? this.#last : null;
     const sums =
       last?.checks === checks ? last.sums : yield* this.#carried(last, series, checks, numberOf);
@@ -49,10 +58,10 @@ export class NameSums<Check> {
    */
   *#carried(
     last: Summed<Check> | null,
-    series: Pages<string>,
+    series: PagedTable<string>,
     checks: CheckList<Check>,
     numberOf: NumberOf,
-  ): Steps<PageSums> {
+  ): Interruptible<PageSums> {
     const sums: PageSums = new WeakMap();
     const { added, removed } = listChanges(last?.checks.all ?? [], checks.all);
     const globs = [...added, ...removed].flatMap(this.#globsOf);

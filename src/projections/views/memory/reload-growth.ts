@@ -27,13 +27,13 @@ import {
   groupOf,
   integrationsOf,
   routesOfAlert,
-  routingInSteps,
+  routingInterruptibly,
   type Routing,
 } from '../../state/match/routing.ts';
 import { ROW_BYTES } from '../../state/row-bytes.ts';
 import { seriesTotal } from '../../sources/series/series-ids.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { entries, get } from '../../state/store/table.ts';
 import { textHash } from '../../state/store/text-hash.ts';
 
@@ -61,14 +61,14 @@ const HASH_BITS = 26;
 type GroupGrowth = Pick<Growth, 'groups' | 'bytes' | 'foldBytes'>;
 
 /** Estimates the growth that applying `config` to the state would cause. */
-export function* growthBy(config: Config, state: State): Steps<Growth> {
+export function* growthBy(config: Config, state: State): Interruptible<Growth> {
   const applied = state.config?.command.config ?? config;
   const isRoutedAlike =
     otherwiseNamesIn(fileConfigOf(applied)) === otherwiseNamesIn(fileConfigOf(config)) &&
     (yield* groupsAlike(applied.route, config.route));
   const groups = isRoutedAlike
     ? sameGroups(state)
-    : yield* groupsBy(yield* routingInSteps(config), state);
+    : yield* groupsBy(yield* routingInterruptibly(config), state);
   return yield* growthWith(groups, applied.checks, config.checks, config, state, 'reload');
 }
 
@@ -76,7 +76,10 @@ export function* growthBy(config: Config, state: State): Steps<Growth> {
  * Estimates the growth that a change of definitions causes. It reads only the series of the changed checks, and does
  * not count the groups of their own routes. It counts the groups of the changed subscriptions.
  */
-export function* growthByDefine(changes: readonly DefinitionChange[], state: State): Steps<Growth> {
+export function* growthByDefine(
+  changes: readonly DefinitionChange[],
+  state: State,
+): Interruptible<Growth> {
   const applied = configOf(state).command.config;
   const config = withLists(applied, changedLists(applied, changes));
   const { added, removed } = listChanges(applied.checks, config.checks);
@@ -103,7 +106,7 @@ function* growthWith(
   config: Config,
   state: State,
   by: ChangedBy,
-): Steps<Growth> {
+): Interruptible<Growth> {
   const { after: timers, before } = setsMissingTimers(state, old, next)
     ? yield* timersOf(state, missingChecks(old), missingChecks(next))
     : NO_TIMERS;
@@ -129,7 +132,7 @@ function* breachesBy(
   before: readonly Check[],
   after: readonly Check[],
   state: State,
-): Steps<WorstBytes> {
+): Interruptible<WorstBytes> {
   if (seriesTotal(state.facts) === 0) return NO_BREACHES;
   const byPattern = new Map<string, readonly [Check, bytes: number]>();
   for (const [checks, sign] of [
@@ -158,7 +161,7 @@ function* breachesBy(
 }
 
 /** Whether two routing trees put every alert into the same groups. */
-function* groupsAlike(a: Route, b: Route): Steps<boolean> {
+function* groupsAlike(a: Route, b: Route): Interruptible<boolean> {
   if (groupingOf(a) !== groupingOf(b)) return false;
   for (const [i, child] of a.routes.entries()) {
     yield;
@@ -187,7 +190,7 @@ function otherwiseNamesIn({ subscriptions = [] }: Config): string {
 }
 
 /** Counts the groups that the present alerts would have with `routing`. */
-function* groupsBy(routing: Routing, state: State): Steps<GroupGrowth> {
+function* groupsBy(routing: Routing, state: State): Interruptible<GroupGrowth> {
   const counted = new IdSet();
   let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];
   for (const [, alert] of entries(state.alerts)) {
@@ -227,7 +230,7 @@ function* timersOf(
   state: State,
   before: readonly Check[],
   after: readonly Check[],
-): Steps<typeof NO_TIMERS> {
+): Interruptible<typeof NO_TIMERS> {
   if (after.length === 0) return NO_TIMERS;
   const [old, next] = [yield* indexOf(before), yield* indexOf(after)];
   const timers = { ...NO_TIMERS };
@@ -240,7 +243,7 @@ function* timersOf(
 
 function* indexOf(
   checks: readonly Check[],
-): Steps<{ readonly globs: readonly Glob[]; readonly index: GlobIndex }> {
+): Interruptible<{ readonly globs: readonly Glob[]; readonly index: GlobIndex }> {
   const [globs, index] = [[] as Glob[], new GlobIndex()];
   for (const [position, check] of checks.entries()) {
     yield;

@@ -9,7 +9,7 @@ import { ROW_BYTES } from '../../state/row-bytes.ts';
 import { forCandidates } from '../../sources/series/matching-series.ts';
 import type { State } from '../../state/state.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import {
   compileExpressionChecks,
   globsOf,
@@ -60,7 +60,11 @@ interface TrackGrowth {
  * Estimates how much more memory the tracks need under `config`. It reads only the series of new, changed or removed
  * checks, and no series unless a check is new or changed.
  */
-export function* trackGrowthBy(config: Config, state: State, by: ChangedBy): Steps<TrackGrowth> {
+export function* trackGrowthBy(
+  config: Config,
+  state: State,
+  by: ChangedBy,
+): Interruptible<TrackGrowth> {
   const before = yield* compileExpressionChecks(state);
   const after = yield* plannedChecks(config, state, by);
   const isStarted = ([compiled]: Feed): boolean => before.byId.get(compiled.id) !== compiled;

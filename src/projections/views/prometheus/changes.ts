@@ -8,12 +8,12 @@
 
 import type { Evaluation, RuleResult } from '../../../commands/input/evaluation.ts';
 import { sameLabels, type Labels } from '../../../commands/labels.ts';
-import { hasRule } from '../../state/rules.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { awaitsScrape } from './alerts-series.ts';
 import { isHeld, lackingReplicas, withLacking } from '../../sources/prometheus/replicas.ts';
 import { groupStatus, presentSets, ruleStatus } from './views.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 
 export type RuleAlert = RuleResult['appeared'][number];
 
@@ -58,7 +58,7 @@ interface OpenResult extends Omit<RuleResult, 'appeared' | 'updated' | 'vanished
 export function* evaluationCommands(
   state: State,
   outcome: GroupOutcome,
-): Steps<readonly Evaluation[]> {
+): Interruptible<readonly Evaluation[]> {
   const { at, group, isAnswered } = outcome;
   const previousAt = groupStatus(state, group)?.evaluatedAt ?? 0;
   if (previousAt > at) return [];

@@ -9,7 +9,13 @@ import { instanceKey } from '../../sources/conditions/instance-rows.ts';
 import { instancesOf } from '../conditions/views.ts';
 import { gapsSince } from '../../state/time/gaps.ts';
 import type { State } from '../../state/state.ts';
-import { comparedRows, pagesIn, rowAt, withPages, type Page } from '../../state/store/pages.ts';
+import {
+  comparedRows,
+  pagesIn,
+  rowAt,
+  withPages,
+  type StorePage,
+} from '../../state/store/paged-table.ts';
 import { get } from '../../state/store/table.ts';
 import type { Instance, LevelAlert, Track } from '../../state/tables/conditions.ts';
 import {
@@ -82,7 +88,7 @@ function alertsOfTracks(tracks: readonly Track[]): readonly Phased[] {
 
 /** Returns only the pages of `tracks` that have a pending or deferred alert. Yields after each page. */
 function* waitingTracks({ tracks }: State): Generator<undefined, State['tracks']> {
-  const pages = new Map<number, Page<readonly Track[]>>();
+  const pages = new Map<number, StorePage<readonly Track[]>>();
   for (const [position, page] of pagesIn(tracks)) {
     if (hasWaiting(page, alertsOfTracks)) pages.set(position, page);
     yield;

@@ -5,7 +5,7 @@
  */
 
 import type { Phase } from '../../alerting/life-cycle/life-cycle.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { changedDirectories, changesIn } from '../../state/store/table-changes.ts';
 import { pagesOf, type Table } from '../../state/store/table.ts';
 import type { State } from '../../state/state.ts';
@@ -50,7 +50,7 @@ export function hasWaiting<Row>(page: RowsPage<Row>, alertsOf: AlertsOf<Row>): b
 export function* countPages<Row>(
   pages: Iterable<RowsPage<Row>>,
   alertsOf: AlertsOf<Row>,
-): Steps<WaitingCounts> {
+): Interruptible<WaitingCounts> {
   const sums = { ...NONE };
   for (const page of pages) yield void addCounts(sums, countsOf(page, alertsOf));
   return sums;
@@ -68,7 +68,7 @@ export function censusOfTable<Row>(
   alertsOf: AlertsOf<Row>,
 ): Pick<AlertSource, 'countWaiting' | 'hasWaitingChanged'> {
   return {
-    // oxlint-disable-next-line walks/in-steps -- countPages pauses at each page
+    // oxlint-disable-next-line walks/interruptible -- countPages pauses at each page
     countWaiting: (state) => countPages(pagesOf(tableOf(state)), alertsOf),
     hasWaitingChanged(before, after, budget) {
       const [from, to] = [tableOf(before), tableOf(after)];

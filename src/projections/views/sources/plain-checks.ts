@@ -7,7 +7,7 @@ import { phaseOfBreach } from '../../sources/series/breaches.ts';
 import { firesAt } from '../../state/time/gaps.ts';
 import { valueOfBreach } from '../../alerting/alerts/values.ts';
 import type { State } from '../../state/state.ts';
-import { pagesIn, rowAt, rowsOf } from '../../state/store/pages.ts';
+import { pagesIn, rowAt, rowsOf } from '../../state/store/paged-table.ts';
 import { breachOf, isDeferred, type Breach } from '../../state/tables/series.ts';
 import { countPages } from './phase-counts.ts';
 import type { AlertSource, WaitingAlert } from './source.ts';
@@ -44,7 +44,7 @@ export const PLAIN_CHECKS: AlertSource = {
 /** Yields every breach with its check and its series id, in the order of series ids. */
 function* breachesOf(state: State): Generator<readonly [Check, series: number, Breach]> {
   const { byId } = checksOf(state.config, state.facts);
-  // oxlint-disable-next-line walks/in-steps -- the callers pause at each breach
+  // oxlint-disable-next-line walks/interruptible -- the callers pause at each breach
   for (const [id, breaches] of rowsOf(state.breaches)) {
     for (const breach of breaches) {
       const check = byId.get(breach.checkId)?.check;

@@ -8,7 +8,7 @@
 import type { Labels } from '../../../commands/labels.ts';
 import { deferredCount, limitReached } from '../../alerting/alerts/deferrals.ts';
 import type { State } from '../../state/state.ts';
-import { runToCompletion, type Steps } from '../../state/store/steps.ts';
+import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
 import { HEARTBEATS, SCHEDULE_GAPS, SENDERS } from './down-alerts.ts';
 import { EXPRESSION_CHECKS } from './expression-checks.ts';
 import { INTAKES } from './intakes.ts';
@@ -33,13 +33,13 @@ const ALL = Object.values(ALERT_SOURCES);
  * Yields the pending and deferred alerts of all sources. It yields undefined where the caller may yield to the event
  * loop.
  */
-export function* waitingAlertsInSteps(state: State): Generator<WaitingAlert | undefined> {
+export function* waitingAlertsInterruptibly(state: State): Generator<WaitingAlert | undefined> {
   for (const source of ALL) yield* source.waiting(state);
 }
 
-/** Like {@link waitingAlertsInSteps}, but yields only the alerts. For tools, which may block. */
+/** Like {@link waitingAlertsInterruptibly}, but yields only the alerts. For tools, which may block. */
 export function* waitingAlerts(state: State): Generator<WaitingAlert> {
-  for (const alert of waitingAlertsInSteps(state)) if (alert !== undefined) yield alert;
+  for (const alert of waitingAlertsInterruptibly(state)) if (alert !== undefined) yield alert;
 }
 
 /** Returns the pending or deferred alert with these labels from any source, or undefined if there is none. */
@@ -51,7 +51,7 @@ export function waitingAlertOf(view: StateView, labels: Labels): WaitingAlert | 
   return undefined;
 }
 
-export function* waitingCounts(state: State): Steps<WaitingCounts> {
+export function* waitingCounts(state: State): Interruptible<WaitingCounts> {
   const sums = { pending: 0, deferred: 0 };
   for (const source of ALL) addCounts(sums, yield* source.countWaiting(state));
   return sums;

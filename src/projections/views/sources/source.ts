@@ -6,7 +6,7 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { SourceAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import type { State } from '../../state/state.ts';
-import type { Steps } from '../../state/store/steps.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 
 export type SourceKind = SourceAlert['kind'];
 
@@ -60,7 +60,7 @@ export interface AlertSource {
    * Returns the pending or deferred alert with these labels, if there is one. It needs only a few lookups, not a scan.
    */
   waitingWith(view: StateView, labels: Labels): WaitingAlert | undefined;
-  countWaiting(state: State): Steps<WaitingCounts>;
+  countWaiting(state: State): Interruptible<WaitingCounts>;
   /** Whether a pending or deferred alert began, ended or changed between two states. */
   hasWaitingChanged(before: State, after: State, budget: RowBudget): boolean;
   /** Yields the labels of the alerts that the source is firing now. */

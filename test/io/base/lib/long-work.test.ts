@@ -4,14 +4,14 @@ import { expect, it } from 'vitest';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { runInSlices } from '../../../../src/io/base/lib/long-work.ts';
 import { preparedTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
-import { templateDataInSteps } from '../../../../src/io/connectors/notify/template-data.ts';
+import { templateDataInterruptibly } from '../../../../src/io/connectors/notify/template-data.ts';
 import { webhookPayload } from '../../../../src/io/connectors/notify/webhook/payload.ts';
-import type { Steps } from '../../../../src/projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../src/projections/state/store/interruptible.ts';
 import { alert, notification } from '../../connectors/notify/notifications.ts';
 
 it('yields to other work, however many works there are', async () => {
   let turns = 0;
-  function* untilTurn(count: number): Steps<number> {
+  function* untilTurn(count: number): Interruptible<number> {
     while (turns < count) yield;
     return count;
   }
@@ -26,7 +26,7 @@ it('shares its time: a hundred short works at once do not hold the event loop', 
   const turns = new Set<number>();
   let turn = 0;
   const timer = setInterval(() => turn++, 0);
-  function* millisecond(): Steps<void> {
+  function* millisecond(): Interruptible<void> {
     const endMs = performance.now() + 1;
     while (performance.now() < endMs);
     turns.add(turn);
@@ -55,13 +55,13 @@ it('lets other work run between the slow templates of notifications that begin a
 it('pauses after each alert, in the data and in the body of a webhook', () => {
   const alerts = Array.from({ length: 500 }, (_, i) => alert({ alertname: 'A', host: `h${i}` }));
   const about = notification({ alerts });
-  const count = <T>(steps: Steps<T>): readonly [number, T] => {
+  const count = <T>(task: Interruptible<T>): readonly [number, T] => {
     for (let pauses = 0; ; pauses++) {
-      const step = steps.next();
+      const step = task.next();
       if (step.done === true) return [pauses, step.value];
     }
   };
-  const [dataPauses, data] = count(templateDataInSteps(about, 'http://tocsin'));
+  const [dataPauses, data] = count(templateDataInterruptibly(about, 'http://tocsin'));
   const [bodyPauses, body] = count(webhookPayload(about, data, 0));
   expect(Math.min(dataPauses, bodyPauses)).toBeGreaterThanOrEqual(alerts.length);
   expect(data.CommonLabels).toEqual({ alertname: 'A' });

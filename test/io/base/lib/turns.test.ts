@@ -8,9 +8,12 @@ import type { Command } from '../../../../src/commands/command.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
 import { decide } from '../../../../src/projections/decisions/decide.ts';
-import { deliveriesInSteps } from '../../../../src/projections/alerting/notifications/deliveries.ts';
+import { deliveriesInterruptibly } from '../../../../src/projections/alerting/notifications/deliveries.ts';
 import { Projection } from '../../../../src/projections/projection.ts';
-import { runToCompletion, type Steps } from '../../../../src/projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { freezeStates } from '../../../../src/projections/state/transaction.ts';
 import { Turns } from '../../../../src/io/base/lib/turns.ts';
@@ -81,7 +84,7 @@ test('thousands of groups of one alert each become 7, and no step of it reads al
   }
   expect(projection.state.groups.size).toBe(ALERTS);
   // when
-  const most = mostRowsOf(projection.foldInSteps(index, batchOf(grouped('service'))));
+  const most = mostRowsOf(projection.foldInterruptibly(index, batchOf(grouped('service'))));
   // then
   expect(projection.state.groups.size).toBe(7);
   expect(most).toBeLessThan(10_000);
@@ -95,7 +98,7 @@ test('one entry with thousands of alerts, and all that is folded about their one
   let [index, at] = [0, START];
   const most: Record<string, number> = {};
   const fold = (what: string, commands: readonly Command[]): void => {
-    most[what] = mostRowsOf(projection.foldInSteps(++index, { at: ++at, commands }));
+    most[what] = mostRowsOf(projection.foldInterruptibly(++index, { at: ++at, commands }));
   };
   const decided = (): readonly Command[] => {
     const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: 1 };
@@ -140,7 +143,7 @@ test('thousands of series get a `missing` check, keep it, all fall silent and lo
   let [index, at] = [0, START];
   const most: Record<string, number> = {};
   const fold = (what: string, ...commands: readonly Command[]): void => {
-    most[what] = mostRowsOf(projection.foldInSteps(++index, { at: ++at, commands }));
+    most[what] = mostRowsOf(projection.foldInterruptibly(++index, { at: ++at, commands }));
   };
   const watching = configCommand(config({ checks: [check({ series: '*', missing: '5m' })] }));
   const names = Array.from({ length: ALERTS }, (_, i) => `web-${i}`);
@@ -172,20 +175,22 @@ test('thousands of owed notifications are summed in steps', () => {
   const at = START + 60_000;
   projection.apply(2, { at, commands: runToCompletion(decide(projection.state, at, options)) });
   // when
-  const most = mostRowsOf(deliveriesInSteps(projection.state));
+  const most = mostRowsOf(deliveriesInterruptibly(projection.state));
   // then
-  expect(runToCompletion(deliveriesInSteps(projection.state))).toMatchObject([{ owed: ALERTS }]);
+  expect(runToCompletion(deliveriesInterruptibly(projection.state))).toMatchObject([
+    { owed: ALERTS },
+  ]);
   expect(most).toBeGreaterThan(0);
   expect(most).toBeLessThan(1_000);
   freezeStates(true);
 });
 
 /** The most rows that one step of the work looks at. */
-function mostRowsOf(steps: Steps<unknown>): number {
+function mostRowsOf(task: Interruptible<unknown>): number {
   let most = 0;
   for (let isDone = false; !isDone;) {
     const before = rowsVisited();
-    isDone = steps.next().done === true;
+    isDone = task.next().done === true;
     most = Math.max(most, rowsVisited() - before);
   }
   return most;

@@ -8,7 +8,7 @@ import { notificationTexts } from '../../../../src/io/connectors/notify/notifica
 import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { alertTexts } from '../../../../src/io/base/template/alert-texts.ts';
 import { TEMPLATE_LIMITS } from '../../../../src/io/base/template/limits.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { BASE, warningsOf } from '../../config/reading.ts';
 import { alert, notification, STARTED } from '../../connectors/notify/notifications.ts';
 import { CONTEXT } from './sample.ts';

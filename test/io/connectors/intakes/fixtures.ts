@@ -8,7 +8,7 @@ import {
   type TranslationRules,
 } from '../../../../src/io/connectors/intakes/translate.ts';
 import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 
 export const KEY = '0123456789abcdef+0123456789abcde';
 

@@ -6,10 +6,10 @@ import { previewMessage } from '../../../../src/io/connectors/notify/message-pre
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { withSortedAlerts } from '../../../../src/io/connectors/notify/template-data.ts';
 import type { NotifiedAlert } from '../../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { configOf } from '../../config/reading.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { patientClock as clock } from '../../../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
@@ -72,9 +72,9 @@ describe('the alerts of a message', () => {
 route: {receiver: team, group_wait: 10s}
 receivers: [{name: team, webhook_configs: [{url: 'http://hooks.example/'}]}]
 `);
-    const desk = new Desk({ config });
-    for (const host of 'cadb') desk.push({ alertname: 'Down', host }).wait('1s');
-    const { state } = desk.wait('10s');
+    const scenario = new Scenario({ config });
+    for (const host of 'cadb') scenario.push({ alertname: 'Down', host }).wait('1s');
+    const { state } = scenario.wait('10s');
     const [[id = ''] = []] = entries(state.notifications);
     const notifiers = createNotifiers({ version: '1' }, { clock, zones: timeZones }).byType;
     const options = { id, clusterId: 'c', externalUrl: '' };

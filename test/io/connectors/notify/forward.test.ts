@@ -12,7 +12,7 @@ import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.
 import type { ForwardedAlert } from '../../../../src/io/base/ports/notifier.ts';
 import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { startAlertmanager } from '../../daemon/http/alertmanager/oracle.ts';
-import { NOON, openDesk } from '../../daemon/http/harness.ts';
+import { NOON, openHarness } from '../../daemon/http/harness.ts';
 import { ALERTMANAGER, hasTool } from '../../../support/tools.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
@@ -91,10 +91,10 @@ interface Listed {
 const AT_NOON: Clock = { ...patientClock, now: () => NOON };
 
 test('Tocsin takes them as they are, and a higher level inhibits a lower one', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const warning = alert('warning', { higher: ['critical'] });
-  await pusher([desk.url], '', AT_NOON)([warning, alert('critical')]);
-  const listed = (await desk.get('/api/v2/alerts?active=false')).json() as Listed[];
+  await pusher([harness.url], '', AT_NOON)([warning, alert('critical')]);
+  const listed = (await harness.get('/api/v2/alerts?active=false')).json() as Listed[];
   expect(listed).toMatchObject([
     {
       labels: { alertname: 'Cpu', severity: 'warning' },
@@ -109,12 +109,12 @@ test('Tocsin takes them as they are, and a higher level inhibits a lower one', a
 });
 
 test('a cluster ignores an alert that comes back to it', async () => {
-  const [desk, between] = [await openDesk(), await server(200)];
-  await pusher([between.url])([alert('warning')], desk.node.status().clusterId);
+  const [harness, between] = [await openHarness(), await server(200)];
+  await pusher([between.url])([alert('warning')], harness.node.status().clusterId);
   const [{ generatorURL }] = JSON.parse(between.got[0]?.body ?? '') as [Listed];
   const back = alert('warning', { generatorUrl: generatorURL, value: null });
-  expect(await pusher([desk.url], '', AT_NOON)([back])).toMatchObject({ result: 'delivered' });
-  expect((await desk.get('/api/v2/alerts')).json()).toEqual([]);
+  expect(await pusher([harness.url], '', AT_NOON)([back])).toMatchObject({ result: 'delivered' });
+  expect((await harness.get('/api/v2/alerts')).json()).toEqual([]);
 });
 
 test.skipIf(!hasTool(ALERTMANAGER))('Alertmanager takes alerts and ends', async () => {

@@ -5,25 +5,28 @@ import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { previewMessage } from '../../../../src/io/connectors/notify/message-preview.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { configOf } from '../../config/reading.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { patientClock as clock } from '../../../support/patient-clock.ts';
 
 const { byType: notifiers } = createNotifiers({ version: '1' }, { clock, zones: timeZones });
 
-/** A desk whose one receiver has this configuration, and the notification for it. */
+/** A scenario whose one receiver has this configuration, and the notification for it. */
 function sent(integration: string, ...answers: readonly number[]) {
   const source = `
 route: {receiver: team, group_wait: 0s}
 receivers: [{name: team, ${integration}}]
 `;
   const integrationTypes = [...notifiers.keys()];
-  const desk = new Desk({ config: configOf(source), integrationTypes }).answers('team', ...answers);
-  desk.push({ alertname: 'Down', host: 'a' }, { until: '23:00:00' }).at('0:01');
-  const [id = ''] = Object.values(desk.state.notifications.directories)
+  const scenario = new Scenario({ config: configOf(source), integrationTypes }).answers(
+    'team',
+    ...answers,
+  );
+  scenario.push({ alertname: 'Down', host: 'a' }, { until: '23:00:00' }).at('0:01');
+  const [id = ''] = Object.values(scenario.state.notifications.directories)
     .flatMap((directory) => Object.values(directory))
     .flatMap(({ keys }) => keys);
   const options = { id, clusterId: 'c', externalUrl: 'http://tocsin.example' };
-  return previewMessage(options, { state: desk.state, notifiers });
+  return previewMessage(options, { state: scenario.state, notifiers });
 }
 
 describe('the message of a notification', () => {

@@ -8,7 +8,7 @@ import { alertmanagerConfig } from '../../../../src/io/config/alertmanager-text.
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../../src/io/config/redact.ts';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
-import { RULES } from '../../../../src/projections/state/rules.ts';
+import { FOLD_RULES } from '../../../../src/projections/state/fold-rules.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 import type { Answer } from './sink.ts';
@@ -382,7 +382,9 @@ describe('the configuration', () => {
     expect(redactSecrets(source)).not.toMatch(/planted|7Qx2mK/);
     expect(alertmanagerConfig(source)).not.toContain(type);
     const read = readConfig(source, { file: 'c.yml' });
-    expect(read.ok && RULES.phoneChannels.usedBy({ kind: 'config', ...read.command })).toBe(true);
+    expect(read.ok && FOLD_RULES.phoneChannels.usedBy({ kind: 'config', ...read.command })).toBe(
+      true,
+    );
   });
 
   test('of ntfy warns of a path in api_url', () => {

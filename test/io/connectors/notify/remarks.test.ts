@@ -6,7 +6,7 @@ import { integrationAt } from '../../../../src/io/daemon/node/delivery/integrati
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { configOf } from '../../config/reading.ts';
-import { openDesk } from '../../daemon/http/harness.ts';
+import { openHarness } from '../../daemon/http/harness.ts';
 
 /** The messages are only rendered, and nothing is sent. */
 const URL = "'http://127.0.0.1:1/'";
@@ -34,16 +34,16 @@ test('the page after a reassignment has the comment and its author on each chann
   const types = config.receivers.flatMap(({ integrations }) =>
     integrations.map((each) => each.type),
   );
-  const desk = await openDesk({}, config);
-  const state = () => desk.node.view().state;
-  const notifiers = createNotifiers({ version: '1' }, { clock: desk.clock, zones: timeZones });
+  const harness = await openHarness({}, config);
+  const state = () => harness.node.view().state;
+  const notifiers = createNotifiers({ version: '1' }, { clock: harness.clock, zones: timeZones });
   onTestFinished(() => notifiers.close());
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Slow' } }]);
-  desk.node.decide(types);
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Slow' } }]);
+  harness.node.decide(types);
 
   const request = { filter: 'alertname="Slow"', to: 'db', author: 'ben', comment: NOTE };
-  expect((await desk.post('/tocsin/v1/alerts/reassign', request)).status).toBe(200);
-  desk.node.decide(types);
+  expect((await harness.post('/tocsin/v1/alerts/reassign', request)).status).toBe(200);
+  harness.node.decide(types);
 
   const bodies: Record<string, string> = {};
   for (const [id, notification] of entries(state().notifications)) {

@@ -7,7 +7,7 @@ import { notificationTexts } from '../../../../src/io/connectors/notify/notifica
 import { summaryOf } from '../../../../src/io/connectors/notify/summary/summary.ts';
 import { filtersOf } from '../../../../src/io/web/core/filters.ts';
 import type { Notification } from '../../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';

@@ -10,7 +10,7 @@ import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { SUMMARY_TEMPLATES } from '../../../../src/io/base/template/summary-texts.ts';
 import { parseTemplates } from '../../../../src/io/base/template/templates.ts';
 import type { Notification, NotifiedAlert } from '../../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { config } from '../../../support/scenario-config.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
-import { fingerprintOf } from '../../../projections/on-call/desk.ts';
+import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import { ChatRig } from './chat-rig.ts';
 import { PushoverRig } from './phone/pushover-rig.ts';
 
@@ -46,20 +46,20 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]`);
 });
 
 describe('the siren of a bundle', () => {
-  function push({ desk }: PushoverRig, all: readonly object[], isOver = false): void {
+  function push({ harness }: PushoverRig, all: readonly object[], isOver = false): void {
     const about = {
       annotations: [],
       startsAt: 0,
-      endsAt: isOver ? desk.clock.now() : 0,
+      endsAt: isOver ? harness.clock.now() : 0,
       generatorUrl: '',
     };
     const alerts = all.map((each) => ({ labels: labelsFrom(Object.entries(each)), ...about }));
-    desk.node.fold([{ kind: 'alerts', source: 'client', alerts }]);
+    harness.node.fold([{ kind: 'alerts', source: 'client', alerts }]);
   }
 
-  function act({ desk }: PushoverRig, kind: 'ack' | 'escalate', all: readonly object[]): void {
+  function act({ harness }: PushoverRig, kind: 'ack' | 'escalate', all: readonly object[]): void {
     const terms = kind === 'ack' && { comment: '', durationMs: null };
-    desk.node.fold([
+    harness.node.fold([
       { kind, alerts: all.map(fingerprintOf), author: 'cem', before: 2 ** 40, ...terms },
     ]);
   }

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../../../src/projections/state/store/table.ts';
-import { ANA, PhoneDesk } from './phone/phone-desk.ts';
+import { ANA, PhoneHarness } from './phone/phone-harness.ts';
 import { ChatRig, CONFIG, MINUTE, paged } from './chat-rig.ts';
 
 const BY_CEM = { userId: 'U2', userName: 'cem' };
@@ -63,12 +63,12 @@ describe('in a chat', () => {
 describe('on the page of a link', () => {
   /** Ana was paged for A, and cem has acknowledged it. */
   async function acknowledgedByCem() {
-    const phone = await PhoneDesk.open();
-    const { desk, twilio } = phone;
+    const phone = await PhoneHarness.open();
+    const { harness, twilio } = phone;
     phone.configure('', withHold);
     await phone.fire('A');
     const acknowledge = () =>
-      desk.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'cem', take: true });
+      harness.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'cem', take: true });
     await acknowledge();
     /** Opens the newest link of ana, and submits `form` if it is given. */
     const open = async (form?: string): Promise<string> => {
@@ -79,32 +79,32 @@ describe('on the page of a link', () => {
           .match(/\/ack\/\w+/g)
           ?.at(-1) ?? '';
       const post = { method: 'POST', body: new URLSearchParams(form) };
-      return (await desk.request(link, form === undefined ? {} : post)).text;
+      return (await harness.request(link, form === undefined ? {} : post)).text;
     };
-    return { acknowledge, desk, open, phone };
+    return { acknowledge, harness, open, phone };
   }
 
   it('only Take over changes the author, and reloading the page does not take over again', async () => {
-    const { acknowledge, desk, open } = await acknowledgedByCem();
+    const { acknowledge, harness, open } = await acknowledgedByCem();
     expect(await open('')).toMatch(/Already acknowledged by cem.*value="take">Take over as ana/s);
     const page = await open('action=take&shown=1');
     expect(page).toContain('Taken over by ana from cem.');
     expect(page).not.toContain('value="take"');
     await acknowledge();
     await open('action=take&shown=1');
-    expect(authors(desk)).toEqual(['cem']);
+    expect(authors(harness)).toEqual(['cem']);
   });
 
   it('a held alert shows its hold, which Acknowledge replaces', async () => {
-    const { desk, open, phone } = await acknowledgedByCem();
-    desk.clock.advance(4 * MINUTE);
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A', host: '2' } }]);
-    desk.clock.advance(MINUTE);
+    const { harness, open, phone } = await acknowledgedByCem();
+    harness.clock.advance(4 * MINUTE);
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A', host: '2' } }]);
+    harness.clock.advance(MINUTE);
     await phone.notify();
     expect(await open()).toMatch(
       /1 alert held by cem.*Acknowledge as ana.*it is held until .*, because cem acknowledged/s,
     );
     await open('');
-    expect(authors(desk)).toEqual(['ana', 'cem']);
+    expect(authors(harness)).toEqual(['ana', 'cem']);
   });
 });

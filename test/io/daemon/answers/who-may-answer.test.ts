@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { addresseeOf } from '../../../../src/io/daemon/answers/addressee.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { readToken, type AckLink } from '../../../../src/io/base/lib/ack-links.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
-import { ANA, PhoneDesk, STRANGER } from './phone/phone-desk.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { ANA, PhoneHarness, STRANGER } from './phone/phone-harness.ts';
 import type { Call } from './phone/twilio-mock.ts';
 import { ChatRig, CONFIG, paged } from './chat-rig.ts';
 
@@ -21,8 +21,8 @@ describe.for([
   { change: 'has left', edit: replaced, reply: 'no longer in the configuration', acks: [] },
   { change: 'was renamed', edit: renamed, reply: 'Acknowledged by anna', acks: ['A by anna'] },
 ])('a person who $change is told "$reply"', ({ acks, edit, reply }) => {
-  async function phoned(keys = ''): Promise<PhoneDesk> {
-    const phone = await PhoneDesk.open(keys);
+  async function phoned(keys = ''): Promise<PhoneHarness> {
+    const phone = await PhoneHarness.open(keys);
     await phone.fire('A');
     phone.configure(keys, edit);
     return phone;
@@ -31,8 +31,8 @@ describe.for([
   it('by their link', async () => {
     const phone = await phoned();
     const [link = ''] = /\/ack\/\w+/.exec(phone.twilio.textsTo(ANA).join()) ?? [];
-    expect((await phone.desk.get(link)).status).toBe(edit === replaced ? 410 : 200);
-    expect((await phone.desk.request(link, { method: 'POST' })).text).toContain(reply);
+    expect((await phone.harness.get(link)).status).toBe(edit === replaced ? 410 : 200);
+    expect((await phone.harness.request(link, { method: 'POST' })).text).toContain(reply);
     expect(await phone.acks()).toEqual(acks);
   });
 
@@ -45,8 +45,8 @@ describe.for([
 
   it('in a call', async () => {
     const phone = await phoned('type: call');
-    const { desk, twilio } = phone;
-    expect(await twilio.press(twilio.calls[0] as Call, '1', desk.url)).toContain(reply);
+    const { harness, twilio } = phone;
+    expect(await twilio.press(twilio.calls[0] as Call, '1', harness.url)).toContain(reply);
     expect(await phone.acks()).toEqual(acks);
   });
 

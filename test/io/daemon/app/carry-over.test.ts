@@ -12,12 +12,12 @@ import { readableCommands } from '../../../../src/projections/decisions/readable
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { silenceStatus } from '../../../../src/projections/alerting/suppressors/silences.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import { A, ack, B, deskOf, fingerprintOf } from '../../../projections/on-call/desk.ts';
+import { A, ack, B, scenarioOf, fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import { closing, intake, trigger } from '../../../support/intake-commands.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { check, config, heartbeat, receiver, route } from '../../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../../support/scenario-definitions.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { calendarLink, rotation, override as overrideOf } from '../../../support/schedules.ts';
 
 const DOWN = { alertname: 'Down' };
@@ -25,9 +25,9 @@ const LONG = { until: '999:00:00' };
 /** Another epoch of the cluster of {@link InstantNode}. */
 const EPOCH = 'cluster-1~0';
 
-function desk(reducers = REDUCERS_MAX): Desk {
+function scenario(reducers = REDUCERS_MAX): Scenario {
   const model = config({ route: route({ wait: '30s', repeat: '999h' }), checks: [check()] });
-  return new Desk({ reducers, config: model });
+  return new Scenario({ reducers, config: model });
 }
 
 interface Circumstances {
@@ -36,7 +36,11 @@ interface Circumstances {
   readonly refuses?: (ids: readonly string[]) => Proposed | null;
 }
 
-async function merge(old: Desk, present: Desk, { from = 'other', refuses }: Circumstances = {}) {
+async function merge(
+  old: Scenario,
+  present: Scenario,
+  { from = 'other', refuses }: Circumstances = {},
+) {
   const node = new InstantNode(realClock);
   node.view = () => ({ state: present.state, index: present.log.length, term: 1, at: present.now });
   node.time = () => ({ at: present.now, offsetMs: 0 });
@@ -55,15 +59,15 @@ async function merge(old: Desk, present: Desk, { from = 'other', refuses }: Circ
   return { ...(await carryState({ old: old.state, oldAt }, from, modules)), errors };
 }
 
-function active({ now, state }: Desk): readonly string[] {
+function active({ now, state }: Scenario): readonly string[] {
   const rows = [...entries(state.silences)];
   return rows.flatMap(([id, row]) => (silenceStatus(row, now) === 'active' ? [id] : [])).sort();
 }
 
 describe('silences', () => {
   test('one keeps its id and its times, and mutes the alerts that come with it', async () => {
-    const old = desk().silence('s1', ['alertname=Down'], LONG).push(DOWN, LONG).at('2:00');
-    const present = desk().at('2:00');
+    const old = scenario().silence('s1', ['alertname=Down'], LONG).push(DOWN, LONG).at('2:00');
+    const present = scenario().at('2:00');
     expect(await merge(old, present)).toMatchObject({ silences: { carried: 1 } });
     expect([...entries(present.state.silences)]).toEqual([...entries(old.state.silences)]);
     expect(present.at('30:00').firing()).toHaveLength(1);
@@ -73,7 +77,7 @@ describe('silences', () => {
   test.each([7, REDUCERS_MAX])(
     'of two versions the later one wins, at version %i',
     async (version) => {
-      const [old, present] = [desk(version), desk(version)];
+      const [old, present] = [scenario(version), scenario(version)];
       for (const id of ['ended-here', 'ended-there', 'extended']) {
         for (const each of [old, present]) each.silence(id, ['a=b'], { until: '10:00' });
       }
@@ -87,17 +91,20 @@ describe('silences', () => {
   );
 
   test('a member that had not seen the end of a silence does not bring it back', async () => {
-    const behind = desk().silence('s1', ['a=b'], LONG);
-    const ahead = desk().silence('s1', ['a=b'], LONG).at('1:00').unsilence('s1');
-    const present = desk().at('2:00');
+    const behind = scenario().silence('s1', ['a=b'], LONG);
+    const ahead = scenario().silence('s1', ['a=b'], LONG).at('1:00').unsilence('s1');
+    const present = scenario().at('2:00');
     await merge(ahead, present);
     await merge(behind, present);
     expect(active(present)).toEqual([]);
   });
 
   test('an earlier epoch brings what the recovery lost, but not what was expired and forgotten', async () => {
-    const old = desk().silence('forgotten', ['a=b'], LONG);
-    const present = desk().silence('forgotten', ['a=b'], LONG).at('1:00').unsilence('forgotten');
+    const old = scenario().silence('forgotten', ['a=b'], LONG);
+    const present = scenario()
+      .silence('forgotten', ['a=b'], LONG)
+      .at('1:00')
+      .unsilence('forgotten');
     old.wait('6d').silence('lost', ['a=c'], LONG);
     const report = await merge(old, present.wait('6d'), { from: EPOCH });
     expect(active(present)).toEqual(['lost']);
@@ -105,16 +112,16 @@ describe('silences', () => {
   });
 
   test('a new cluster gets the old silences of one that was idle', async () => {
-    const old = desk().silence('s1', ['a=b'], LONG);
-    const present = new Desk({ startsAt: '2026-01-15T00:00:00Z' });
+    const old = scenario().silence('s1', ['a=b'], LONG);
+    const present = new Scenario({ startsAt: '2026-01-15T00:00:00Z' });
     await merge(old, present);
     expect(active(present)).toEqual(['s1']);
   });
 
   test('a refused one is named and does not affect the others; a lost leader only delays', async () => {
-    const old = desk();
+    const old = scenario();
     for (const id of ['s1', 's2', 's3']) old.silence(id, ['a=b'], LONG);
-    const present = desk();
+    const present = scenario();
     const lost: Proposed[] = [{ ok: false, code: 'not-leader', message: 'no leader' }];
     const full = { ok: false, code: 'over-limit', message: 'full' } as const;
     const refuses = (ids: readonly string[]) => lost.pop() ?? (ids.includes('s2') ? full : null);
@@ -127,7 +134,7 @@ describe('silences', () => {
 });
 
 test('a removed member has nothing that its cluster lacks', async () => {
-  const history = () => desk().silence('s1', ['a=b'], LONG).push(DOWN, LONG).at('1:00');
+  const history = () => scenario().silence('s1', ['a=b'], LONG).push(DOWN, LONG).at('1:00');
   const present = history().unsilence('s1').at('2:00');
   const before = present.log.length;
   await merge(history(), present, { from: 'cluster-1' });
@@ -136,8 +143,8 @@ test('a removed member has nothing that its cluster lacks', async () => {
 
 describe('alerts and notifications', () => {
   test('a notified alert is not notified again, but its end is; a repetition changes nothing', async () => {
-    const old = desk().push(DOWN, LONG).at('2:00');
-    const present = desk().at('2:00');
+    const old = scenario().push(DOWN, LONG).at('2:00');
+    const present = scenario().at('2:00');
     await merge(old, present);
     await merge(old, present.at('3:00'));
     expect(present.at('20:00').notified()).toEqual([]);
@@ -146,9 +153,9 @@ describe('alerts and notifications', () => {
   });
 
   test('an alert and an end that were not notified yet are notified', async () => {
-    const old = desk().push(DOWN, LONG).at('1:00').push(DOWN, { from: '0:00', until: '1:00' });
+    const old = scenario().push(DOWN, LONG).at('1:00').push(DOWN, { from: '0:00', until: '1:00' });
     old.push({ alertname: 'New' }, LONG);
-    const present = desk().at('1:10');
+    const present = scenario().at('1:10');
     await merge(old, present);
     const all = present.at('20:00').notified().join('\n');
     expect(all).toMatch(/firing New/);
@@ -156,16 +163,22 @@ describe('alerts and notifications', () => {
   });
 
   test('an alert that was resolved here does not return, and its next firing is notified', async () => {
-    const old = desk().push(DOWN, LONG).at('1:00');
-    const present = desk().push(DOWN, LONG).at('1:00').push(DOWN, { from: '0:00', until: '1:00' });
+    const old = scenario().push(DOWN, LONG).at('1:00');
+    const present = scenario()
+      .push(DOWN, LONG)
+      .at('1:00')
+      .push(DOWN, { from: '0:00', until: '1:00' });
     await merge(old, present.at('7:00'));
     expect(present.firing()).toEqual([]);
     expect(present.push(DOWN, LONG).at('9:00').notified()).toHaveLength(3);
   });
 
   test.each(['other', EPOCH])('nor does one that is forgotten here, from %s', async (from) => {
-    const old = desk().push(DOWN, LONG).at('1:00');
-    const present = desk().push(DOWN, LONG).at('1:00').push(DOWN, { from: '0:00', until: '1:00' });
+    const old = scenario().push(DOWN, LONG).at('1:00');
+    const present = scenario()
+      .push(DOWN, LONG)
+      .at('1:00')
+      .push(DOWN, { from: '0:00', until: '1:00' });
     // The members of an earlier epoch elect a leader before they learn of the later one.
     if (from === EPOCH) old.dies().at('59:00').leads('node-1');
     expect(await merge(old, present.at('59:00'), { from })).toMatchObject({ alerts: { stale: 1 } });
@@ -174,9 +187,9 @@ describe('alerts and notifications', () => {
   });
 
   test('the alert of a check is not notified again when its check fires here', async () => {
-    const old = desk().reading('servers.a.cpu', 99).at('10:00').reading('servers.a.cpu', 99);
+    const old = scenario().reading('servers.a.cpu', 99).at('10:00').reading('servers.a.cpu', 99);
     expect(old.notified()).toHaveLength(1);
-    const present = desk().at('10:00');
+    const present = scenario().at('10:00');
     await merge(old, present);
     expect(present.firing()).toEqual([]);
     expect(present.reading('servers.a.cpu', 99).at('30:00').firing()).toHaveLength(1);
@@ -190,10 +203,11 @@ describe('definitions', () => {
     ownRoute({ receiver: 'web' }),
   );
   const WEB = put(receiver('web'));
-  const defined = ({ state }: Desk) => [...entries(state.definitions)].map(([key]) => key).sort();
+  const defined = ({ state }: Scenario) =>
+    [...entries(state.definitions)].map(([key]) => key).sort();
 
   test('a person, a schedule and a policy come before the check that needs them', async () => {
-    const old = desk().append(
+    const old = scenario().append(
       define(
         put(check({ name: 'Load', series: 'load' }), ownRoute({ escalation: 'own' })),
         put({ name: 'own', steps: [{ notify: ['shifts'], waitMs: null }] }),
@@ -201,16 +215,16 @@ describe('definitions', () => {
         put({ name: 'dee', integrations: [], isPerson: true }),
       ),
     );
-    const present = desk();
+    const present = scenario();
     expect(await merge(old, present)).toMatchObject({ definitions: { carried: 4 }, errors: [] });
     expect(defined(present)).toEqual(defined(old));
   });
 
   test('come with their routes, and a notified alert is not notified again', async () => {
-    const old = desk().append(define(LOAD, WEB, put(heartbeat({ name: 'sync' }))));
+    const old = scenario().append(define(LOAD, WEB, put(heartbeat({ name: 'sync' }))));
     old.reading('servers.a.load', 99).at('2:00');
     expect(old.notified()).toHaveLength(1);
-    const present = desk().at('2:00');
+    const present = scenario().at('2:00');
     expect(await merge(old, present)).toMatchObject({ definitions: { carried: 3 }, errors: [] });
     expect(await merge(old, present)).toMatchObject({ definitions: { carried: 0 }, errors: [] });
     expect(defined(present)).toEqual(defined(old));
@@ -221,14 +235,14 @@ describe('definitions', () => {
   });
 
   test('one whose name is taken, or whose receiver is missing, is named; the others come', async () => {
-    const old = new Desk({
+    const old = new Scenario({
       config: config({ receivers: ['team', 'db'].map((name) => receiver(name)) }),
     });
     const orphan = put(check({ name: 'Orphan' }), ownRoute({ receiver: 'db' }));
     const taken = put(heartbeat({ name: 'sync' }));
     old.append(define(LOAD, WEB, orphan, put(check()), taken));
     const other = { ...taken, definition: taken.definition && { ...taken.definition, text: '{}' } };
-    const present = desk().append(define(other));
+    const present = scenario().append(define(other));
     const { definitions, errors } = await merge(old, present);
     expect(definitions).toEqual({ carried: 2, stale: 0, refused: 3 });
     expect(errors).toEqual([
@@ -246,17 +260,17 @@ describe('definitions', () => {
   });
 
   test('none is lost when another member carries one of them at the same time', async () => {
-    const present = desk();
+    const present = scenario();
     const race = [define(WEB)];
     const refuses = () => (present.append(...race.splice(0)), null);
-    expect(await merge(desk().append(define(LOAD, WEB)), present, { refuses })).toMatchObject({
+    expect(await merge(scenario().append(define(LOAD, WEB)), present, { refuses })).toMatchObject({
       errors: [],
     });
     expect(defined(present)).toEqual(['checks/Load', 'receivers/web']);
   });
 
   test('one that was deleted here does not return', async () => {
-    const history = () => desk().append(define(LOAD, WEB)).at('1:00');
+    const history = () => scenario().append(define(LOAD, WEB)).at('1:00');
     const present = history().append(define(remove('checks', 'Load')));
     const report = await merge(history(), present, { from: EPOCH });
     expect(report).toMatchObject({
@@ -267,7 +281,7 @@ describe('definitions', () => {
   });
 
   test('a cluster that is not finalized reports them', async () => {
-    const { errors } = await merge(desk().append(define(WEB)), desk(7));
+    const { errors } = await merge(scenario().append(define(WEB)), scenario(7));
     expect(errors).toEqual([
       { definition: 'receivers/web', problem: expect.stringContaining('not finalized') },
     ]);
@@ -275,18 +289,18 @@ describe('definitions', () => {
 });
 
 describe('acknowledgements', () => {
-  const alertsOf = ({ state }: Desk) =>
+  const alertsOf = ({ state }: Scenario) =>
     [...entries(state.alerts)].map(([fingerprint]) => fingerprint);
-  const acks = ({ state }: Desk) => [...entries(state.acks)].map(([, ack]) => ack);
+  const acks = ({ state }: Scenario) => [...entries(state.acks)].map(([, ack]) => ack);
 
-  function acknowledged(): Desk {
-    const at = desk().push(DOWN, LONG).at('1:00');
+  function acknowledged(): Scenario {
+    const at = scenario().push(DOWN, LONG).at('1:00');
     const ack = { author: 'ann', comment: 'on it', durationMs: 600_000, before: 1_000 };
     return at.append({ kind: 'ack', alerts: alertsOf(at), ...ack }).at('2:00');
   }
 
   test('one comes with its alert, and keeps its end', async () => {
-    const [old, present] = [acknowledged(), desk().at('2:00')];
+    const [old, present] = [acknowledged(), scenario().at('2:00')];
     expect(await merge(old, present)).toMatchObject({ acknowledgements: { carried: 1 } });
     expect(acks(present)).toEqual([{ ...acks(old)[0], at: present.now }]);
   });
@@ -294,7 +308,7 @@ describe('acknowledgements', () => {
   test('one does not return after it was given back, nor cover a later firing', async () => {
     const givenBack = acknowledged();
     givenBack.append({ kind: 'unack', alerts: alertsOf(givenBack) });
-    for (const present of [givenBack, desk().at('2:00').push(DOWN, LONG)]) {
+    for (const present of [givenBack, scenario().at('2:00').push(DOWN, LONG)]) {
       expect(await merge(acknowledged(), present)).toMatchObject({
         acknowledgements: { stale: 1 },
       });
@@ -305,7 +319,7 @@ describe('acknowledgements', () => {
   test.for(['escalate', 'reassign'] as const)(
     'one is left out after a later request to %s several alerts',
     async (kind) => {
-      const history = () => deskOf().push(A).push(B).at('1:00');
+      const history = () => scenarioOf().push(A).push(B).at('1:00');
       const [old, present] = [ack(history(), B), history().at('2:00')];
       const request = { alerts: [A, B].map(fingerprintOf), author: 'ana', before: 2 ** 40 };
       present.append(kind === 'escalate' ? { kind, ...request } : { kind, ...request, to: 'ops' });
@@ -315,13 +329,13 @@ describe('acknowledgements', () => {
 });
 
 test('overrides come in their order, unless they were cancelled or replaced here', async () => {
-  const { now } = desk();
+  const { now } = scenario();
   const override = (id: string, hour: number): Command => {
     const [startsAt, endsAt] = [now + hour * 3_600_000, now + (hour + 1) * 3_600_000];
     const content = { person: 'ann', author: 'ann', comment: '', forgetAt: endsAt + 1 };
     return { kind: 'override', schedule: 'ops', id, startsAt, endsAt, ...content };
   };
-  const history = () => desk().append(override('cancelled', 1));
+  const history = () => scenario().append(override('cancelled', 1));
   const old = history().append(override('replaced', 2), override('b', 3), override('a', 3));
   const present = history().at('1:00');
   present.append(
@@ -336,13 +350,13 @@ test('overrides come in their order, unless they were cancelled or replaced here
 });
 
 test('an absence is carried over, and an override that was created after it still beats it', async () => {
-  const { now } = desk();
+  const { now } = scenario();
   const absence = { person: 'ann', startsAt: now, endsAt: now + 3_600_000 };
   const over = (id: string, person: string) => overrideOf(id, person, now, absence.endsAt);
-  const old = desk().append(over('before', 'ann')).at('0:10');
+  const old = scenario().append(over('before', 'ann')).at('0:10');
   old.append({ ...over('away', 'bo'), schedule: ABSENCES, absence, coveredShifts: [] });
   old.at('0:20').append(over('after', 'ann'));
-  const present = desk();
+  const present = scenario();
   await merge(old, present);
   expect(overridesOf(present.state, 'primary').map(({ despite }) => despite)).toEqual([
     undefined,
@@ -351,9 +365,9 @@ test('an absence is carried over, and an override that was created after it stil
 });
 
 test('an override with several people is carried over whole, or not at all before version 10', async () => {
-  const { now } = desk();
-  const old = desk().append(overrideOf('both', ['ann', 'bo'], now, now + 3_600_000));
-  const [present, earlier] = [desk(), desk(9)];
+  const { now } = scenario();
+  const old = scenario().append(overrideOf('both', ['ann', 'bo'], now, now + 3_600_000));
+  const [present, earlier] = [scenario(), scenario(9)];
   await merge(old, present);
   expect(overridesOf(present.state, 'primary')).toMatchObject([{ people: ['ann', 'bo'] }]);
   expect(await merge(old, earlier)).toMatchObject({
@@ -363,7 +377,8 @@ test('an override with several people is carried over whole, or not at all befor
 });
 
 test('calendar links are carried over, and a link that either side has revoked stays revoked', async () => {
-  const history = () => desk().append(calendarLink('revoked-here'), calendarLink('revoked-there'));
+  const history = () =>
+    scenario().append(calendarLink('revoked-here'), calendarLink('revoked-there'));
   const [old, present] = [history().at('1:00'), history().at('1:00')];
   old.append(calendarLink('new', 'ben'), { kind: 'revokeCalendarLink', id: 'revoked-there' });
   present.append({ kind: 'revokeCalendarLink', id: 'revoked-here' });
@@ -375,8 +390,9 @@ test('calendar links are carried over, and a link that either side has revoked s
 });
 
 describe('alerts of intakes', () => {
-  const site = () => new Desk({ config: { ...config(), intakes: [intake('zabbix')] } });
-  const open = ({ state }: Desk) => [...entries(state.intakeAlerts)].map(([, { id }]) => id).sort();
+  const site = () => new Scenario({ config: { ...config(), intakes: [intake('zabbix')] } });
+  const open = ({ state }: Scenario) =>
+    [...entries(state.intakeAlerts)].map(([, { id }]) => id).sort();
 
   test('an open alert comes with its summary, once, and its sender can close it', async () => {
     const old = site().append(trigger('zabbix', 'disk')).wait('2d');
@@ -432,7 +448,7 @@ describe('alerts of intakes', () => {
       intakeAlerts: { stale: 1 },
       errors: [{ intake: 'zabbix', id: 'disk', problem: 'this cluster may have closed it' }],
     });
-    expect(await merge(old, desk().at('2:00'))).toMatchObject({
+    expect(await merge(old, scenario().at('2:00'))).toMatchObject({
       intakeAlerts: { refused: 1 },
       errors: [{ id: 'disk', problem: 'the cluster has no intake zabbix' }],
     });

@@ -12,11 +12,11 @@ import { SYSTEM_PORTS } from '../../../../src/io/daemon/app/process/system-ports
 import { pagesOf } from '../../../../src/projections/state/tables/snapshot-pages.ts';
 import { scratch } from '../../../system/blackbox/program.ts';
 import { KeepingLogger } from '../../connectors/monitors/world.ts';
-import { busyDesk, metaOf } from '../../storage/snapshots/store.ts';
+import { busyScenario, metaOf } from '../../storage/snapshots/store.ts';
 import { DAMAGES, filesBelow } from '../../../support/file-damage.ts';
 import { sampled } from '../../../support/thorough.ts';
 
-const desk = busyDesk();
+const scenario = busyScenario();
 const OTHERS = [{ nodeId: 'b', address: '127.0.0.1:1' }];
 const logger = new KeepingLogger();
 
@@ -40,7 +40,7 @@ async function startIndex(storage: Storage): Promise<number> {
 /** A directory whose log begins after its only snapshot, which is in a table of LevelDB. */
 async function dataDirectory(others: typeof OTHERS): Promise<string> {
   const directory = `${await scratch()}/data`;
-  await createRestoredCluster(directory, metaOf(desk), [...pagesOf(desk.state)]);
+  await createRestoredCluster(directory, metaOf(scenario), [...pagesOf(scenario.state)]);
   await using(directory, (storage) => storage.file.change({ others }));
   return directory;
 }
@@ -74,11 +74,11 @@ it('a member opens its data and can store a snapshot, whichever file is damaged'
     await damage(path.join(directory, file));
     const healed = using(directory, async (storage) => {
       await startIndex(storage);
-      await storage.snapshots.save(desk.state, metaOf(desk));
+      await storage.snapshots.save(scenario.state, metaOf(scenario));
       await storage.snapshots.reclaim();
       return (await storage.snapshots.load()).manifest?.index;
     });
-    await expect(healed, `${file} is ${how}`).resolves.toBe(metaOf(desk).index);
+    await expect(healed, `${file} is ${how}`).resolves.toBe(metaOf(scenario).index);
   }
 }, 240_000);
 
@@ -88,7 +88,7 @@ it.for(sampled(Object.entries(DAMAGES), 4))(
     const directory = await dataDirectory([]);
     await damage(await fileNamed(directory, /^snapshots.MANIFEST/));
     const damaged = await snapshotFiles(directory);
-    expect(await using(directory, startIndex)).toBe(metaOf(desk).index);
+    expect(await using(directory, startIndex)).toBe(metaOf(scenario).index);
     const aside = (await readdir(directory)).find((name) => name.startsWith('snapshots.damaged-'));
     await rm(`${directory}/snapshots`, { recursive: true });
     await rename(`${directory}/${aside}`, `${directory}/snapshots`);
@@ -105,13 +105,13 @@ it('a single node that has lost its only snapshot leaves the store as it is, and
   await expect(using(directory, startIndex)).rejects.toMatchObject({ exit: 5 });
   expect(await snapshotFiles(directory)).toEqual(damaged);
   await writeFile(table, intact);
-  expect(await using(directory, startIndex)).toBe(metaOf(desk).index);
+  expect(await using(directory, startIndex)).toBe(metaOf(scenario).index);
 });
 
 it('a rebuild that a crash has interrupted between its two renames is completed', async () => {
   const directory = await dataDirectory([]);
   await rename(`${directory}/snapshots`, `${directory}/snapshots.new`);
-  expect(await using(directory, startIndex)).toBe(metaOf(desk).index);
+  expect(await using(directory, startIndex)).toBe(metaOf(scenario).index);
 });
 
 it('a node.json with a changed id yields to its copy, and two invalid files yield to the log', async () => {
@@ -153,7 +153,7 @@ it('a single node that has lost its vote is refused', async () => {
 it('damage that LevelDB meets while the node runs causes a start that rebuilds the store, three times at most', async () => {
   const directory = await dataDirectory(OTHERS);
   // So many series take many blocks, of which LevelDB caches only the few that a start reads.
-  const large = busyDesk().readings(
+  const large = busyScenario().readings(
     Object.fromEntries(Array.from({ length: 3_000 }, (_, i) => [`s${i}`, i])),
   );
   await using(directory, ({ snapshots }) => snapshots.save(large.state, metaOf(large)));
@@ -162,9 +162,9 @@ it('damage that LevelDB meets while the node runs causes a start that rebuilds t
       if (name.endsWith('.ldb'))
         await writeFile(`${directory}/${name}`, 'x'.repeat(1_000), { flag: 'r+' });
     }
-    await snapshots.save(desk.state, metaOf(desk));
+    await snapshots.save(scenario.state, metaOf(scenario));
     await snapshots.reclaim();
-    await snapshots.save(desk.state, metaOf(desk));
+    await snapshots.save(scenario.state, metaOf(scenario));
   }).catch((thrown: unknown) => thrown);
   const { healing } = optionsToHeal(error, OPTIONS, logger) ?? {};
   expect(healing).toEqual({ remedy: 'rebuild-snapshots', starts: 1 });
@@ -173,7 +173,7 @@ it('damage that LevelDB meets while the node runs causes a start that rebuilds t
   ).toBeNull();
   await using(
     directory,
-    ({ snapshots }) => snapshots.save(desk.state, metaOf(desk)),
+    ({ snapshots }) => snapshots.save(scenario.state, metaOf(scenario)),
     healing?.remedy,
   );
 });

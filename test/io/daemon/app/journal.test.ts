@@ -18,14 +18,14 @@ import { decodeBatch } from '../../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { Projection } from '../../../../src/projections/projection.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
-import { deskWith, FILE } from '../../replay/incident.ts';
+import { scenarioWith, FILE } from '../../replay/incident.ts';
 import { writeJournal } from '../../replay/journal/journals.ts';
 import { DAMAGES } from '../../../support/file-damage.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { isJournalWhole, journalEvents } from '../../../support/journal-files.ts';
 
 /** Four days, with an incident on each day. The second incident has 100 alerts. */
-const DESK = deskWith();
+const DESK = scenarioWith();
 for (const [day, count] of [1, 100, 1, 1].entries()) {
   const all = (value: number) =>
     Object.fromEntries(Array.from({ length: count }, (_, i) => [`servers.s${i}.cpu`, value]));
@@ -313,19 +313,21 @@ describe('retention', () => {
   });
 
   it('drops breaches, routine events, the detail of a storm and of other days, and only then the oldest day', async () => {
-    const desk = deskWith(`${FILE}heartbeats: [{name: job, interval: 30d, grace: 1h}]`);
-    for (let i = 0; i < 60; i++) desk.ping('job', 'success', crypto.randomUUID());
+    const scenario = scenarioWith(`${FILE}heartbeats: [{name: job, interval: 30d, grace: 1h}]`);
+    for (let i = 0; i < 60; i++) scenario.ping('job', 'success', crypto.randomUUID());
     for (const day of [0, 1, 2]) {
       for (const value of [95, 20])
-        desk.points(Array.from({ length: 300 }, (_, i) => [`servers.s${i}.cpu`, value])).wait('2s');
-      desk.reading(`servers.day${day}.cpu`, 95).wait('4m');
-      desk.reading(`servers.day${day}.cpu`, 20).until(Date.UTC(2026, 0, 6 + day));
+        scenario
+          .points(Array.from({ length: 300 }, (_, i) => [`servers.s${i}.cpu`, value]))
+          .wait('2s');
+      scenario.reading(`servers.day${day}.cpu`, 95).wait('4m');
+      scenario.reading(`servers.day${day}.cpu`, 20).until(Date.UTC(2026, 0, 6 + day));
     }
     const directory = await temporaryFolder();
-    const last = desk.log.length;
-    await writeJournal(directory, desk.log, { to: last - 2 });
+    const last = scenario.log.length;
+    await writeJournal(directory, scenario.log, { to: last - 2 });
     // A further file of the last day is thin, so that day had a storm.
-    await writeJournal(directory, desk.log, { from: last - 1, dayBytesMax: 1 });
+    await writeJournal(directory, scenario.log, { from: last - 1, dayBytesMax: 1 });
     const files = async () => (await listJournal([directory])).files;
     const stateOf = ({ detail, lacksUnfiredBreaches }: JournalFile): string =>
       detail === 'full' && lacksUnfiredBreaches ? 'no breaches' : detail;

@@ -6,13 +6,13 @@ import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../../src/projections/state/state-limits.ts';
 import { config, heartbeat } from '../../../support/scenario-config.ts';
-import { openDesk, type Desk } from './harness.ts';
+import { openHarness, type ApiHarness } from './harness.ts';
 
 const KEY = '5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278';
 
 /** Each route of the server with one of these methods, with a name for each parameter that the state lacks. */
-function requestsOf(desk: Desk, isWanted: (method: string) => boolean) {
-  return [...new Set(desk.routes())]
+function requestsOf(harness: ApiHarness, isWanted: (method: string) => boolean) {
+  return [...new Set(harness.routes())]
     .map((route) => route.replace(/:\w+/g, 'unknown').split(' ') as [string, string])
     .filter(([method]) => isWanted(method));
 }
@@ -22,7 +22,7 @@ const withKey = (path: string): string =>
   path.startsWith('/in/') ? `${path}?apiKey=${KEY}` : path;
 
 /** The member folds these commands only when it asks the leader. */
-function missed({ node }: Desk, commands: readonly Command[]): void {
+function missed({ node }: ApiHarness, commands: readonly Command[]): void {
   vi.spyOn(node, 'linearizableRead').mockImplementationOnce(() => {
     node.fold(commands);
     return Promise.resolve(null);
@@ -43,14 +43,14 @@ describe('without a leader', () => {
   const SPOKEN = '/ack/unknown/call';
 
   it('every change is answered with 503 and Retry-After', async () => {
-    const desk = await openDesk();
-    desk.node.isReady = false;
-    const changes = requestsOf(desk, (method) => method !== 'GET');
+    const harness = await openHarness();
+    harness.node.isReady = false;
+    const changes = requestsOf(harness, (method) => method !== 'GET');
     expect(changes.length).toBeGreaterThan(30);
     for (const [method, path] of changes.filter(
       ([, each]) => ![...STATELESS, SPOKEN, TEST].includes(each),
     )) {
-      const { headers, status } = await desk.request(withKey(path), {
+      const { headers, status } = await harness.request(withKey(path), {
         method,
         body: '{"labels": 1}',
       });
@@ -59,38 +59,38 @@ describe('without a leader', () => {
   });
 
   it('a receiver can be tested, and an unknown route is still unknown', async () => {
-    const desk = await openDesk();
-    desk.node.isReady = false;
-    expect((await desk.post('/tocsin/v1/receivers/team/test', {})).status).toBe(200);
-    expect((await desk.post('/tocsin/v1/nothing', {})).status).toBe(404);
+    const harness = await openHarness();
+    harness.node.isReady = false;
+    expect((await harness.post('/tocsin/v1/receivers/team/test', {})).status).toBe(200);
+    expect((await harness.post('/tocsin/v1/nothing', {})).status).toBe(404);
   });
 
   it('a reload that the cluster cannot apply now is answered with 503', async () => {
-    const desk = await openDesk();
-    desk.reloaded = { ok: false, message: 'no leader', isTemporary: true };
-    const { headers, status } = await desk.post('/-/reload', '');
+    const harness = await openHarness();
+    harness.reloaded = { ok: false, message: 'no leader', isTemporary: true };
+    const { headers, status } = await harness.post('/-/reload', '');
     expect([status, headers.get('Retry-After')]).toEqual([503, '1']);
   });
 });
 
 describe('a member that is behind', () => {
   it.each(['backup', KEY])('accepts the ping /ping/%s of a new heartbeat', async (target) => {
-    const desk = await openDesk();
-    missed(desk, [configured({ heartbeats: [heartbeat({ keyHash: keyHashOf(KEY) })] })]);
-    expect((await desk.get(`/ping/${target}`)).status).toBe(200);
-    expect((await desk.get('/ping/other')).status).toBe(404);
+    const harness = await openHarness();
+    missed(harness, [configured({ heartbeats: [heartbeat({ keyHash: keyHashOf(KEY) })] })]);
+    expect((await harness.get(`/ping/${target}`)).status).toBe(200);
+    expect((await harness.get('/ping/other')).status).toBe(404);
   });
 
   it('does not report a full table that has free capacity on the leader', async () => {
-    const desk = await openDesk();
-    desk.node.isLeading = false;
-    desk.node.refusal = { ok: false, code: 'over-limit', message: 'the table is full' };
-    const push = () => desk.post('/api/v2/alerts', [{ labels: { alertname: 'New' } }]);
+    const harness = await openHarness();
+    harness.node.isLeading = false;
+    harness.node.refusal = { ok: false, code: 'over-limit', message: 'the table is full' };
+    const push = () => harness.post('/api/v2/alerts', [{ labels: { alertname: 'New' } }]);
     expect((await push()).status).toBe(503);
-    expect((await desk.post('/tocsin/v1/observations', 'new.series 1')).status).toBe(503);
+    expect((await harness.post('/tocsin/v1/observations', 'new.series 1')).status).toBe(503);
 
     const alert = { annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' };
-    missed(desk, [
+    missed(harness, [
       configured({}, { limits: { ...DEFAULT_STATE_LIMITS, maxAlerts: 1 } }),
       {
         kind: 'alerts',
@@ -102,17 +102,17 @@ describe('a member that is behind', () => {
   });
 
   it('does not ask the leader for a read, a push or the ping of a known heartbeat', async () => {
-    const desk = await openDesk({}, { heartbeats: [heartbeat()] });
-    const asked = vi.spyOn(desk.node, 'linearizableRead');
-    const reads = requestsOf(desk, (method) => method === 'GET').map(([, path]) => path);
+    const harness = await openHarness({}, { heartbeats: [heartbeat()] });
+    const asked = vi.spyOn(harness.node, 'linearizableRead');
+    const reads = requestsOf(harness, (method) => method === 'GET').map(([, path]) => path);
     for (const path of reads.filter(
       (each) => !/^\/(ping|ack|calendar|in|integrations)\/|\/events$/.test(each),
     )) {
-      await desk.get(path);
+      await harness.get(path);
     }
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'New' } }]);
-    await desk.post('/tocsin/v1/observations', 'new.series 1');
-    await desk.post('/ping/backup', '');
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'New' } }]);
+    await harness.post('/tocsin/v1/observations', 'new.series 1');
+    await harness.post('/ping/backup', '');
     expect(asked).not.toHaveBeenCalled();
   });
 });

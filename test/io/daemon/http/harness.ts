@@ -64,7 +64,7 @@ const BACKUP_KEY = { file: '/var/lib/tocsin/backup.key', value: 'f'.repeat(64) }
 /** What a request for a backup needs. */
 export const WITH_BACKUP_KEY = { [BACKUP_KEY_HEADER]: BACKUP_KEY.value };
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
@@ -72,7 +72,7 @@ export interface Answer {
   readonly json: () => unknown;
 }
 
-export interface Desk {
+export interface ApiHarness {
   readonly node: InstantNode;
   readonly clock: HandClock;
   readonly metrics: Metrics;
@@ -83,9 +83,9 @@ export interface Desk {
   readonly logLines: readonly string[];
   /** Each `METHOD /path` that the server has, as its router writes it. */
   readonly routes: () => readonly string[];
-  readonly request: (path: string, init?: RequestInit) => Promise<Answer>;
-  readonly get: (path: string) => Promise<Answer>;
-  readonly post: (path: string, body: unknown) => Promise<Answer>;
+  readonly request: (path: string, init?: RequestInit) => Promise<ApiResponse>;
+  readonly get: (path: string) => Promise<ApiResponse>;
+  readonly post: (path: string, body: unknown) => Promise<ApiResponse>;
   /** Other users, tokens and certificates. */
   readonly use: (settings: WebSettings) => void;
   readonly close: () => Promise<void>;
@@ -106,8 +106,8 @@ export interface Desk {
 const WEB_APP = readWebApp(path.join(import.meta.dirname, '../../../../dist/ui'));
 
 /** Cuts the connections first, because the server would give each that has no request yet five seconds. */
-function closeAfterTest(desk: Desk): void {
-  const port = Number(new URL(desk.url).port);
+function closeAfterTest(harness: ApiHarness): void {
+  const port = Number(new URL(harness.url).port);
   const sockets = new Set<Socket>();
   const note = (message: unknown): void => {
     const { socket } = message as { readonly socket: Socket };
@@ -117,17 +117,17 @@ function closeAfterTest(desk: Desk): void {
   onTestFinished(async () => {
     unsubscribe('net.server.socket', note);
     for (const socket of sockets) socket.destroy();
-    await desk.close();
+    await harness.close();
   });
 }
 
 /** A server with a configuration applied, closed at the end of the test. */
-export async function openDesk(
+export async function openHarness(
   options: Partial<HttpOptions> = {},
   model: Parameters<typeof config>[0] = {},
   reducers = REDUCERS_MAX,
   source = 'route: {receiver: team}\nreceivers: [{name: team}]\n',
-): Promise<Desk> {
+): Promise<ApiHarness> {
   const clock = new HandClock(NOON);
   const node = new InstantNode(clock, reducers);
   const origin = 'tocsin.yml';
@@ -149,16 +149,16 @@ export async function openDesk(
     metrics,
     logged,
     logLines,
-    fetchFromProvider: (url, request) => desk.fetchFromProvider(url, request),
+    fetchFromProvider: (url, request) => harness.fetchFromProvider(url, request),
     reload: (actor) => {
-      desk.reloads.push(actor);
-      return desk.reloaded;
+      harness.reloads.push(actor);
+      return harness.reloaded;
     },
-    lateAfterMs: () => desk.lateAfterMs,
-    monitors: () => desk.monitors,
-    history: { ask: (query, gone) => desk.askHistory(query, gone) },
-    failedReloads: () => desk.failedReloads,
-    sendsTests: () => desk.sendsTests,
+    lateAfterMs: () => harness.lateAfterMs,
+    monitors: () => harness.monitors,
+    history: { ask: (query, gone) => harness.askHistory(query, gone) },
+    failedReloads: () => harness.failedReloads,
+    sendsTests: () => harness.sendsTests,
     webSettings: () => options.web ?? OPEN,
   });
   metrics.watchTroubles(modules.troubles);
@@ -176,7 +176,7 @@ export async function openDesk(
   const scheme = (options.web?.tls ?? null) === null ? 'http' : 'https';
   const url = `${scheme}://${server.address}`;
   const request = (path: string, init?: RequestInit) => answered(`${url}${path}`, init);
-  const desk: Desk = {
+  const harness: ApiHarness = {
     node,
     clock,
     metrics,
@@ -203,8 +203,8 @@ export async function openDesk(
         : NO_HISTORY,
     fetchFromProvider: providerFetch(realClock),
   };
-  closeAfterTest(desk);
-  return desk;
+  closeAfterTest(harness);
+  return harness;
 }
 
 interface Parts {
@@ -291,7 +291,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
   };
 }
 
-async function answered(url: string, init: RequestInit = {}): Promise<Answer> {
+async function answered(url: string, init: RequestInit = {}): Promise<ApiResponse> {
   const response = await fetch(url, { redirect: 'manual', ...init });
   const text = await response.text();
   const { status, headers } = response;

@@ -7,30 +7,33 @@ import { describe, expect, it } from 'vitest';
 import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { receiver } from '../../../support/scenario-config.ts';
-import { openDesk, type Desk } from './harness.ts';
+import { openHarness, type ApiHarness } from './harness.ts';
 
 describe('probes', () => {
   it('healthy and ready answer GET and HEAD', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     for (const path of ['/-/healthy', '/-/ready']) {
-      expect(await desk.get(path)).toMatchObject({ status: 200, text: 'OK\n' });
-      expect(await desk.request(path, { method: 'HEAD' })).toMatchObject({ status: 200, text: '' });
+      expect(await harness.get(path)).toMatchObject({ status: 200, text: 'OK\n' });
+      expect(await harness.request(path, { method: 'HEAD' })).toMatchObject({
+        status: 200,
+        text: '',
+      });
     }
   });
 
   it('a node that is not ready says why, and is healthy nevertheless', async () => {
-    const desk = await openDesk();
-    desk.node.isReady = false;
-    expect(await desk.get('/-/ready')).toMatchObject({
+    const harness = await openHarness();
+    harness.node.isReady = false;
+    expect(await harness.get('/-/ready')).toMatchObject({
       status: 503,
       text: 'not ready: applied up to entry 1; the leader n1 may have committed more\n',
     });
-    desk.node.leader = null;
-    expect(await desk.get('/-/ready')).toMatchObject({
+    harness.node.leader = null;
+    expect(await harness.get('/-/ready')).toMatchObject({
       status: 503,
       text: 'not ready: no leader is known\n',
     });
-    expect(await desk.get('/-/healthy')).toMatchObject({ status: 200 });
+    expect(await harness.get('/-/healthy')).toMatchObject({ status: 200 });
   });
 
   it.each([
@@ -43,36 +46,36 @@ describe('probes', () => {
   ])(
     'a member that replaces its state does not answer %s %s from an empty one',
     async (method, path) => {
-      const desk = await openDesk();
-      desk.node.isReady = false;
-      desk.node.view = () => ({ state: INITIAL_STATE, index: 0, term: 1, at: 0 });
-      expect(await desk.request(path, { method })).toMatchObject({ status: 503 });
+      const harness = await openHarness();
+      harness.node.isReady = false;
+      harness.node.view = () => ({ state: INITIAL_STATE, index: 0, term: 1, at: 0 });
+      expect(await harness.request(path, { method })).toMatchObject({ status: 503 });
     },
   );
 
   it('the leader is a name, or a 503', async () => {
-    const desk = await openDesk();
-    expect(await desk.get('/-/leader')).toMatchObject({ status: 200, text: 'n1\n' });
-    desk.node.leader = null;
-    expect(await desk.get('/-/leader')).toMatchObject({ status: 503 });
+    const harness = await openHarness();
+    expect(await harness.get('/-/leader')).toMatchObject({ status: 200, text: 'n1\n' });
+    harness.node.leader = null;
+    expect(await harness.get('/-/leader')).toMatchObject({ status: 503 });
   });
 
   it('reload answers with every problem of the file', async () => {
-    const desk = await openDesk();
-    expect(await desk.post('/-/reload', '')).toMatchObject({ status: 200 });
-    desk.reloaded = { ok: false, message: 'tocsin.yml:1:2: a\ntocsin.yml:3:4: b' };
-    expect(await desk.post('/-/reload', '')).toMatchObject({
+    const harness = await openHarness();
+    expect(await harness.post('/-/reload', '')).toMatchObject({ status: 200 });
+    harness.reloaded = { ok: false, message: 'tocsin.yml:1:2: a\ntocsin.yml:3:4: b' };
+    expect(await harness.post('/-/reload', '')).toMatchObject({
       status: 400,
       text: 'tocsin.yml:1:2: a\ntocsin.yml:3:4: b\n',
     });
-    expect(await desk.get('/-/reload')).toMatchObject({ status: 405 });
+    expect(await harness.get('/-/reload')).toMatchObject({ status: 405 });
   });
 });
 
 describe('GET /api/v2/status', () => {
   it('a single node is its own peer, and secrets of the file are not shown', async () => {
-    const desk = await openDesk();
-    const answer = await desk.get('/api/v2/status');
+    const harness = await openHarness();
+    const answer = await harness.get('/api/v2/status');
     expect(answer.headers.get('cache-control')).toBe('no-store');
     expect(answer.json()).toMatchObject({
       cluster: {
@@ -88,35 +91,37 @@ describe('GET /api/v2/status', () => {
 
   it('lists and counts receivers, without people', async () => {
     const receivers = [receiver('team'), { ...receiver('kim'), isPerson: true }];
-    const desk = await openDesk({}, { receivers });
-    expect((await desk.get('/metrics')).text).toContain('\nalertmanager_integrations 1\n');
-    expect((await desk.get('/api/v2/receivers')).json()).toEqual([{ name: 'team' }]);
+    const harness = await openHarness({}, { receivers });
+    expect((await harness.get('/metrics')).text).toContain('\nalertmanager_integrations 1\n');
+    expect((await harness.get('/api/v2/receivers')).json()).toEqual([{ name: 'team' }]);
   });
 });
 
 describe('addresses', () => {
   it('API v1 is gone', async () => {
-    const desk = await openDesk();
-    expect(await desk.get('/api/v1/alerts')).toMatchObject({ status: 410 });
-    expect(await desk.post('/api/v1/alerts', [])).toMatchObject({ status: 410 });
+    const harness = await openHarness();
+    expect(await harness.get('/api/v1/alerts')).toMatchObject({ status: 410 });
+    expect(await harness.post('/api/v1/alerts', [])).toMatchObject({ status: 410 });
   });
 
   it('an unknown path is a 404, a wrong method a 405 that names the right ones', async () => {
-    const desk = await openDesk();
-    expect((await desk.get('/api/v2/nothing')).json()).toBe('route not found: GET /api/v2/nothing');
-    const wrong = await desk.request('/api/v2/alerts', { method: 'DELETE' });
+    const harness = await openHarness();
+    expect((await harness.get('/api/v2/nothing')).json()).toBe(
+      'route not found: GET /api/v2/nothing',
+    );
+    const wrong = await harness.request('/api/v2/alerts', { method: 'DELETE' });
     expect(wrong.status).toBe(405);
     expect(wrong.headers.get('allow')).toBe('GET, POST');
   });
 
   it('everything is under the prefix, and only there', async () => {
-    const desk = await openDesk({ prefix: '/ops/alerts/' });
+    const harness = await openHarness({ prefix: '/ops/alerts/' });
     for (const path of ['/-/ready', '/api/v2/status', '/tocsin/v1/status', '/metrics', '/']) {
-      expect(await desk.get(`/ops/alerts${path}`)).toMatchObject({ status: 200 });
-      if (path !== '/') expect(await desk.get(path)).toMatchObject({ status: 404 });
+      expect(await harness.get(`/ops/alerts${path}`)).toMatchObject({ status: 200 });
+      if (path !== '/') expect(await harness.get(path)).toMatchObject({ status: 404 });
     }
     for (const path of ['/', '/ops/alerts']) {
-      const answer = await desk.get(path);
+      const answer = await harness.get(path);
       expect(answer.status).toBe(302);
       expect(answer.headers.get('location')).toBe('/ops/alerts/');
     }
@@ -125,12 +130,12 @@ describe('addresses', () => {
 
 describe('web pages of other sites', () => {
   it('may read, as with Alertmanager', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const headers = { origin: 'https://grafana.example' };
-    const answer = await desk.request('/api/v2/alerts', { headers });
+    const answer = await harness.request('/api/v2/alerts', { headers });
     expect(answer.status).toBe(200);
     expect(answer.headers.get('access-control-allow-origin')).toBe('*');
-    const asked = await desk.request('/api/v2/silences', { method: 'OPTIONS', headers });
+    const asked = await harness.request('/api/v2/silences', { method: 'OPTIONS', headers });
     expect(asked.status).toBe(200);
     expect(asked.headers.get('access-control-allow-methods')).toBe('GET, OPTIONS');
   });
@@ -143,14 +148,14 @@ describe('web pages of other sites', () => {
     ['OURS', 'POST', 200],
     ['OURS', 'DELETE', 200],
   ])('%s may send a preflight to %s: %i, as the request itself', async (from, method, status) => {
-    const desk = await openDesk();
-    const origin = from === 'OURS' ? desk.url : from;
+    const harness = await openHarness();
+    const origin = from === 'OURS' ? harness.url : from;
     const path = method === 'DELETE' ? '/api/v2/silence/x' : '/api/v2/silences';
     const headers = { origin, 'access-control-request-method': method };
-    const asked = await desk.request(path, { method: 'OPTIONS', headers });
+    const asked = await harness.request(path, { method: 'OPTIONS', headers });
     expect(asked.status).toBe(status);
     const body = method === 'POST' ? { body: '{}' } : {};
-    const done = await desk.request(path, { method, headers: { origin }, ...body });
+    const done = await harness.request(path, { method, headers: { origin }, ...body });
     expect(done.status === 403).toBe(status === 403);
     const allowed = asked.headers.get('access-control-allow-methods')?.split(', ') ?? [];
     expect(allowed.includes(method)).toBe(status === 200);
@@ -163,22 +168,22 @@ describe('web pages of other sites', () => {
     ['POST', '/-/reload'],
     ['POST', '/tocsin/v1/observations'],
   ])('may not %s %s', async (method, path) => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const foreign = [
       { origin: 'https://evil.example' },
       { origin: 'null' },
       { 'sec-fetch-site': 'cross-site' },
     ];
     for (const headers of foreign) {
-      expect(await desk.request(path, { method, headers })).toMatchObject({ status: 403 });
+      expect(await harness.request(path, { method, headers })).toMatchObject({ status: 403 });
     }
   });
 
   it('a web page that this server served may change things, also behind a proxy', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const send = (headers: Record<string, string>) =>
-      desk.request('/api/v2/alerts', { method: 'POST', body: '[]', headers });
-    expect(await send({ origin: desk.url })).toMatchObject({ status: 200 });
+      harness.request('/api/v2/alerts', { method: 'POST', body: '[]', headers });
+    expect(await send({ origin: harness.url })).toMatchObject({ status: 200 });
     expect(await send({ 'sec-fetch-site': 'same-origin' })).toMatchObject({ status: 200 });
   });
 });
@@ -186,12 +191,12 @@ describe('web pages of other sites', () => {
 describe('names and origins', () => {
   /** `fetch` sets these headers itself. */
   const ask = async (
-    desk: Desk,
+    harness: ApiHarness,
     method: string,
     headers: Record<string, string>,
     path = '/api/v2/alerts',
   ) => {
-    const { port } = new URL(desk.url);
+    const { port } = new URL(harness.url);
     const request = httpRequest({ host: '127.0.0.1', port, path, method, headers });
     request.end(method === 'POST' ? '[]' : undefined);
     const [response] = (await once(request, 'response')) as [IncomingMessage];
@@ -227,10 +232,10 @@ describe('names and origins', () => {
     ['x@evil.example', 400],
     ['a b', 400],
   ])('Host %s is answered with %i, for what a web page can send', async (host, status) => {
-    const desk = await openDesk(options);
+    const harness = await openHarness(options);
     const origin = `http://${host.toLowerCase().replace(/:80$/, '')}`;
-    expect((await ask(desk, 'GET', { host })).statusCode).toBe(status);
-    expect((await ask(desk, 'POST', { host, origin })).statusCode).toBe(status);
+    expect((await ask(harness, 'GET', { host })).statusCode).toBe(status);
+    expect((await ask(harness, 'POST', { host, origin })).statusCode).toBe(status);
   });
 
   it.each([
@@ -243,17 +248,19 @@ describe('names and origins', () => {
   ])(
     '%s %s of a program under an unknown name is answered with %i',
     async (method, path, status) => {
-      const desk = await openDesk({ prefix: '/ops' });
-      expect((await ask(desk, method, { host: 'am.corp.example' }, path)).statusCode).toBe(status);
+      const harness = await openHarness({ prefix: '/ops' });
+      expect((await ask(harness, method, { host: 'am.corp.example' }, path)).statusCode).toBe(
+        status,
+      );
     },
   );
 
   it('where credentials are needed, they decide under any name', async () => {
     const digest = createHash('sha256').update('right').digest('hex');
     const tokens = new Map([[digest, { name: 'grafana', scopes: ['read'] as const }]]);
-    const desk = await openDesk({ web: { ...OPEN, tokens } });
+    const harness = await openHarness({ web: { ...OPEN, tokens } });
     const read = async (headers = {}) =>
-      (await ask(desk, 'GET', { host: 'am.corp.example', ...headers })).statusCode;
+      (await ask(harness, 'GET', { host: 'am.corp.example', ...headers })).statusCode;
     expect(await read({ authorization: 'Bearer right' })).toBe(200);
     expect(await read({ authorization: 'Bearer wrong' })).toBe(401);
     expect(await read()).toBe(401);
@@ -292,11 +299,11 @@ describe('names and origins', () => {
     ['null', { origin: 'null' }, false],
     ['no origin at all', { origin: 'evil' }, false],
   ])('%s: %j may change: %s, and the preflight says the same', async (_name, headers, may) => {
-    const desk = await openDesk(options);
-    expect((await ask(desk, 'POST', headers)).statusCode).toBe(may ? 200 : 403);
-    expect((await ask(desk, 'GET', headers)).statusCode).toBe(200);
+    const harness = await openHarness(options);
+    expect((await ask(harness, 'POST', headers)).statusCode).toBe(may ? 200 : 403);
+    expect((await ask(harness, 'GET', headers)).statusCode).toBe(200);
     const asked = { ...headers, 'access-control-request-method': 'POST' };
-    const preflight = await ask(desk, 'OPTIONS', asked);
+    const preflight = await ask(harness, 'OPTIONS', asked);
     expect(preflight.statusCode).toBe(may ? 200 : 403);
     const isAllowed = headers['origin'] === 'https://karma.example:8443';
     const names = preflight.headers['access-control-allow-origin'];
@@ -309,8 +316,8 @@ describe('names and origins', () => {
 
 describe('paths', () => {
   /** `fetch` would normalise the path before it sends it. */
-  const ask = async (desk: Desk, path: string, method = 'GET') => {
-    const { port } = new URL(desk.url);
+  const ask = async (harness: ApiHarness, path: string, method = 'GET') => {
+    const { port } = new URL(harness.url);
     const request = httpRequest({ host: '127.0.0.1', port, path, method }).end();
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     response.resume();
@@ -320,25 +327,25 @@ describe('paths', () => {
   it.each(['', '/ops/alerts'])(
     'a slash at the end of API v2 means nothing, under %j',
     async (root) => {
-      const desk = await openDesk({ prefix: root });
+      const harness = await openHarness({ prefix: root });
       for (const path of ['alerts', 'alerts/groups', 'silences', 'status', 'receivers']) {
-        expect(await ask(desk, `${root}/api/v2/${path}/`)).toEqual([200, undefined]);
+        expect(await ask(harness, `${root}/api/v2/${path}/`)).toEqual([200, undefined]);
       }
-      const pushed = await desk.post(`${root}/api/v2/alerts/`, []);
+      const pushed = await harness.post(`${root}/api/v2/alerts/`, []);
       expect(pushed).toMatchObject({ status: 200 });
       for (const path of ['', 'silence/', 'nothing/']) {
-        expect(await ask(desk, `${root}/api/v2/${path}`)).toEqual([404, undefined]);
+        expect(await ask(harness, `${root}/api/v2/${path}`)).toEqual([404, undefined]);
       }
     },
   );
 
   it('doubled slashes and dots lead to the path that is meant, and a change stays one', async () => {
-    const desk = await openDesk();
-    expect(await ask(desk, '//api/v2//alerts?a=//b')).toEqual([301, '/api/v2/alerts?a=//b']);
-    expect(await ask(desk, '/api/v2/../v2/./alerts')).toEqual([301, '/api/v2/alerts']);
-    expect(await ask(desk, '/api//v2/alerts', 'POST')).toEqual([308, '/api/v2/alerts']);
-    expect(await ask(desk, '///evil.example/..')).toEqual([404, undefined]);
-    expect(await ask(desk, '//evil.example/api/v2/alerts')).toEqual([404, undefined]);
-    expect(await ask(desk, '//\\evil.example')).toEqual([400, undefined]);
+    const harness = await openHarness();
+    expect(await ask(harness, '//api/v2//alerts?a=//b')).toEqual([301, '/api/v2/alerts?a=//b']);
+    expect(await ask(harness, '/api/v2/../v2/./alerts')).toEqual([301, '/api/v2/alerts']);
+    expect(await ask(harness, '/api//v2/alerts', 'POST')).toEqual([308, '/api/v2/alerts']);
+    expect(await ask(harness, '///evil.example/..')).toEqual([404, undefined]);
+    expect(await ask(harness, '//evil.example/api/v2/alerts')).toEqual([404, undefined]);
+    expect(await ask(harness, '//\\evil.example')).toEqual([400, undefined]);
   });
 });

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
 import { ROUTES } from '../../../../src/io/daemon/http/route-table.ts';
 import { CONFIG, paged } from '../answers/chat-rig.ts';
-import { ANA, PhoneDesk } from '../answers/phone/phone-desk.ts';
+import { ANA, PhoneHarness } from '../answers/phone/phone-harness.ts';
 
 describe('a route whose own scope is too weak', () => {
   /** `:fingerprint` in a path, and `FINGERPRINT` in a body, stand for an open page by hand. */
@@ -46,20 +46,20 @@ describe('a route whose own scope is too weak', () => {
   });
 
   it.for(Object.entries(REQUESTS))('still answers 403: %s', async ([route, body]) => {
-    const { desk } = await PhoneDesk.open();
-    const page = await desk.post('/tocsin/v1/pages', REQUESTS['POST /tocsin/v1/pages']);
+    const { harness } = await PhoneHarness.open();
+    const page = await harness.post('/tocsin/v1/pages', REQUESTS['POST /tocsin/v1/pages']);
     const { fingerprint } = page.json() as { fingerprint: string };
     const digest = createHash('sha256').update('secret').digest('hex');
-    desk.use({ ...OPEN, tokens: new Map([[digest, { name: 'viewer', scopes: ['read'] }]]) });
+    harness.use({ ...OPEN, tokens: new Map([[digest, { name: 'viewer', scopes: ['read'] }]]) });
     // Let the token pass the check of the route, so that only `mayAct` is left to refuse it.
     const row = ROUTES[route] as { scope: string };
     const { scope } = row;
     row.scope = 'read';
     onTestFinished(() => void (row.scope = scope));
     const [method = '', path = ''] = route.split(' ');
-    const { index } = desk.node.view();
+    const { index } = harness.node.view();
 
-    const answer = await desk.request(
+    const answer = await harness.request(
       path.replace(':fingerprint', fingerprint).replaceAll(':', ''),
       {
         method,
@@ -72,19 +72,19 @@ describe('a route whose own scope is too weak', () => {
       403,
       `token viewer is not authorized: scope ${scope} is required`,
     ]);
-    expect(desk.node.view().index).toBe(index);
+    expect(harness.node.view().index).toBe(index);
   });
 });
 
 describe('a refusal stops an answer', () => {
   it('by a link, if its recipient has left', async () => {
-    const phone = await PhoneDesk.open();
+    const phone = await PhoneHarness.open();
     await phone.fire('A');
     phone.configure('', (source) =>
       source.replaceAll(/\bana\b/g, 'cem').replace(ANA, '+15005550077'),
     );
     const [link = ''] = /\/ack\/\w+/.exec(phone.twilio.textsTo(ANA).join()) ?? [];
-    expect((await phone.desk.request(link, { method: 'POST' })).status).toBe(410);
+    expect((await phone.harness.request(link, { method: 'POST' })).status).toBe(410);
     expect(await phone.acks()).toEqual([]);
   });
 
@@ -97,7 +97,7 @@ describe('a refusal stops an answer', () => {
   });
 
   it('by SMS, from the phone of a receiver', async () => {
-    const phone = await PhoneDesk.open();
+    const phone = await PhoneHarness.open();
     phone.configure('known_people_only: true', (source) => source.replace(']\npeople: [', ', '));
     await phone.fire('A');
     await phone.lead();

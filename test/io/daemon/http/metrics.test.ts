@@ -6,11 +6,11 @@ import type { Outcome } from '../../../../src/commands/notifications/delivery.ts
 import type { Notification } from '../../../../src/projections/state/state.ts';
 import { receiver } from '../../../support/scenario-config.ts';
 import { hasTool } from '../../../support/tools.ts';
-import { NOON, openDesk, type Desk } from './harness.ts';
+import { NOON, openHarness, type ApiHarness } from './harness.ts';
 import { collectGarbage } from '../../../support/garbage.ts';
 
-async function scrape(desk: Desk): Promise<string> {
-  const answer = await desk.get('/metrics');
+async function scrape(harness: ApiHarness): Promise<string> {
+  const answer = await harness.get('/metrics');
   expect(answer.status).toBe(200);
   expect(answer.headers.get('content-type')).toContain('version=0.0.4');
   return answer.text;
@@ -20,8 +20,8 @@ const hasPromtool = hasTool('promtool');
 
 describe('GET /metrics', () => {
   it('every contract name and every label set exists from the first scrape', async () => {
-    const desk = await openDesk();
-    const text = await scrape(desk);
+    const harness = await openHarness();
+    const text = await scrape(harness);
     for (const line of [
       'tocsin_observations_applied_total 0',
       'tocsin_observations_dropped_total{reason="queue-full"} 0',
@@ -51,10 +51,10 @@ describe('GET /metrics', () => {
   });
 
   it('a member shows its figures of fitness, as far as it has them', async () => {
-    const desk = await openDesk();
-    expect(await scrape(desk)).not.toContain('tocsin_member_sync_seconds{');
+    const harness = await openHarness();
+    expect(await scrape(harness)).not.toContain('tocsin_member_sync_seconds{');
     const unreachable = ['team/webhook[0]', 'team/webhook[1]'];
-    desk.node.fitness = {
+    harness.node.fitness = {
       syncMs: 250,
       lagMs: 12,
       descriptorsFree: 9,
@@ -62,7 +62,7 @@ describe('GET /metrics', () => {
       heapPercent: 61,
       ageMs: 0,
     };
-    const text = await scrape(desk);
+    const text = await scrape(harness);
     for (const line of [
       'tocsin_member_sync_seconds{member="n1"} 0.25',
       'tocsin_member_event_loop_lag_seconds{member="n1"} 0.012',
@@ -72,18 +72,18 @@ describe('GET /metrics', () => {
       expect(text).toContain(`\n${line}\n`);
     }
     const [syncMs, descriptorsFree] = [null, null];
-    desk.node.fitness = { ...desk.node.fitness, syncMs, descriptorsFree };
-    expect(await scrape(desk)).not.toMatch(/tocsin_member_(sync_seconds|free_descriptors)\{/);
+    harness.node.fitness = { ...harness.node.fitness, syncMs, descriptorsFree };
+    expect(await scrape(harness)).not.toMatch(/tocsin_member_(sync_seconds|free_descriptors)\{/);
   });
 
   it('the metrics of Alertmanager that rules and dashboards use exist under the same names', async () => {
-    const desk = await openDesk({}, { receivers: [receiver('team', true, false)] });
-    await desk.post('/api/v2/alerts', [
+    const harness = await openHarness({}, { receivers: [receiver('team', true, false)] });
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'Fires' } },
       { labels: { alertname: 'Over' }, endsAt: new Date(NOON - 1).toISOString() },
       {},
     ]);
-    const text = await scrape(desk);
+    const text = await scrape(harness);
     for (const line of [
       'alertmanager_alerts_received_total{status="firing",version="v2"} 1',
       'alertmanager_alerts_received_total{status="resolved",version="v2"} 1',
@@ -114,15 +114,15 @@ describe('GET /metrics', () => {
     ['unknown 0', 1, ['contextDeadlineExceeded']],
   ])('Alertmanager counts one notification after %s and the next tick', async (...row) => {
     const [history, failedAttempts, reasons] = row;
-    const desk = await openDesk({}, { receivers: [receiver('team')] });
-    const { clock, metrics, node } = desk;
+    const harness = await openHarness({}, { receivers: [receiver('team')] });
+    const { clock, metrics, node } = harness;
     let notification = '';
     node.onApplied(({ at, index }, applied) => {
       const transitions = applied.transitions.map(({ transition }) => transition);
       notification ||= transitions.find((each) => each.kind === 'notification')?.id ?? '';
       metrics.applied({ index, batch: { at, commands: [] }, transitions });
     });
-    await desk.post('/api/v2/alerts', [
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'A' }, endsAt: '2099-01-01T00:00:00Z' },
     ]);
     clock.advance(30_000);
@@ -139,7 +139,7 @@ describe('GET /metrics', () => {
     clock.advance(300_000);
     node.decide();
 
-    const lines = (await scrape(desk)).match(/^alertmanager_notif\w+_total\{.*\} [1-9]\d*$/gm);
+    const lines = (await scrape(harness)).match(/^alertmanager_notif\w+_total\{.*\} [1-9]\d*$/gm);
     expect(lines).toEqual([
       'alertmanager_notifications_total{integration="webhook"} 1',
       ...reasons.map(
@@ -152,50 +152,51 @@ describe('GET /metrics', () => {
   });
 
   it('a silenced alert is suppressed from the tick of its group', async () => {
-    const desk = await openDesk({}, { receivers: [receiver('team')] });
+    const harness = await openHarness({}, { receivers: [receiver('team')] });
     const alerts = ['A', 'B', 'C'].map((alertname) => ({ labels: { alertname } }));
-    await desk.post('/api/v2/alerts', alerts);
-    await desk.post('/api/v2/silences', {
+    await harness.post('/api/v2/alerts', alerts);
+    await harness.post('/api/v2/silences', {
       matchers: [{ name: 'alertname', value: 'A', isRegex: false }],
       startsAt: new Date(NOON).toISOString(),
       endsAt: new Date(NOON + 3_600_000).toISOString(),
       createdBy: 'ann',
       comment: 'known',
     });
-    desk.clock.advance(30_000);
-    desk.node.decide();
-    expect(await scrape(desk)).toContain(
+    harness.clock.advance(30_000);
+    harness.node.decide();
+    expect(await scrape(harness)).toContain(
       'alertmanager_alerts{state="active"} 2\nalertmanager_alerts{state="suppressed"} 1\n',
     );
   });
 
   it('karma finds a version of Alertmanager that it can talk to', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const [, major, minor] =
-      /^alertmanager_build_info\{.*version="(\d+)\.(\d+)\.\d+".*\} 1$/m.exec(await scrape(desk)) ??
-      [];
+      /^alertmanager_build_info\{.*version="(\d+)\.(\d+)\.\d+".*\} 1$/m.exec(
+        await scrape(harness),
+      ) ?? [];
     expect([Number(major), Number(minor)]).toEqual([0, 28]);
   });
 
   it.skipIf(!hasPromtool)('promtool reports no problem', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const { status, stderr } = spawnSync('promtool', ['check', 'metrics'], {
-      input: await scrape(desk),
+      input: await scrape(harness),
     });
     expect(stderr.toString()).toBe('');
     expect(status).toBe(0);
   });
 
   it('rows of the state are counted by status', async () => {
-    const desk = await openDesk({}, { receivers: [receiver('team')] });
-    await desk.post('/api/v2/alerts', [
+    const harness = await openHarness({}, { receivers: [receiver('team')] });
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'Fires' } },
       { labels: { alertname: 'Over' }, endsAt: new Date(NOON - 1).toISOString() },
       {},
     ]);
-    desk.clock.advance(30_000);
-    desk.node.decide();
-    const text = await scrape(desk);
+    harness.clock.advance(30_000);
+    harness.node.decide();
+    const text = await scrape(harness);
     for (const line of [
       'tocsin_alerts{state="firing"} 1',
       'tocsin_alerts{state="resolved"} 1',
@@ -208,8 +209,8 @@ describe('GET /metrics', () => {
   });
 
   it('readings, attempts, appends, snapshots and reloads change their metrics', async () => {
-    const desk = await openDesk();
-    const { metrics } = desk;
+    const harness = await openHarness();
+    const { metrics } = harness;
     const ids = Int32Array.of(-1, -1, -1);
     const values = Float64Array.of(1, 2, 3);
     const notification = '7.0';
@@ -241,7 +242,7 @@ describe('GET /metrics', () => {
     metrics.readingsDropped('queue-full', 2);
     metrics.configReloaded(true, NOON);
     metrics.configReloaded(false, NOON + 1);
-    const text = await scrape(desk);
+    const text = await scrape(harness);
     for (const line of [
       'alertmanager_notification_requests_failed_total{integration="webhook"} 1',
       'tocsin_observations_applied_total 3',
@@ -260,12 +261,12 @@ describe('GET /metrics', () => {
 });
 
 it('the state of the last scrape does not stay in memory', async () => {
-  const desk = await openDesk();
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
-  await desk.get('/metrics');
-  const scraped = new WeakRef(desk.node.view().state);
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'B' } }]);
-  desk.clock.advance(10_000);
+  const harness = await openHarness();
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
+  await harness.get('/metrics');
+  const scraped = new WeakRef(harness.node.view().state);
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'B' } }]);
+  harness.clock.advance(10_000);
   // A compiler thread may hold it for a moment.
   await expect.poll(() => collectGarbage().then(() => scraped.deref() === undefined)).toBe(true);
 });

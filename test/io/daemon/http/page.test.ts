@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { html } from '../../../../src/io/base/template/markup.ts';
 import { twoUnitsText } from '../../../../src/io/daemon/ui/status/words.ts';
 import { check, config } from '../../../support/scenario-config.ts';
-import { NOON, openDesk } from './harness.ts';
+import { NOON, openHarness } from './harness.ts';
 
 const PAYLOADS = [
   '<script>alert(1)</script>',
@@ -30,29 +30,29 @@ function tagsOf(page: string): ReadonlySet<string> {
 
 describe('GET /status', () => {
   it('says when no alert is firing', async () => {
-    const desk = await openDesk();
-    const { status, text, headers } = await desk.get('/status');
+    const harness = await openHarness();
+    const { status, text, headers } = await harness.get('/status');
     expect(status).toBe(200);
     expect(headers.get('content-type')).toMatch(/^text\/html/i);
     expect(text).toContain('✓ All quiet.');
     expect(text).toContain('No alert is firing.');
     expect(text).toContain('<meta http-equiv="refresh" content="5" />');
-    expect((await desk.get('/status?refresh=off')).text).not.toContain('http-equiv="refresh"');
+    expect((await harness.get('/status?refresh=off')).text).not.toContain('http-equiv="refresh"');
   });
 
   it('says so when no notification can be sent', async () => {
-    const desk = await openDesk();
-    desk.node.leader = null;
-    expect((await desk.get('/status')).text).toContain(
+    const harness = await openHarness();
+    harness.node.leader = null;
+    expect((await harness.get('/status')).text).toContain(
       'No leader is known: no notification can be sent',
     );
   });
 
   it('shows the fitness of a member, and the receivers that it cannot reach', async () => {
-    const desk = await openDesk();
-    expect((await desk.get('/status')).text).toContain('not known');
+    const harness = await openHarness();
+    expect((await harness.get('/status')).text).toContain('not known');
     const unreachable = ['<b>team</b>/webhook[0]'];
-    desk.node.fitness = {
+    harness.node.fitness = {
       syncMs: null,
       lagMs: 3,
       descriptorsFree: 7,
@@ -60,44 +60,44 @@ describe('GET /status', () => {
       heapPercent: 61,
       ageMs: 0,
     };
-    const { text } = await desk.get('/status');
+    const { text } = await harness.get('/status');
     expect(text).toContain('no recent sync, event loop 3 ms late, 7 descriptors free');
     expect(text).toContain('✗ cannot reach <bdi>&#60;b&#62;team&#60;/b&#62;/webhook[0]</bdi>');
   });
 
   it('shows an integration that fails, with its last answer', async () => {
-    const desk = await openDesk({}, config({ checks: [check({})] }));
-    desk.node.fold([{ kind: 'reducers', version: 4 }]);
-    await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
-    desk.clock.advance(30_000);
-    desk.node.decide();
-    const notification = `${desk.node.view().index}.0`;
-    desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
+    const harness = await openHarness({}, config({ checks: [check({})] }));
+    harness.node.fold([{ kind: 'reducers', version: 4 }]);
+    await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
+    harness.clock.advance(30_000);
+    harness.node.decide();
+    const notification = `${harness.node.view().index}.0`;
+    harness.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
     const outcome = { result: 'retry', status: 503, detail: '<b>closed</b>', tookMs: 5 } as const;
-    desk.node.fold([{ kind: 'outcome', notification, try: 1, ...outcome }]);
-    const { text } = await desk.get('/status');
+    harness.node.fold([{ kind: 'outcome', notification, try: 1, ...outcome }]);
+    const { text } = await harness.get('/status');
     const [, section = ''] = text.split('<h2 id="deliveries">');
     expect(section).toContain('✗ fails');
     expect(section).toContain('retry 503: &#60;b&#62;closed');
-    expect((await desk.get('/tocsin/v1/status')).json()).toMatchObject({
+    expect((await harness.get('/tocsin/v1/status')).json()).toMatchObject({
       deliveries: [{ integration: 'team/webhook[0]', failures: 1, owed: 1 }],
     });
   });
 
   it('shows an alert, its group with the next flush, and what was notified with the reason', async () => {
-    const desk = await openDesk(
+    const harness = await openHarness(
       {},
       config({ checks: [check({ annotations: { summary: 'CPU is {{ $value }}' } })] }),
     );
-    await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
-    expect((await desk.get('/status')).text).toContain('in 30 s</time>');
-    desk.clock.advance(30_000);
-    desk.node.decide();
-    const notification = `${desk.node.view().index}.0`;
-    desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
+    await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
+    expect((await harness.get('/status')).text).toContain('in 30 s</time>');
+    harness.clock.advance(30_000);
+    harness.node.decide();
+    const notification = `${harness.node.view().index}.0`;
+    harness.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
     const outcome = { result: 'delivered', status: 200, detail: '', tookMs: 5 } as const;
-    desk.node.fold([{ kind: 'outcome', notification, try: 1, ...outcome }]);
-    const { text } = await desk.get('/status');
+    harness.node.fold([{ kind: 'outcome', notification, try: 1, ...outcome }]);
+    const { text } = await harness.get('/status');
     for (const part of [
       '<title>1 firing · Tocsin</title>',
       '▲ 1 alert firing.',
@@ -117,41 +117,41 @@ describe('GET /status', () => {
   });
 
   it('shows a breach that is pending, and a silenced alert with its silence', async () => {
-    const desk = await openDesk({}, config({ checks: [check({ for: '5m' })] }));
-    await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
-    expect((await desk.get('/status')).text).toContain(
+    const harness = await openHarness({}, config({ checks: [check({ for: '5m' })] }));
+    await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
+    expect((await harness.get('/status')).text).toContain(
       '◔ No alert is firing, but a check is in breach.',
     );
-    await desk.post('/api/v2/silences', {
+    await harness.post('/api/v2/silences', {
       matchers: [{ name: 'alertname', value: 'HighCpu', isRegex: false }],
       startsAt: new Date(NOON).toISOString(),
       endsAt: new Date(NOON + 900_000).toISOString(),
       createdBy: 'ann',
       comment: '',
     });
-    desk.clock.advance(300_000);
-    desk.node.decide();
-    const { text } = await desk.get('/status');
+    harness.clock.advance(300_000);
+    harness.node.decide();
+    const { text } = await harness.get('/status');
     expect(text).toContain('◇ held back');
     expect(text).toContain('silence fresh-1');
   });
 
   it('markup in labels, texts, series and silences is escaped', async () => {
-    const desk = await openDesk({}, config({ checks: [check({ series: '*', for: '5m' })] }));
-    const quiet = tagsOf((await desk.get('/status')).text);
+    const harness = await openHarness({}, config({ checks: [check({ series: '*', for: '5m' })] }));
+    const quiet = tagsOf((await harness.get('/status')).text);
     const alerts = PAYLOADS.map((payload) => ({
       labels: { alertname: payload, [payload]: payload, severity: payload },
       annotations: { summary: payload },
     }));
-    expect(await desk.post('/api/v2/alerts', alerts)).toMatchObject({ status: 200 });
+    expect(await harness.post('/api/v2/alerts', alerts)).toMatchObject({ status: 200 });
     const readings = PAYLOADS.map((series) => ({
       series: series.replaceAll(/[;\u202e]/g, ''),
       value: 99,
     }));
-    expect(await desk.post('/tocsin/v1/observations', readings)).toMatchObject({ status: 200 });
-    desk.clock.advance(30_000);
-    desk.node.decide();
-    const { text, headers } = await desk.get('/status');
+    expect(await harness.post('/tocsin/v1/observations', readings)).toMatchObject({ status: 200 });
+    harness.clock.advance(30_000);
+    harness.node.decide();
+    const { text, headers } = await harness.get('/status');
     const allowed = new Set([
       ...quiet,
       'table',
@@ -172,25 +172,25 @@ describe('GET /status', () => {
   });
 
   it('many alerts give a page of bounded size', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const alerts = Array.from({ length: 2_000 }, (_, i) => ({
       labels: { alertname: `A${i}`, long: 'x'.repeat(2_000) },
     }));
-    await desk.post('/api/v2/alerts', alerts);
-    const { text } = await desk.get('/status');
+    await harness.post('/api/v2/alerts', alerts);
+    const { text } = await harness.get('/status');
     expect(text).toContain('1950 more are not shown here.');
     expect(text.length).toBeLessThan(200_000);
   });
 
   it('its links are relative and its files are served', async () => {
-    const desk = await openDesk({ prefix: '/ops' });
-    const { text } = await desk.get('/ops/status');
+    const harness = await openHarness({ prefix: '/ops' });
+    const { text } = await harness.get('/ops/status');
     const links = [...text.matchAll(/(?:href|src)="([^"]*)"/g)].map(([, link = '']) => link);
     expect(links.length).toBeGreaterThan(5);
     for (const link of links) {
       expect(link).not.toMatch(/^(\/|[a-z]+:)/);
-      const path = new URL(link, `${desk.url}/ops/`).href.slice(desk.url.length);
-      expect(await desk.get(path)).toMatchObject({ status: 200 });
+      const path = new URL(link, `${harness.url}/ops/`).href.slice(harness.url.length);
+      expect(await harness.get(path)).toMatchObject({ status: 200 });
     }
   });
 });
@@ -216,10 +216,10 @@ describe('parts of the page', () => {
 });
 
 it('the page shows each monitor, and what of its answers cannot be judged', async () => {
-  const desk = await openDesk();
-  expect((await desk.get('/status')).text).toContain('No monitor runs here');
+  const harness = await openHarness();
+  expect((await harness.get('/status')).text).toContain('No monitor runs here');
   const well = { type: 'http', polls: 3, failures: 0, problem: null, dropped: [], shared: null };
-  desk.monitors = [
+  harness.monitors = [
     { ...well, name: 'fine' },
     { ...well, name: 'away', failures: 3, problem: 'graphite:80: ECONNREFUSED' },
     {
@@ -232,13 +232,13 @@ it('the page shows each monitor, and what of its answers cannot be judged', asyn
       shared: { monitor: 'other', series: 'x.load' },
     },
   ];
-  const { text } = await desk.get('/status');
+  const { text } = await harness.get('/status');
   expect(text).toContain('● well');
   expect(text).toContain('graphite:80: ECONNREFUSED');
   expect(text).toMatch(/7 dropped, duplicate-name:\s*<bdi>x\.web \(judged: 1\)<\/bdi>/);
   expect(text).toContain('<bdi>x.load</bdi> comes from monitor <bdi>other</bdi>');
   expect(text).not.toContain('<b>g</b>');
   expect(text.indexOf('away')).toBeLessThan(text.indexOf('fine'));
-  const status = (await desk.get('/tocsin/v1/status')).json();
+  const status = (await harness.get('/tocsin/v1/status')).json();
   expect(status).toMatchObject({ monitors: [{ name: 'fine' }, {}, { dropped: [{ count: 7 }] }] });
 });

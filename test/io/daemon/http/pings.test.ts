@@ -11,7 +11,7 @@ import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
 import { heartbeatStatus } from '../../../../src/io/service/queries/sources/heartbeats.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { check, heartbeat } from '../../../support/scenario-config.ts';
-import { openDesk, type Desk } from './harness.ts';
+import { openHarness, type ApiHarness } from './harness.ts';
 
 const KEY = '5bf66975-d4c7-4bf5+bcc8-b8d8a82ea278';
 const PING_KEY = 'fqOOd6-F4MMNuCEnzTU01w';
@@ -32,18 +32,19 @@ const MODEL = {
 const SOURCE = 'heartbeats: [{name: backup, interval: 10m, grace: 2m}]';
 
 const open = (options: Partial<HttpOptions> = {}, reducers?: number) =>
-  openDesk(options, MODEL, reducers, SOURCE);
-const stateOf = ({ node }: Desk) => heartbeatStatus(node.view().state, 'backup')?.state;
-const alertsOf = ({ node }: Desk) => [...entries(node.view().state.alerts)].map(([, row]) => row);
+  openHarness(options, MODEL, reducers, SOURCE);
+const stateOf = ({ node }: ApiHarness) => heartbeatStatus(node.view().state, 'backup')?.state;
+const alertsOf = ({ node }: ApiHarness) =>
+  [...entries(node.view().state.alerts)].map(([, row]) => row);
 
-async function pingsOf(desk: Desk): Promise<readonly PingAnswer[]> {
-  const { text } = await desk.get('/tocsin/v1/heartbeats/backup');
+async function pingsOf(harness: ApiHarness): Promise<readonly PingAnswer[]> {
+  const { text } = await harness.get('/tocsin/v1/heartbeats/backup');
   return (JSON.parse(text) as DefinitionItem<'heartbeats'>).status.pings ?? [];
 }
 
 describe('a ping', () => {
   it('has the signal of its path, with every method and under a prefix', async () => {
-    const desk = await open({ prefix: '/ops' });
+    const harness = await open({ prefix: '/ops' });
     for (const [method, path, status, state] of [
       ['GET', 'backup/log', 200, 'new'],
       ['POST', 'backup/start/', 200, 'new'],
@@ -71,41 +72,41 @@ describe('a ping', () => {
       ['HEAD', `${encodeURIComponent(KEY)}/255`, 200, 'down'],
       ['GET', `${KEY}/?create=1`, 200, 'up'],
     ] as const) {
-      const answer = await desk.request(`/ops/ping/${path}`, { method });
-      expect([path, answer.status, stateOf(desk)]).toEqual([path, status, state]);
+      const answer = await harness.request(`/ops/ping/${path}`, { method });
+      expect([path, answer.status, stateOf(harness)]).toEqual([path, status, state]);
       expect(answer.headers.get('cache-control')).toBe('no-store');
     }
-    expect((await desk.get('/ops/ping/backup')).text).toBe('OK');
+    expect((await harness.get('/ops/ping/backup')).text).toBe('OK');
   });
 
   it('waits for an instant that it shares with others where there are many heartbeats', async () => {
     const heartbeats = Array.from({ length: 1_000 }, (_, i) => heartbeat({ name: `job${i}` }));
-    const desk = await openDesk({}, { heartbeats });
-    const after = vi.spyOn(desk.clock, 'after');
-    const answer = desk.get('/ping/job7');
+    const harness = await openHarness({}, { heartbeats });
+    const after = vi.spyOn(harness.clock, 'after');
+    const answer = harness.get('/ping/job7');
     await vi.waitUntil(() => after.mock.calls.some(([ms]) => ms <= 500), 60_000);
-    expect(heartbeatStatus(desk.node.view().state, 'job7')?.state).toBe('new');
-    desk.clock.advance(500);
+    expect(heartbeatStatus(harness.node.view().state, 'job7')?.state).toBe('new');
+    harness.clock.advance(500);
     expect((await answer).text).toBe('OK');
-    expect(heartbeatStatus(desk.node.view().state, 'job7')?.state).toBe('up');
+    expect(heartbeatStatus(harness.node.view().state, 'job7')?.state).toBe('up');
   });
 
   it('gives a reading for a success after a start, and none for a failure', async () => {
-    const desk = await open();
+    const harness = await open();
     for (const end of ['fail', '0']) {
-      expect(desk.node.seriesId('backup.duration_ms')).toBe(-1);
-      await desk.get('/ping/backup/start');
-      desk.clock.advance(1_500);
-      await desk.get(`/ping/backup/${end}`);
+      expect(harness.node.seriesId('backup.duration_ms')).toBe(-1);
+      await harness.get('/ping/backup/start');
+      harness.clock.advance(1_500);
+      await harness.get(`/ping/backup/${end}`);
     }
-    expect(alertsOf(desk).find(({ resolved }) => !resolved)?.origin).toMatchObject({
+    expect(alertsOf(harness).find(({ resolved }) => !resolved)?.origin).toMatchObject({
       check: 'Slow',
       value: 1_500,
     });
   });
 
   it('keeps the beginning of any body', async () => {
-    const desk = await open();
+    const harness = await open();
     const long = '😀'.repeat(500_000);
     for (const [body, encoding, output] of [
       [long, 'identity', '😀'.repeat(1_000)],
@@ -115,14 +116,14 @@ describe('a ping', () => {
       ['not gzip', 'gzip', ''],
     ] as const) {
       const headers = { 'content-encoding': encoding };
-      const answer = await desk.request('/ping/backup/3', { method: 'POST', body, headers });
-      const annotations = alertsOf(desk)[0]?.annotations ?? [];
+      const answer = await harness.request('/ping/backup/3', { method: 'POST', body, headers });
+      const annotations = alertsOf(harness)[0]?.annotations ?? [];
       expect([answer.status, labelValue(annotations, 'output')]).toEqual([200, output]);
     }
   });
 
   it('keeps the end of any body, and adds it to the alert where the beginning lacks it', async () => {
-    const desk = await open();
+    const harness = await open();
     const long = `first ${'😀'.repeat(100_000)} last`;
     const end = `${'😀'.repeat(995)} last`;
     for (const [body, encoding, output, annotation] of [
@@ -133,59 +134,59 @@ describe('a ping', () => {
       ['x', 'identity', 'x', ''],
     ] as const) {
       const headers = { 'content-encoding': encoding };
-      await desk.request('/ping/backup/fail', { method: 'PUT', body, headers });
-      expect((await pingsOf(desk))[0]?.output).toBe(output);
-      expect(labelValue(alertsOf(desk)[0]?.annotations ?? [], 'output_end')).toBe(annotation);
+      await harness.request('/ping/backup/fail', { method: 'PUT', body, headers });
+      expect((await pingsOf(harness))[0]?.output).toBe(output);
+      expect(labelValue(alertsOf(harness)[0]?.annotations ?? [], 'output_end')).toBe(annotation);
     }
   });
 
   it('is listed with its run, its duration and its output, but not among all heartbeats', async () => {
-    const desk = await open();
+    const harness = await open();
     for (const path of [
       `/start?rid=${RUN_A.toUpperCase()}`,
       `/start?rid=${RUN_B}`,
       '/log',
       `/0?rid=${RUN_A}`,
     ]) {
-      desk.clock.advance(1_000);
-      const answer = await desk.request(`/ping/backup${path}`, { method: 'POST', body: path });
+      harness.clock.advance(1_000);
+      const answer = await harness.request(`/ping/backup${path}`, { method: 'POST', body: path });
       expect(answer.headers.get('ping-body-limit')).toBe('10000');
     }
-    expect(await pingsOf(desk)).toMatchObject([
+    expect(await pingsOf(harness)).toMatchObject([
       { kind: 'success', exitStatus: 0, runId: RUN_A, durationMs: 3_000 },
       { kind: 'log', exitStatus: null, runId: null, durationMs: null, output: '/log' },
       { kind: 'start', runId: RUN_B },
       { kind: 'start', runId: RUN_A },
     ]);
-    expect((await desk.get('/tocsin/v1/heartbeats')).text).not.toContain('pings');
+    expect((await harness.get('/tocsin/v1/heartbeats')).text).not.toContain('pings');
   });
 
   it('works as in version 8 until the upgrade is finalized', async () => {
-    const desk = await open({}, 8);
-    await desk.get(`/ping/backup/start?rid=${RUN_A}`);
-    expect((await desk.get(`/ping/backup?rid=${RUN_B}`)).status).toBe(200);
-    expect(heartbeatStatus(desk.node.view().state, 'backup')).toMatchObject({ startedAt: null });
-    expect(await pingsOf(desk)).toEqual([]);
+    const harness = await open({}, 8);
+    await harness.get(`/ping/backup/start?rid=${RUN_A}`);
+    expect((await harness.get(`/ping/backup?rid=${RUN_B}`)).status).toBe(200);
+    expect(heartbeatStatus(harness.node.view().state, 'backup')).toMatchObject({ startedAt: null });
+    expect(await pingsOf(harness)).toEqual([]);
   });
 
   it('is 503 without a commit, also for a name that an unready node does not know', async () => {
-    const desk = await open();
-    desk.node.isReady = false;
-    desk.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
-    expect((await desk.get('/ping/backup')).status).toBe(503);
-    expect((await desk.get('/ping/other')).status).toBe(503);
+    const harness = await open();
+    harness.node.isReady = false;
+    harness.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
+    expect((await harness.get('/ping/backup')).status).toBe(503);
+    expect((await harness.get('/ping/other')).status).toBe(503);
   });
 
   it('says what to do before the upgrade is finalized', async () => {
-    const desk = await openDesk({}, {}, 7);
+    const harness = await openHarness({}, {}, 7);
     const text = expect.stringContaining('tocsin members finalize');
-    expect(await desk.get('/ping/backup')).toMatchObject({ status: 409, text });
+    expect(await harness.get('/ping/backup')).toMatchObject({ status: 409, text });
   });
 });
 
 describe('a key', () => {
   it('can be the ping key and the slug of healthchecks', async () => {
-    const desk = await open();
+    const harness = await open();
     for (const [path, status, state] of [
       [PING_KEY, 404, 'new'],
       [`${PING_KEY}/sync`, 404, 'new'],
@@ -194,8 +195,8 @@ describe('a key', () => {
       [`${PING_KEY}/db-sync/fail`, 200, 'down'],
       [`${PING_KEY}/db-sync?create=1`, 200, 'up'],
     ] as const) {
-      const answer = await desk.get(`/ping/${path}`);
-      const found = heartbeatStatus(desk.node.view().state, 'sync')?.state;
+      const answer = await harness.get(`/ping/${path}`);
+      const found = heartbeatStatus(harness.node.view().state, 'sync')?.state;
       expect([path, answer.status, found]).toEqual([path, status, state]);
     }
   });
@@ -205,34 +206,34 @@ describe('a key', () => {
       [keyHashOf('pusher'), { name: 'job', scopes: ['push'] as const }],
       [keyHashOf('reader'), { name: 'wall', scopes: ['read'] as const }],
     ]);
-    const desk = await open({ web: { ...OPEN, tokens } });
+    const harness = await open({ web: { ...OPEN, tokens } });
     const put = async (token: string) =>
       (
-        await desk.request('/ping/backup', {
+        await harness.request('/ping/backup', {
           method: 'PUT',
           headers: { authorization: `Bearer ${token}` },
         })
       ).status;
-    expect([await put('wrong'), await put('reader'), stateOf(desk)]).toEqual([401, 403, 'new']);
-    expect([await put('pusher'), stateOf(desk)]).toEqual([200, 'up']);
+    expect([await put('wrong'), await put('reader'), stateOf(harness)]).toEqual([401, 403, 'new']);
+    expect([await put('pusher'), stateOf(harness)]).toEqual([200, 'up']);
   });
 
   it('answers the preflight of a browser, which is no ping', async () => {
-    const desk = await open();
-    const headers = { origin: desk.url, 'access-control-request-method': 'PUT' };
+    const harness = await open();
+    const headers = { origin: harness.url, 'access-control-request-method': 'PUT' };
     for (const path of [KEY, 'backup']) {
-      const answer = await desk.request(`/ping/${path}`, { method: 'OPTIONS', headers });
-      expect([answer.status, stateOf(desk)]).toEqual([200, 'new']);
+      const answer = await harness.request(`/ping/${path}`, { method: 'OPTIONS', headers });
+      expect([answer.status, stateOf(harness)]).toEqual([200, 'new']);
     }
   });
 
   it('replaces the credential that a name needs', async () => {
     const tokens = new Map([[keyHashOf('token'), { name: 'job', scopes: ['push'] as const }]]);
-    const desk = await open({ web: { ...OPEN, tokens } });
+    const harness = await open({ web: { ...OPEN, tokens } });
     const statuses = (headers: Record<string, string>) =>
       Promise.all(
         ['backup', LONG_NAME, KEY, `${KEY}0`].map(
-          async (path) => (await desk.request(`/ping/${path}`, { headers })).status,
+          async (path) => (await harness.request(`/ping/${path}`, { headers })).status,
         ),
       );
     expect(await statuses({})).toEqual([401, 401, 200, 404]);
@@ -244,16 +245,16 @@ describe('a key', () => {
     [{ 'sec-fetch-site': 'cross-site' }, 403],
     [{ origin: 'https://other.example.com' }, 403],
   ])('passes with %j, unlike a name', async (headers, refusal) => {
-    const desk = await open();
+    const harness = await open();
     const status = (path: string) =>
       new Promise((resolve, reject) => {
-        request(`${desk.url}/ping/${path}`, { headers, agent: false }, (answer) =>
+        request(`${harness.url}/ping/${path}`, { headers, agent: false }, (answer) =>
           resolve(answer.resume().statusCode),
         )
           .on('error', reject)
           .end();
       });
-    expect([await status('backup'), stateOf(desk)]).toEqual([refusal, 'new']);
-    expect([await status(KEY), stateOf(desk)]).toEqual([200, 'up']);
+    expect([await status('backup'), stateOf(harness)]).toEqual([refusal, 'new']);
+    expect([await status(KEY), stateOf(harness)]).toEqual([200, 'up']);
   });
 });

@@ -27,7 +27,7 @@ const naming = (text: string): object => ({ warnings: [expect.stringContaining(t
 
 describe('a shard', () => {
   it.each([SHARD, WITH_DIRECT_ROUTE])('refuses what stops no notification', async (file) => {
-    const { create, desk, ok, send } = await openClient(file);
+    const { create, harness, ok, send } = await openClient(file);
     await ok('POST', '/api/v2/alerts', [{ labels: { alertname: 'Cpu' } }]);
     const id = await create('alerts', LOAD);
     for (const [status, method, path, body] of [
@@ -45,7 +45,7 @@ describe('a shard', () => {
       expect(answer.json()).toContain(`shard a, which forwards its alerts`);
       expect(answer.json()).toContain(` at ${NOTIFIER}. `);
     }
-    expect(desk.node.view().state.silences.size).toBe(0);
+    expect(harness.node.view().state.silences.size).toBe(0);
     expect(await ok('GET', '/tocsin/v1/acks')).toEqual([]);
   });
 
@@ -75,18 +75,18 @@ describe('a shard', () => {
 
 describe('other clusters', () => {
   it('warn on the command line that a silence does not stop forwarding', async () => {
-    const { desk } = await openClient(FORWARDER);
-    const added = await tocsin('silence', 'add', 'Cpu', '-c', 'why', '--url', desk.url);
+    const { harness } = await openClient(FORWARDER);
+    const added = await tocsin('silence', 'add', 'Cpu', '-c', 'why', '--url', harness.url);
     expect(added.stderr).toMatch(/^warning: this silence does not stop .* http:\/\/127.0.0.1:1\//);
     expect(added.code).toBe(0);
   });
 
   it('warn of a check only once shards forward to them', async () => {
-    const { desk, ok } = await openClient();
+    const { harness, ok } = await openClient();
     expect(await ok('PUT', '/tocsin/v1/checks/A', CHECK)).not.toHaveProperty('warnings');
     expect(await ok('POST', '/api/v2/silences', silence('A'))).not.toHaveProperty('warnings');
     const terms = { cluster: '', periodMs: 1e4, refreshMs: 6e4, settleMs: 1, shards: ['a'] };
-    desk.node.fold([{ kind: 'sender', sender: 'a', signal: 'alive', terms }]);
+    harness.node.fold([{ kind: 'sender', sender: 'a', signal: 'alive', terms }]);
     expect(await ok('PUT', '/tocsin/v1/checks/B', CHECK)).toMatchObject(
       naming('the series that only the shards get'),
     );

@@ -3,36 +3,36 @@
 import { readdirSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { openDesk, type Desk } from './harness.ts';
+import { openHarness, type ApiHarness } from './harness.ts';
 
 /** Bytes of gzip that a first visit may cost. */
 const FIRST_LOAD_MAX = 45_000;
 const CHART_MAX = 25_000;
 
 /** What a document loads by itself, as paths from `/`. */
-async function loadedBy(desk: Desk, document: string): Promise<readonly string[]> {
-  const { text } = await desk.get(document);
+async function loadedBy(harness: ApiHarness, document: string): Promise<readonly string[]> {
+  const { text } = await harness.get(document);
   const found = [...text.matchAll(/<(?:script|link)\b[^>]*(?:src|href)="([^"]+)"/g)];
-  return found.map(([, address = '']) => new URL(address, `${desk.url}${document}`).pathname);
+  return found.map(([, address = '']) => new URL(address, `${harness.url}${document}`).pathname);
 }
 
 describe('the web interface', () => {
   it('is the same application at / and at /ui/, below any prefix', async () => {
-    const desk = await openDesk({ prefix: '/alerting' });
-    const files = await loadedBy(desk, '/alerting/');
+    const harness = await openHarness({ prefix: '/alerting' });
+    const files = await loadedBy(harness, '/alerting/');
     expect(files.length).toBeGreaterThan(2);
-    expect(await loadedBy(desk, '/alerting/ui/')).toEqual(files);
+    expect(await loadedBy(harness, '/alerting/ui/')).toEqual(files);
     for (const file of files) {
       expect(file).toMatch(/^\/alerting\/ui\/assets\/[\w.-]+$/);
-      expect((await desk.get(file)).status).toBe(200);
+      expect((await harness.get(file)).status).toBe(200);
     }
-    expect((await desk.get('/alerting/ui/')).text).toContain('href="../status"');
-    expect((await desk.get('/alerting/')).text).toContain('href="./status"');
+    expect((await harness.get('/alerting/ui/')).text).toContain('href="../status"');
+    expect((await harness.get('/alerting/')).text).toContain('href="./status"');
   });
 
   it('runs only its own files, and sends no request to another server', async () => {
-    const desk = await openDesk();
-    const { text, headers } = await desk.get('/');
+    const harness = await openHarness();
+    const { text, headers } = await harness.get('/');
     expect(headers.get('content-security-policy')).toContain("script-src 'self';");
     expect(headers.get('content-security-policy')).toContain("connect-src 'self';");
     expect(text).not.toMatch(/<script(?![^>]*\bsrc=)/);
@@ -40,61 +40,63 @@ describe('the web interface', () => {
   });
 
   it('is loaded once: file names change with their content, and the document is revalidated', async () => {
-    const desk = await openDesk();
-    const [file = ''] = await loadedBy(desk, '/');
-    expect((await desk.get(file)).headers.get('cache-control')).toContain('immutable');
-    const { headers } = await desk.get('/');
+    const harness = await openHarness();
+    const [file = ''] = await loadedBy(harness, '/');
+    expect((await harness.get(file)).headers.get('cache-control')).toContain('immutable');
+    const { headers } = await harness.get('/');
     expect(headers.get('cache-control')).toBe('no-cache');
     const again = { headers: { 'If-None-Match': headers.get('etag') ?? '' } };
-    expect((await desk.request('/', again)).status).toBe(304);
-    expect((await desk.get('/ui/assets/index-gone.js')).status).toBe(404);
+    expect((await harness.request('/', again)).status).toBe(304);
+    expect((await harness.get('/ui/assets/index-gone.js')).status).toBe(404);
   });
 
   it(`costs a first visit at most ${FIRST_LOAD_MAX} bytes`, async () => {
-    const desk = await openDesk();
-    const files = ['/', ...(await loadedBy(desk, '/'))];
+    const harness = await openHarness();
+    const files = ['/', ...(await loadedBy(harness, '/'))];
     // The view that is shown first is loaded by the shared script.
-    const script = (await desk.get(files.find((file) => /shared-.*\.js$/.test(file)) ?? '')).text;
+    const script = (await harness.get(files.find((file) => /shared-.*\.js$/.test(file)) ?? ''))
+      .text;
     const views = new Set(script.match(/alerts-[\w-]+\.(?:js|css)/g));
     expect(views.size).toBe(2);
     let bytes = 0;
     // What the view imports is loaded with it.
     for (const name of [...views].filter((each) => each.endsWith('.js'))) {
-      const { text } = await desk.get(`/ui/assets/${name}`);
+      const { text } = await harness.get(`/ui/assets/${name}`);
       for (const [, other = ''] of text.matchAll(/from\s*["`']\.\/([\w-]+\.js)["`']/g))
         views.add(other);
     }
     for (const file of new Set([...files, ...[...views].map((name) => `/ui/assets/${name}`)])) {
-      bytes += gzipSync((await desk.get(file)).text).length;
+      bytes += gzipSync((await harness.get(file)).text).length;
     }
     expect(bytes).toBeLessThanOrEqual(FIRST_LOAD_MAX);
   });
 
   it(`costs at most ${CHART_MAX} bytes more with a chart`, async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const names = readdirSync(new URL('../../../../dist/ui/assets', import.meta.url));
     const chart = names.flatMap((name) => /^plot-.*\.(?:js|css)(?=\.gz$|$)/.exec(name) ?? []);
     expect(chart).toHaveLength(2);
     let bytes = 0;
-    for (const name of chart) bytes += gzipSync((await desk.get(`/ui/assets/${name}`)).text).length;
+    for (const name of chart)
+      bytes += gzipSync((await harness.get(`/ui/assets/${name}`)).text).length;
     expect(bytes).toBeLessThanOrEqual(CHART_MAX);
   });
 
   it('has the manual below any prefix, with pictures, and revalidates its files', async () => {
-    const desk = await openDesk({ prefix: '/alerting' });
+    const harness = await openHarness({ prefix: '/alerting' });
     const page = '/alerting/ui/manual/page-on-call.json';
-    const { headers, text } = await desk.get(page);
+    const { headers, text } = await harness.get(page);
     expect(JSON.parse(text)).toMatchObject({ title: 'On-call' });
     const again = { headers: { 'If-None-Match': headers.get('etag') ?? '' } };
-    expect((await desk.request(page, again)).status).toBe(304);
-    const plain = await fetch(desk.url + page, { headers: { 'Accept-Encoding': 'identity' } });
+    expect((await harness.request(page, again)).status).toBe(304);
+    const plain = await fetch(harness.url + page, { headers: { 'Accept-Encoding': 'identity' } });
     expect(await plain.text()).toBe(text);
-    const picture = await desk.get('/alerting/ui/manual/phone.png');
+    const picture = await harness.get('/alerting/ui/manual/phone.png');
     expect(picture.headers.get('content-type')).toBe('image/png');
   });
 
   it('serves no other file as a part of the manual', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const names = [
       'page-gone.json',
       '..%2findex.html',
@@ -103,14 +105,14 @@ describe('the web interface', () => {
       '..%2fimg%2fphone.png',
     ];
     for (const name of [...names, `${'a'.repeat(300)}.png`]) {
-      expect([name, (await desk.get(`/ui/manual/${name}`)).status]).toEqual([name, 404]);
+      expect([name, (await harness.get(`/ui/manual/${name}`)).status]).toEqual([name, 404]);
     }
   });
 
   it('is sent compressed to clients that accept it', async () => {
-    const desk = await openDesk();
-    const script = (await loadedBy(desk, '/')).find((file) => file.includes('shared-')) ?? '';
-    const plain = await fetch(desk.url + script, { headers: { 'Accept-Encoding': 'identity' } });
+    const harness = await openHarness();
+    const script = (await loadedBy(harness, '/')).find((file) => file.includes('shared-')) ?? '';
+    const plain = await fetch(harness.url + script, { headers: { 'Accept-Encoding': 'identity' } });
     expect(plain.headers.get('content-encoding')).toBeNull();
     const text = await plain.text();
     for (const [accepted, encoding] of [
@@ -118,7 +120,9 @@ describe('the web interface', () => {
       ['gzip, deflate, br', 'br'],
       ['gzip, br;q=0', 'gzip'],
     ] as const) {
-      const answer = await fetch(desk.url + script, { headers: { 'Accept-Encoding': accepted } });
+      const answer = await fetch(harness.url + script, {
+        headers: { 'Accept-Encoding': accepted },
+      });
       expect(answer.headers.get('content-encoding')).toBe(encoding);
       // The client unpacks it.
       expect(await answer.text()).toBe(text);

@@ -1,8 +1,8 @@
 /** A small company for the tests of incidents. Critical alerts page ana and then ben; warnings are quiet. */
 
-import type { Desk } from '../../../support/scenario.ts';
-import { fingerprintOf } from '../../../projections/on-call/desk.ts';
-import { deskWith } from '../incident.ts';
+import type { Scenario } from '../../../support/scenario.ts';
+import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
+import { scenarioWith } from '../incident.ts';
 
 const HOOK = "{url: 'http://127.0.0.1:1/'}";
 
@@ -28,11 +28,16 @@ escalations:
   - {name: help-desk, steps: [{notify: [tickets], wait: 4h}]}
 `;
 
-export const company = (): Desk => deskWith(COMPANY);
+export const company = (): Scenario => scenarioWith(COMPANY);
 
 export const down = (host: string) => ({ alertname: 'Down', host });
 
-export function acknowledge(desk: Desk, labels: object, author: string, comment = ''): Desk {
+export function acknowledge(
+  scenario: Scenario,
+  labels: object,
+  author: string,
+  comment = '',
+): Scenario {
   const terms = { author, comment, durationMs: null, before: 2 ** 40 };
-  return desk.append({ kind: 'ack', alerts: [fingerprintOf(labels)], ...terms });
+  return scenario.append({ kind: 'ack', alerts: [fingerprintOf(labels)], ...terms });
 }

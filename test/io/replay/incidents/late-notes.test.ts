@@ -12,7 +12,7 @@ import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
-import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/desk.ts';
+import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/scenario.ts';
 import { ask } from '../incident.ts';
 import {
   ALL,
@@ -22,7 +22,7 @@ import {
   timelineIn,
   writeJournal,
 } from '../journal/journals.ts';
-import { NOON, openDesk, type Desk } from '../../daemon/http/harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../../daemon/http/harness.ts';
 import { logOf } from '../../daemon/http/noted-incidents.ts';
 
 const [NOTES, WITHDRAW] = ['/tocsin/v1/alerts/notes', '/tocsin/v1/alerts/notes/withdraw'];
@@ -36,32 +36,32 @@ const EARLY: Range = {
   to: { kind: 'time', at: NOON + 2 * MINUTE },
 };
 
-function wait(desk: Desk, ms: number): void {
-  desk.clock.advance(ms);
-  desk.node.decide();
+function wait(harness: ApiHarness, ms: number): void {
+  harness.clock.advance(ms);
+  harness.node.decide();
 }
 
-async function push(desk: Desk, labels: object, lastsMs = 100 * DAY): Promise<void> {
-  await desk.post('/api/v2/alerts', [{ labels, endsAt: iso(desk.clock.now() + lastsMs) }]);
-  desk.node.decide();
+async function push(harness: ApiHarness, labels: object, lastsMs = 100 * DAY): Promise<void> {
+  await harness.post('/api/v2/alerts', [{ labels, endsAt: iso(harness.clock.now() + lastsMs) }]);
+  harness.node.decide();
 }
 
 /** Lets the alerts fire for five minutes, and then waits until the state has forgotten them. */
 async function incident(
-  desk: Desk,
+  harness: ApiHarness,
   all: readonly object[] = [A],
   meanwhile?: () => Promise<unknown>,
 ): Promise<void> {
-  for (const labels of all) await push(desk, labels);
-  wait(desk, MINUTE);
+  for (const labels of all) await push(harness, labels);
+  wait(harness, MINUTE);
   await meanwhile?.();
-  wait(desk, 4 * MINUTE);
-  for (const labels of all) await push(desk, labels, 0);
-  for (const ms of [10 * MINUTE, 60 * MINUTE, 3 * DAY - 75 * MINUTE]) wait(desk, ms);
+  wait(harness, 4 * MINUTE);
+  for (const labels of all) await push(harness, labels, 0);
+  for (const ms of [10 * MINUTE, 60 * MINUTE, 3 * DAY - 75 * MINUTE]) wait(harness, ms);
 }
 
-const quietDesk = (reducers = REDUCERS_MAX) =>
-  openDesk({}, { receivers: [{ name: 'team', integrations: [] }] }, reducers);
+const quietHarness = (reducers = REDUCERS_MAX) =>
+  openHarness({}, { receivers: [{ name: 'team', integrations: [] }] }, reducers);
 
 async function notesIn(recording: Recording, range: Range, query = ''): Promise<readonly string[]> {
   const terms = parseSearchTerms(new URLSearchParams(query));
@@ -74,114 +74,118 @@ async function notesIn(recording: Recording, range: Range, query = ''): Promise<
 }
 
 /** Returns the notes of each incident, newest first. The journal and the log must agree on them. */
-async function notesOf(desk: Desk, range = ALL, query = ''): Promise<readonly string[]> {
-  const notes = await notesIn(await journalOf(desk), range, query);
-  expect(await notesIn(recordingOf(logOf(desk.node)), range, query)).toEqual(notes);
+async function notesOf(harness: ApiHarness, range = ALL, query = ''): Promise<readonly string[]> {
+  const notes = await notesIn(await journalOf(harness), range, query);
+  expect(await notesIn(recordingOf(logOf(harness.node)), range, query)).toEqual(notes);
   return notes;
 }
 
-async function journalOf(desk: Desk, isLeftOpen = false): Promise<Recording> {
-  const [folder, log] = [await temporaryFolder(), logOf(desk.node)];
+async function journalOf(harness: ApiHarness, isLeftOpen = false): Promise<Recording> {
+  const [folder, log] = [await temporaryFolder(), logOf(harness.node)];
   await writeJournal(folder, log, { isLeftOpen });
   return recordingOf(log, [folder]);
 }
 
 /** Returns whether `explain` and `report` show the text. */
-async function isTold(desk: Desk, range: Range, text = CAUSE.text): Promise<readonly boolean[]> {
-  const recording = await journalOf(desk);
+async function isTold(
+  harness: ApiHarness,
+  range: Range,
+  text = CAUSE.text,
+): Promise<readonly boolean[]> {
+  const recording = await journalOf(harness);
   const answers = [await storiesIn(recording, range), await reportIn(recording, range)];
   return answers.map((each) => JSON.stringify(each).includes(text));
 }
 
 it('adds a note to the newest incident once, and shows it for a range that ends before the note', async () => {
-  const desk = await quietDesk();
-  await incident(desk);
-  await incident(desk);
-  wait(desk, 20 * DAY);
+  const harness = await quietHarness();
+  await incident(harness);
+  await incident(harness);
+  wait(harness, 20 * DAY);
 
-  const answer = await desk.post(NOTES, CAUSE);
-  await desk.post(NOTES, CAUSE);
+  const answer = await harness.post(NOTES, CAUSE);
+  await harness.post(NOTES, CAUSE);
 
   const startedAt = NOON + 3 * DAY;
   expect(answer.json()).toEqual({
     noted: CAUSE.alerts,
     incidents: [{ fingerprint: CAUSE.alerts[0], startedAt: iso(startedAt) }],
   });
-  expect(await notesOf(desk)).toEqual(['the backup', '']);
+  expect(await notesOf(harness)).toEqual(['the backup', '']);
   const during: Range = {
     from: { kind: 'time', at: startedAt + MINUTE },
     to: { kind: 'time', at: startedAt + 2 * MINUTE },
   };
-  expect(await notesOf(desk, during, 'text=backup&person=ana')).toEqual(['the backup']);
-  expect(await isTold(desk, during)).toEqual([true, true]);
-  expect(await isTold(desk, EARLY)).toEqual([false, false]);
+  expect(await notesOf(harness, during, 'text=backup&person=ana')).toEqual(['the backup']);
+  expect(await isTold(harness, during)).toEqual([true, true]);
+  expect(await isTold(harness, EARLY)).toEqual([false, false]);
 });
 
 it('moves a note from the firing alert to its earlier incident', async () => {
-  const desk = await quietDesk();
-  await incident(desk);
-  await push(desk, A);
-  await desk.post(NOTES, CAUSE);
-  wait(desk, MINUTE);
+  const harness = await quietHarness();
+  await incident(harness);
+  await push(harness, A);
+  await harness.post(NOTES, CAUSE);
+  wait(harness, MINUTE);
 
-  await desk.post(NOTES, { ...CAUSE, incident: iso(NOON + 30_000) });
-  wait(desk, MINUTE);
-  await desk.post(WITHDRAW, CAUSE);
+  await harness.post(NOTES, { ...CAUSE, incident: iso(NOON + 30_000) });
+  wait(harness, MINUTE);
+  await harness.post(WITHDRAW, CAUSE);
 
-  expect(await notesOf(desk)).toEqual(['', 'the backup']);
-  expect((await desk.get('/tocsin/v1/alerts/details')).text).not.toContain(CAUSE.text);
-  await desk.post(WITHDRAW, CAUSE);
-  expect(await notesOf(desk, EARLY)).toEqual(['']);
-  expect(await isTold(desk, EARLY)).toEqual([false, false]);
+  expect(await notesOf(harness)).toEqual(['', 'the backup']);
+  expect((await harness.get('/tocsin/v1/alerts/details')).text).not.toContain(CAUSE.text);
+  await harness.post(WITHDRAW, CAUSE);
+  expect(await notesOf(harness, EARLY)).toEqual(['']);
+  expect(await isTold(harness, EARLY)).toEqual([false, false]);
 });
 
 it('leaves a withdrawn comment out of every view of its incident, and keeps the same words on another', async () => {
-  const desk = await quietDesk();
-  const acknowledge = () => desk.post('/tocsin/v1/acks', { ...CAUSE, comment: CAUSE.text });
-  await incident(desk, [A], acknowledge);
-  await incident(desk, [A], acknowledge);
-  expect(await isTold(desk, EARLY)).toEqual([true, true]);
+  const harness = await quietHarness();
+  const acknowledge = () => harness.post('/tocsin/v1/acks', { ...CAUSE, comment: CAUSE.text });
+  await incident(harness, [A], acknowledge);
+  await incident(harness, [A], acknowledge);
+  expect(await isTold(harness, EARLY)).toEqual([true, true]);
 
-  await desk.post(WITHDRAW, { ...CAUSE, at: iso(NOON + MINUTE) });
+  await harness.post(WITHDRAW, { ...CAUSE, at: iso(NOON + MINUTE) });
 
-  expect(await notesOf(desk)).toEqual(['the backup', '']);
-  expect(await notesOf(desk, { ...EARLY, from: EARLY.to })).toEqual(['']);
-  expect(await isTold(desk, EARLY)).toEqual([false, false]);
-  const events = await timelineIn(await journalOf(desk));
+  expect(await notesOf(harness)).toEqual(['the backup', '']);
+  expect(await notesOf(harness, { ...EARLY, from: EARLY.to })).toEqual(['']);
+  expect(await isTold(harness, EARLY)).toEqual([false, false]);
+  const events = await timelineIn(await journalOf(harness));
   expect(events.filter((event) => JSON.stringify(event).includes(CAUSE.text))).toHaveLength(1);
 });
 
 it('shows a note from just after the recovery for a range that ends before it', async () => {
-  const desk = await quietDesk();
-  await desk.post('/api/v2/alerts', [{ labels: A }]);
-  wait(desk, 3 * MINUTE);
-  await push(desk, A, 0);
-  wait(desk, MINUTE);
-  await desk.post(NOTES, CAUSE);
+  const harness = await quietHarness();
+  await harness.post('/api/v2/alerts', [{ labels: A }]);
+  wait(harness, 3 * MINUTE);
+  await push(harness, A, 0);
+  wait(harness, MINUTE);
+  await harness.post(NOTES, CAUSE);
 
-  expect(await isTold(desk, EARLY)).toEqual([true, true]);
-  expect(await notesOf(desk, EARLY)).toEqual(['the backup']);
+  expect(await isTold(harness, EARLY)).toEqual([true, true]);
+  expect(await notesOf(harness, EARLY)).toEqual(['the backup']);
 });
 
 it('lets a filter select the newest incident, and the incidents at the same time', async () => {
-  const desk = await quietDesk();
-  await incident(desk, [{ ...A, host: 'old' }]);
-  await incident(desk, [
+  const harness = await quietHarness();
+  await incident(harness, [{ ...A, host: 'old' }]);
+  await incident(harness, [
     { ...A, host: '1' },
     { ...A, host: '2' },
   ]);
 
-  await desk.post(NOTES, { ...CAUSE, alerts: undefined, filter: 'alertname=A' });
+  await harness.post(NOTES, { ...CAUSE, alerts: undefined, filter: 'alertname=A' });
 
-  expect(await notesOf(desk)).toEqual(['the backup', 'the backup', '']);
+  expect(await notesOf(harness)).toEqual(['the backup', 'the backup', '']);
 });
 
 it('names the amended incident in the head of one file, also if the node is killed', async () => {
-  const desk = await quietDesk();
-  await incident(desk);
-  await desk.post(NOTES, CAUSE);
+  const harness = await quietHarness();
+  await incident(harness);
+  await harness.post(NOTES, CAUSE);
 
-  const { files } = await listJournal((await journalOf(desk, true)).directories);
+  const { files } = await listJournal((await journalOf(harness, true)).directories);
 
   expect(files.map(({ amendsFrom }) => amendsFrom)).toEqual([undefined, NOON]);
   expect(decodeHead((await closedCopy(files[1]!, { detail: 'pages' })).bytes).amendsFrom).toBe(
@@ -190,25 +194,25 @@ it('names the amended incident in the head of one file, also if the node is kill
 });
 
 /** Gives the node three tokens. Returns a function that posts the note with one of them, and returns the status. */
-function withTokens(desk: Desk) {
+function withTokens(harness: ApiHarness) {
   const token = (name: string, scope: 'silence' | 'admin') =>
     [createHash('sha256').update(name).digest('hex'), { name, scopes: [scope] }] as const;
-  desk.use({
+  harness.use({
     ...OPEN,
     tokens: new Map([token('own', 'silence'), token('other', 'silence'), token('root', 'admin')]),
   });
   return async (name: string, path: string, fields: object = {}): Promise<number> => {
-    wait(desk, 1_000);
+    wait(harness, 1_000);
     const headers = { authorization: `Bearer ${name}` };
     const body = JSON.stringify({ ...CAUSE, ...fields });
-    return (await desk.request(path, { method: 'POST', headers, body })).status;
+    return (await harness.request(path, { method: 'POST', headers, body })).status;
   };
 }
 
 it('lets only the author or an administrator withdraw a note', async () => {
-  const desk = await openDesk({}, onCall());
-  await push(desk, A);
-  const statusOf = withTokens(desk);
+  const harness = await openHarness({}, onCall());
+  await push(harness, A);
+  const statusOf = withTokens(harness);
 
   await statusOf('own', NOTES);
   expect([
@@ -221,18 +225,18 @@ it('lets only the author or an administrator withdraw a note', async () => {
 });
 
 it("does not let a copy of a note under its author's name withdraw the original", async () => {
-  const desk = await openDesk({}, onCall());
-  await push(desk, A);
-  const statusOf = withTokens(desk);
+  const harness = await openHarness({}, onCall());
+  await push(harness, A);
+  const statusOf = withTokens(harness);
   await statusOf('own', NOTES);
   await statusOf('other', NOTES, { text: 'something else' });
   await statusOf('other', NOTES);
-  const at = iso(desk.clock.now());
+  const at = iso(harness.clock.now());
 
   expect([await statusOf('other', WITHDRAW), await statusOf('other', WITHDRAW, { at })]).toEqual([
     403, 403,
   ]);
-  expect(await notesOf(desk)).toEqual(['the backup,something else,the backup']);
+  expect(await notesOf(harness)).toEqual(['the backup,something else,the backup']);
 });
 
 it('counts a signed-in person as the author of a note from a link, and of a note under a former name', () => {
@@ -253,17 +257,17 @@ it.for([
   [NOTES, 11, {}, 409, 'tocsin members finalize'],
   [WITHDRAW, 11, {}, 409, 'tocsin members finalize'],
 ] as const)('refuses %s at version %i with %j', async ([path, reducers, body, status, words]) => {
-  const desk = await quietDesk(reducers);
-  await incident(desk);
-  const answer = await desk.post(path, { ...CAUSE, ...body });
+  const harness = await quietHarness(reducers);
+  await incident(harness);
+  const answer = await harness.post(path, { ...CAUSE, ...body });
   expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
 });
 
 it('takes the fingerprint and the start that tocsin incidents prints', async () => {
-  const desk = await quietDesk();
-  await incident(desk);
-  await incident(desk);
-  const flags = ['note', fingerprintOf(A), '--url', desk.url, '--text', CAUSE.text];
+  const harness = await quietHarness();
+  await incident(harness);
+  await incident(harness);
+  const flags = ['note', fingerprintOf(A), '--url', harness.url, '--text', CAUSE.text];
 
   const { code, talk } = await ask(alertCommand, ...flags, '--incident', iso(NOON));
 
@@ -271,22 +275,22 @@ it('takes the fingerprint and the start that tocsin incidents prints', async () 
     0,
     `added the note to 1 alert:\n  A (the incident that began at ${iso(NOON)})\n`,
   ]);
-  expect(await notesOf(desk)).toEqual(['', 'the backup']);
+  expect(await notesOf(harness)).toEqual(['', 'the backup']);
   expect((await ask(alertCommand, ...flags, '--withdraw')).code).toBe(0);
-  expect(await notesOf(desk)).toEqual(['', '']);
+  expect(await notesOf(harness)).toEqual(['', '']);
 });
 
-const noteOn = (desk: Desk, ...args: readonly string[]) =>
-  ask(alertCommand, 'note', '--url', desk.url, '--text', 'x', ...args);
+const noteOn = (harness: ApiHarness, ...args: readonly string[]) =>
+  ask(alertCommand, 'note', '--url', harness.url, '--text', 'x', ...args);
 
 /** Two incidents that overlap: web1 begins at 12:00:10.956, and web3 at 12:00:35.956. */
-async function overlapping(): Promise<Desk> {
-  const desk = await quietDesk();
-  wait(desk, 10_956);
-  await push(desk, { ...A, host: 'web1' }, 5 * MINUTE);
-  wait(desk, 25_000);
-  await incident(desk, [{ ...A, host: 'web3' }]);
-  return desk;
+async function overlapping(): Promise<ApiHarness> {
+  const harness = await quietHarness();
+  wait(harness, 10_956);
+  await push(harness, { ...A, host: 'web1' }, 5 * MINUTE);
+  wait(harness, 25_000);
+  await incident(harness, [{ ...A, host: 'web3' }]);
+  return harness;
 }
 
 const onFirstDay = (clock: string): string => `${iso(NOON).slice(0, 11)}${clock}Z`;
@@ -301,32 +305,33 @@ it.for([
   ['12:00', 'x', 'x'],
   ['12:03:00', 'x', 'x'],
 ] as const)('--incident %s notes "%s" on web1 and "%s" on web3', async ([clock, web1, web3]) => {
-  const desk = await overlapping();
-  await noteOn(desk, 'A', '--incident', onFirstDay(clock));
-  expect(await notesOf(desk)).toEqual([web3, web1]);
+  const harness = await overlapping();
+  await noteOn(harness, 'A', '--incident', onFirstDay(clock));
+  expect(await notesOf(harness)).toEqual([web3, web1]);
 });
 
 it('withdraws a note only from the incident with the given start, also at a second try', async () => {
-  const desk = await overlapping();
-  await noteOn(desk, 'A');
-  const withdraw = () => noteOn(desk, 'A', '--withdraw', '--incident', onFirstDay('12:00:35.956'));
+  const harness = await overlapping();
+  await noteOn(harness, 'A');
+  const withdraw = () =>
+    noteOn(harness, 'A', '--withdraw', '--incident', onFirstDay('12:00:35.956'));
   expect([(await withdraw()).code, (await withdraw()).code]).toEqual([0, 1]);
-  expect(await notesOf(desk)).toEqual(['', 'x']);
+  expect(await notesOf(harness)).toEqual(['', 'x']);
 });
 
 it('says which alerts got the note, firing alerts first, and prints every fingerprint', async () => {
-  const desk = await openDesk({}, onCall());
-  for (let i = 0; i < 12; i++) await push(desk, { ...A, host: `storm${i}` }, MINUTE);
-  await push(desk, { ...A, host: 'web1' });
-  for (const ms of [MINUTE, 2 * MINUTE]) wait(desk, ms);
+  const harness = await openHarness({}, onCall());
+  for (let i = 0; i < 12; i++) await push(harness, { ...A, host: `storm${i}` }, MINUTE);
+  await push(harness, { ...A, host: 'web1' });
+  for (const ms of [MINUTE, 2 * MINUTE]) wait(harness, ms);
 
-  const { talk, text } = await noteOn(desk, 'A');
+  const { talk, text } = await noteOn(harness, 'A');
 
   expect(text).toMatch(/^([0-9a-f]{16}\n){13}$/);
   expect(talk).toMatch(/^added the note to 13 alerts:\n {2}A on web1 \(firing\)\n/);
   expect(talk).toMatch(/\(resolved\)\n {2}and 3 more\nnote: 12 of these .* --incident now/);
-  wait(desk, 1_000);
-  const narrow = await noteOn(desk, 'A', '--text', 'y', '--incident', iso(desk.clock.now()));
+  wait(harness, 1_000);
+  const narrow = await noteOn(harness, 'A', '--text', 'y', '--incident', iso(harness.clock.now()));
   expect(narrow.talk).toBe('added the note to 1 alert:\n  A on web1 (firing)\n');
 });
 
@@ -338,17 +343,17 @@ it.for(['web1', '21f9ba2a'])('says how it has read %s, and how to find the alert
 });
 
 it('takes a fingerprint in brackets, as tocsin explain prints it', async () => {
-  const desk = await overlapping();
-  await noteOn(desk, `[${fingerprintOf({ ...A, host: 'web1' })}]`);
-  expect(await notesOf(desk)).toEqual(['', 'x']);
+  const harness = await overlapping();
+  await noteOn(harness, `[${fingerprintOf({ ...A, host: 'web1' })}]`);
+  expect(await notesOf(harness)).toEqual(['', 'x']);
 });
 
 it('gives no titles to a client without the scope read', async () => {
-  const desk = await quietDesk();
-  await incident(desk);
-  withTokens(desk);
+  const harness = await quietHarness();
+  await incident(harness);
+  withTokens(harness);
   const body = JSON.stringify({ ...CAUSE, withTitles: true });
-  const answer = await desk.request(NOTES, {
+  const answer = await harness.request(NOTES, {
     method: 'POST',
     headers: { authorization: 'Bearer own' },
     body,

@@ -10,9 +10,9 @@ import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
-import { end, fingerprintOf, START, take } from '../../../projections/on-call/desk.ts';
-import type { Desk } from '../../../support/scenario.ts';
-import { configOf, deskWith } from '../incident.ts';
+import { end, fingerprintOf, START, take } from '../../../projections/on-call/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
+import { configOf, scenarioWith } from '../incident.ts';
 import { ALL, noiseIn, pagesOf, recordingOf, writeJournal } from '../journal/journals.ts';
 import { acknowledge, company, COMPANY, down } from './company.ts';
 
@@ -47,20 +47,20 @@ function lineOf(incident: Incident): string {
   ].join(', ');
 }
 
-async function read(desk: Desk, range = ALL) {
+async function read(scenario: Scenario, range = ALL) {
   const folder = await temporaryFolder();
-  await writeJournal(folder, desk.log);
-  const fromJournal = await readFrom(recordingOf(desk.log, [folder]), range);
-  expect(fromJournal).toEqual(await readFrom(recordingOf(desk.log), range));
+  await writeJournal(folder, scenario.log);
+  const fromJournal = await readFrom(recordingOf(scenario.log, [folder]), range);
+  expect(fromJournal).toEqual(await readFrom(recordingOf(scenario.log), range));
   return fromJournal;
 }
 
 it('has who was paged, who answered first, who had it last, and each comment once', async () => {
-  const desk = company().at('1:00').push(down('h1')).at('13:00');
-  take(acknowledge(desk, down('h1'), 'ben', 'Restarting it').at('15:00'), down('h1'), 'ana');
-  end(desk.at('20:00'), down('h1')).at('30:00');
+  const scenario = company().at('1:00').push(down('h1')).at('13:00');
+  take(acknowledge(scenario, down('h1'), 'ben', 'Restarting it').at('15:00'), down('h1'), 'ana');
+  end(scenario.at('20:00'), down('h1')).at('30:00');
 
-  const { incidents, lines, pages } = await read(desk);
+  const { incidents, lines, pages } = await read(scenario);
 
   expect(lines).toEqual(['Down on h1, 1-20, urgent, acknowledged, ana@1 ben@11']);
   expect(incidents[0]).toMatchObject({
@@ -71,16 +71,16 @@ it('has who was paged, who answered first, who had it last, and each comment onc
     notes: [{ author: 'ben', text: 'Restarting it' }],
   });
   // Ana has two channels, which deliver one page.
-  const noise = await noiseIn(recordingOf(desk.log));
+  const noise = await noiseIn(recordingOf(scenario.log));
   expect(pages).toHaveLength(noise.reduce((sum, row) => sum + (row.pages ?? 0), 0));
 });
 
 it('continues an incident through a dip, and begins another after a long recovery', async () => {
-  const desk = end(company().at('1:00').push(down('h1')).at('2:00'), down('h1'));
-  end(desk.at('4:00').push(down('h1')).at('5:00'), down('h1'));
-  desk.at('3:00:00').push(down('h1')).wait('1m');
+  const scenario = end(company().at('1:00').push(down('h1')).at('2:00'), down('h1'));
+  end(scenario.at('4:00').push(down('h1')).at('5:00'), down('h1'));
+  scenario.at('3:00:00').push(down('h1')).wait('1m');
 
-  const { incidents } = await read(desk);
+  const { incidents } = await read(scenario);
 
   expect(incidents.map(({ dips, end: ended, isUrgent }) => [dips, ended?.at, isUrgent])).toEqual([
     [1, START + 5 * 60_000, true],
@@ -89,12 +89,17 @@ it('continues an incident through a dip, and begins another after a long recover
 });
 
 it('continues an acknowledged incident if its alert returns within 30 minutes', async () => {
-  const desk = acknowledge(company().push(down('h1')).at('1:00'), down('h1'), 'ana', 'Restarted');
-  end(desk.at('5:00'), down('h1')).at('15:00').push(down('h1')).at('16:00');
-  end(acknowledge(desk, down('h1'), 'ben').at('20:00'), down('h1'));
-  desk.at('51:00').push(down('h1')).at('52:00');
+  const scenario = acknowledge(
+    company().push(down('h1')).at('1:00'),
+    down('h1'),
+    'ana',
+    'Restarted',
+  );
+  end(scenario.at('5:00'), down('h1')).at('15:00').push(down('h1')).at('16:00');
+  end(acknowledge(scenario, down('h1'), 'ben').at('20:00'), down('h1'));
+  scenario.at('51:00').push(down('h1')).at('52:00');
 
-  const { incidents, lines } = await read(desk);
+  const { incidents, lines } = await read(scenario);
 
   expect(lines).toEqual([
     'Down on h1, 0-20, urgent, acknowledged, ana@0 ana@15',
@@ -103,7 +108,7 @@ it('continues an acknowledged incident if its alert returns within 30 minutes', 
   expect(incidents[0]).toMatchObject({ dips: 1, lastOwner: 'ben', notes: [{ text: 'Restarted' }] });
   // The review asks for no carried incidents. The return is no new incident there either.
   const counted: number[] = [];
-  await readIncidents(recordingOf(desk.log), {
+  await readIncidents(recordingOf(scenario.log), {
     range: between(3, 52),
     alertFilter: null,
     onProgress: () => undefined,
@@ -113,14 +118,14 @@ it('continues an acknowledged incident if its alert returns within 30 minutes', 
 });
 
 it('counts no page for a resolution that also lists an alert that still fires', async () => {
-  const desk = company().push(down('h1')).push(down('h2')).at('4:00');
-  end(desk, down('h2')).at('9:00');
-  const recording = recordingOf(desk.log);
+  const scenario = company().push(down('h1')).push(down('h2')).at('4:00');
+  end(scenario, down('h2')).at('9:00');
+  const recording = recordingOf(scenario.log);
 
-  const { pages } = await read(desk);
+  const { pages } = await read(scenario);
   const reasons = pages.map(({ reason }) => reason);
 
-  expect([...entries(desk.state.notifications)].map(([, row]) => row)).toContainEqual(
+  expect([...entries(scenario.state.notifications)].map(([, row]) => row)).toContainEqual(
     expect.objectContaining({
       reason: 'some alerts resolved',
       onCall: expect.objectContaining({ person: 'ana' }),
@@ -132,11 +137,11 @@ it('counts no page for a resolution that also lists an alert that still fires', 
 });
 
 it('counts neither a warning nor a firing that was silenced throughout', async () => {
-  const desk = company().silence('s', ['host="h2"'], { until: '1:00:00' });
-  desk.at('1:00').push({ ...down('h1'), severity: 'warning' });
-  end(desk.at('2:00').push(down('h2')).at('20:00'), down('h2')).at('30:00');
+  const scenario = company().silence('s', ['host="h2"'], { until: '1:00:00' });
+  scenario.at('1:00').push({ ...down('h1'), severity: 'warning' });
+  end(scenario.at('2:00').push(down('h2')).at('20:00'), down('h2')).at('30:00');
 
-  expect((await read(desk)).lines).toEqual([
+  expect((await read(scenario)).lines).toEqual([
     'Down on h1, 1-, not urgent, unanswered, no page',
     'Down on h2, 2-20, not urgent, unanswered, no page',
   ]);
@@ -144,18 +149,18 @@ it('counts neither a warning nor a firing that was silenced throughout', async (
 
 it('counts an alert that joins a running escalation, even if only a receiver is told', async () => {
   const ticket = (host: string) => ({ ...down(host), team: 'desk' });
-  const desk = company().at('1:00').push(ticket('h1')).at('2:00').push(ticket('h2')).at('6:00');
-  end(end(desk, ticket('h2')).at('8:00'), ticket('h1')).at('1:00:00');
+  const scenario = company().at('1:00').push(ticket('h1')).at('2:00').push(ticket('h2')).at('6:00');
+  end(end(scenario, ticket('h2')).at('8:00'), ticket('h1')).at('1:00:00');
 
-  expect((await read(desk)).incidents.map(({ isUrgent }) => isUrgent)).toEqual([true, true]);
+  expect((await read(scenario)).incidents.map(({ isUrgent }) => isUrgent)).toEqual([true, true]);
 });
 
 it('counts a held alert apart, unless a silence mutes it', async () => {
-  const desk = acknowledge(company().push(down('h1')).at('1:00'), down('h1'), 'ana', 'Switch');
-  desk.at('2:00').push(down('h2')).silence('s', ['host="h3"'], { until: '1:00:00' });
-  desk.at('4:00').push(down('h3')).at('10:00');
+  const scenario = acknowledge(company().push(down('h1')).at('1:00'), down('h1'), 'ana', 'Switch');
+  scenario.at('2:00').push(down('h2')).silence('s', ['host="h3"'], { until: '1:00:00' });
+  scenario.at('4:00').push(down('h3')).at('10:00');
 
-  const { incidents, lines } = await read(desk);
+  const { incidents, lines } = await read(scenario);
 
   expect(lines.slice(1)).toEqual([
     'Down on h2, 2-, urgent, held, no page',
@@ -169,15 +174,15 @@ it('has the notes, and begins no incident with a reassignment', async () => {
     { ...down('h1'), team: 'desk' },
     { alertname: 'Full', severity: 'warning' },
   ];
-  const desk = company().push(ticket).at('1:00').push(warning).at('2:00');
+  const scenario = company().push(ticket).at('1:00').push(warning).at('2:00');
   const about = { alerts: [ticket, warning].map(fingerprintOf), author: 'cy', before: 2 ** 40 };
-  desk.append(
+  scenario.append(
     { kind: 'note', text: 'Not ours', ...about },
     { kind: 'reassign', to: 'ops', ...about },
   );
-  acknowledge(desk.at('4:00'), ticket, 'ana', 'Ours').at('5:00');
+  acknowledge(scenario.at('4:00'), ticket, 'ana', 'Ours').at('5:00');
 
-  const { incidents, lines } = await read(desk);
+  const { incidents, lines } = await read(scenario);
 
   expect(lines).toEqual([
     'Down on h1, 0-, urgent, acknowledged, ana@2',
@@ -192,14 +197,14 @@ it('has the notes, and begins no incident with a reassignment', async () => {
 it('continues an incident in the successor that an edit has given its alert', async () => {
   const file = (team: string): string =>
     `${COMPANY}checks: [{name: Busy, series: 'a.cpu', above: 90, labels: {team: ${team}}}]`;
-  const desk = deskWith(file('web')).readings({ 'a.cpu': 95 }).at('2:00');
-  desk
+  const scenario = scenarioWith(file('web')).readings({ 'a.cpu': 95 }).at('2:00');
+  scenario
     .config(configOf(file('db')))
     .at('3:00')
     .readings({ 'a.cpu': 95 });
-  desk.at('4:00').readings({ 'a.cpu': 10 }).at('5:00');
+  scenario.at('4:00').readings({ 'a.cpu': 10 }).at('5:00');
 
-  expect((await read(desk)).incidents).toMatchObject([
+  expect((await read(scenario)).incidents).toMatchObject([
     {
       labels: expect.arrayContaining(['db']),
       startedAt: START,
@@ -210,22 +215,22 @@ it('continues an incident in the successor that an edit has given its alert', as
 });
 
 it('lists no page that was rejected', async () => {
-  const desk = company().answers('ben/webhook[0]', 400).push(down('h1')).at('12:00');
+  const scenario = company().answers('ben/webhook[0]', 400).push(down('h1')).at('12:00');
 
-  expect((await read(desk)).pages.map(({ person, result }) => [person, result])).toEqual([
+  expect((await read(scenario)).pages.map(({ person, result }) => [person, result])).toEqual([
     ['ana', 'delivered'],
   ]);
 });
 
 it('carries an earlier incident into a range, and follows an incident beyond the range', async () => {
   const full = { alertname: 'Full' };
-  const desk = acknowledge(company().push(down('h1')).at('1:00'), down('h1'), 'ana');
-  acknowledge(desk.at('10:00').push(full).at('21:00'), full, 'ben');
-  end(end(desk.dies().wait('3d'), full), down('h1'))
+  const scenario = acknowledge(company().push(down('h1')).at('1:00'), down('h1'), 'ana');
+  acknowledge(scenario.at('10:00').push(full).at('21:00'), full, 'ben');
+  end(end(scenario.dies().wait('3d'), full), down('h1'))
     .push({ alertname: 'Later' })
     .wait('1m');
 
-  const { lines, pages } = await read(desk, between(5, 15));
+  const { lines, pages } = await read(scenario, between(5, 15));
 
   expect(lines).toEqual([
     'Down on h1, carried 0-4341, not urgent, acknowledged, no page',
@@ -235,24 +240,24 @@ it('carries an earlier incident into a range, and follows an incident beyond the
 });
 
 it('begins no incident with the return from a dip that began before the range', async () => {
-  const desk = end(company().push(down('h1')).at('2:00'), down('h1'));
-  desk.at('6:00').push(down('h1')).at('9:00');
+  const scenario = end(company().push(down('h1')).at('2:00'), down('h1'));
+  scenario.at('6:00').push(down('h1')).at('9:00');
 
-  expect((await read(desk, between(4, 9))).incidents).toMatchObject([
+  expect((await read(scenario, between(4, 9))).incidents).toMatchObject([
     { isCarried: true, isUrgent: false, startedAt: START, end: null },
   ]);
-  expect((await read(desk, between(3, 5))).incidents).toEqual([]);
+  expect((await read(scenario, between(3, 5))).incidents).toEqual([]);
 });
 
 it('invents no end for an alert that has ended in an unknown part', async () => {
   const full = { alertname: 'Full' };
-  const desk = company().push(down('h1')).at('1:00').push(full).at('2:00');
-  acknowledge(acknowledge(desk, down('h1'), 'ana'), full, 'ana');
-  end(desk.dies().wait('25h'), full).wait('25h').push({ alertname: 'Later' }).wait('1m');
+  const scenario = company().push(down('h1')).at('1:00').push(full).at('2:00');
+  acknowledge(acknowledge(scenario, down('h1'), 'ana'), full, 'ana');
+  end(scenario.dies().wait('25h'), full).wait('25h').push({ alertname: 'Later' }).wait('1m');
   const folder = await temporaryFolder();
-  await writeJournal(folder, desk.log);
+  await writeJournal(folder, scenario.log);
   await rm((await listJournal([folder])).files[1]?.path ?? '');
-  const withoutLog = { ...recordingOf(desk.log, [folder]), segments: [desk.log.length] };
+  const withoutLog = { ...recordingOf(scenario.log, [folder]), segments: [scenario.log.length] };
 
   const { incidents, unknown } = await readFrom(withoutLog, ALL);
 

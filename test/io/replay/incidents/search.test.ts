@@ -10,29 +10,29 @@ import { incidents } from '../../../../src/io/daemon/app/history/incidents.ts';
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
-import { end, fingerprintOf, START } from '../../../projections/on-call/desk.ts';
-import type { Desk } from '../../../support/scenario.ts';
+import { end, fingerprintOf, START } from '../../../projections/on-call/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
 import { ask, recorded } from '../incident.ts';
 import { ALL, recordingOf, writeJournal } from '../journal/journals.ts';
 import { acknowledge, company, down } from './company.ts';
 
 const STAGING = { ...down('h3'), env: 'staging' };
 const FULL = { alertname: 'Full', severity: 'warning' };
-let desk: Desk;
+let scenario: Scenario;
 
 /** On a Monday, h1 is down at 00:01 and at 02:00. Staging is down at 03:00, and a warning fires from 03:30 on. */
 beforeAll(() => {
-  desk = company().at('1:00').push(down('h1')).at('2:00');
-  end(acknowledge(desk, down('h1'), 'ana', '=Replaced the Cable').at('11:00'), down('h1'));
-  end(desk.at('2:00:00').push(down('h1')).at('2:20:00'), down('h1'));
-  end(desk.at('3:00:00').push(STAGING).at('3:05:00'), STAGING);
-  desk.at('3:30:00').push(FULL).wait('1m');
+  scenario = company().at('1:00').push(down('h1')).at('2:00');
+  end(acknowledge(scenario, down('h1'), 'ana', '=Replaced the Cable').at('11:00'), down('h1'));
+  end(scenario.at('2:00:00').push(down('h1')).at('2:20:00'), down('h1'));
+  end(scenario.at('3:00:00').push(STAGING).at('3:05:00'), STAGING);
+  scenario.at('3:30:00').push(FULL).wait('1m');
 });
 
 async function journal(): Promise<Recording> {
   const folder = await temporaryFolder();
-  await writeJournal(folder, desk.log);
-  return recordingOf(desk.log, [folder]);
+  await writeJournal(folder, scenario.log);
+  return recordingOf(scenario.log, [folder]);
 }
 
 function answer(recording: Recording, query: string, range: Range = ALL): Promise<Response> {
@@ -116,11 +116,11 @@ it('CSV begins with a byte order mark only on request', async () => {
 });
 
 it('tocsin incidents prints a table and CSV, also on a running node', async () => {
-  const directory = await recorded(desk);
+  const directory = await recorded(scenario);
   const flags = ['--alert', 'Down', '--person', 'ana', '--hour', '0'];
 
   const { code, lines } = await ask(incidentsCommand, directory, ...flags);
-  const node = { directory, lastIndex: desk.log.length };
+  const node = { directory, lastIndex: scenario.log.length };
   const csv = await runTool(['incidents', ...flags, '-o', 'csv'], node).text();
 
   expect(code).toBe(0);

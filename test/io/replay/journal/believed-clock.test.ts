@@ -10,7 +10,7 @@ import { BelievedClock } from '../../../../src/io/replay/recording/believed-cloc
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
 import { acknowledge, COMPANY, down } from '../incidents/company.ts';
-import { deskWith } from '../incident.ts';
+import { scenarioWith } from '../incident.ts';
 import { recordingOf, writeJournal } from './journals.ts';
 
 const SCHEDULE = `schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2026-01-05T18:00', shift: 1d}]}]`;
@@ -22,19 +22,19 @@ const logTimeAt = (time: string): number =>
 
 /** The record is worded as release 0.5.0 writes it after SIGUSR2. An alert pages ana at 14:01. */
 async function site(source: 'journal' | 'log') {
-  const desk = deskWith(
+  const scenario = scenarioWith(
     COMPANY.replace('group_interval: 3m', 'group_interval: 6h') + SCHEDULE,
   ).until(CORRECTED_AT - MINUTE_MS);
-  desk.append({ kind: 'clock' }).dies();
-  desk.until(CORRECTED_AT + 9 * HOUR_MS - 5_000).leads('node-1');
+  scenario.append({ kind: 'clock' }).dies();
+  scenario.until(CORRECTED_AT + 9 * HOUR_MS - 5_000).leads('node-1');
   const detail = `node-1: ${-9 * HOUR_MS} ms ahead of log time`;
-  desk.wait('5s').append({ kind: 'admin', action: 'acceptClock', subject: 'id', detail });
-  desk.until(logTimeAt('2026-01-06T14:01:00Z')).push(down('a'));
-  acknowledge(desk.until(logTimeAt('2026-01-06T14:06:00Z')), down('a'), 'ana');
-  desk.until(logTimeAt('2026-01-07T06:00:00Z')).append({ kind: 'clock' });
-  const [directory, last] = [await temporaryFolder(), desk.log.length];
-  desk.append({ kind: 'clock' });
-  const sketch = { batches: desk.log, snapshotsAt: [last], segmentBytesMax: 100 };
+  scenario.wait('5s').append({ kind: 'admin', action: 'acceptClock', subject: 'id', detail });
+  scenario.until(logTimeAt('2026-01-06T14:01:00Z')).push(down('a'));
+  acknowledge(scenario.until(logTimeAt('2026-01-06T14:06:00Z')), down('a'), 'ana');
+  scenario.until(logTimeAt('2026-01-07T06:00:00Z')).append({ kind: 'clock' });
+  const [directory, last] = [await temporaryFolder(), scenario.log.length];
+  scenario.append({ kind: 'clock' });
+  const sketch = { batches: scenario.log, snapshotsAt: [last], segmentBytesMax: 100 };
   const log = await record(directory, sketch);
   if (source === 'journal') {
     const order = { dataDirectory: directory, clusterId: 'cluster', dayBytesMax: Infinity };
@@ -96,15 +96,16 @@ describe('in a journal of twenty days', () => {
 
   /** The clock is set back by ten minutes on the day 3. The recording has a checkpoint before each file that is read. */
   async function twentyDays() {
-    const desk = deskWith(COMPANY);
+    const scenario = scenarioWith(COMPANY);
     for (let day = 0; day < 20; day++) {
-      desk.until(dayAt(day)).append({ kind: 'clock' });
+      scenario.until(dayAt(day)).append({ kind: 'clock' });
       const detail = clockDetail('node-1', -10 * MINUTE_MS);
-      if (day === 3) desk.append({ kind: 'admin', action: 'acceptClock', subject: 'id', detail });
+      if (day === 3)
+        scenario.append({ kind: 'admin', action: 'acceptClock', subject: 'id', detail });
     }
     const directory = await temporaryFolder();
-    await writeJournal(directory, desk.log);
-    return { ...recordingOf(desk.log, [directory]), checkpoint: vi.fn<() => undefined>() };
+    await writeJournal(directory, scenario.log);
+    return { ...recordingOf(scenario.log, [directory]), checkpoint: vi.fn<() => undefined>() };
   }
 
   it('a question about one hour reads the nearby and the newest days, and lists the files once', async () => {

@@ -13,8 +13,8 @@ import { verifyJournal } from '../../../../src/io/replay/verify/journal.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
 import { journalEvents, journalText } from '../../../support/journal-files.ts';
-import type { Desk } from '../../../support/scenario.ts';
-import { deskWith, FILE } from '../incident.ts';
+import type { Scenario } from '../../../support/scenario.ts';
+import { scenarioWith, FILE } from '../incident.ts';
 import {
   ALL,
   dropUnfired,
@@ -34,8 +34,8 @@ const SMALL = { dayBytesMax: 60_000 };
 const REAL = 'servers.real.cpu';
 const OF_REAL = { kind: 'matchers', matchers: [{ name: 'series', op: '=', value: REAL }] } as const;
 
-function deskOf(check: string = CHECKS.plain): Desk {
-  return deskWith(FILE.replace(/\{name: HighCpu.*/, check));
+function scenarioOf(check: string = CHECKS.plain): Scenario {
+  return scenarioWith(FILE.replace(/\{name: HighCpu.*/, check));
 }
 
 function all(count: number, value: number, prefix = 's'): (readonly [string, number])[] {
@@ -43,30 +43,34 @@ function all(count: number, value: number, prefix = 's'): (readonly [string, num
 }
 
 /** Lets 40 series spike three times. After the first spike, one further series begins a breach that fires. */
-function hovering(check?: string): { readonly desk: Desk; readonly realBeganIndex: number } {
-  const desk = deskOf(check);
-  const spike = (): Desk => desk.points(all(40, 95)).wait('5s').points(all(40, 20)).wait('5s');
+function hovering(check?: string): {
+  readonly scenario: Scenario;
+  readonly realBeganIndex: number;
+} {
+  const scenario = scenarioOf(check);
+  const spike = (): Scenario =>
+    scenario.points(all(40, 95)).wait('5s').points(all(40, 20)).wait('5s');
   const realBeganIndex = spike().reading(REAL, 97).log.length;
   spike();
   spike().wait('3m').reading(REAL, 20).wait('2m');
-  return { desk, realBeganIndex };
+  return { scenario, realBeganIndex };
 }
 
-async function journalOf(desk: Desk, writing: Parameters<typeof writeJournal>[2] = SMALL) {
+async function journalOf(scenario: Scenario, writing: Parameters<typeof writeJournal>[2] = SMALL) {
   const directory = await temporaryFolder();
-  await writeJournal(directory, desk.log, writing);
-  return { directory, recorded: recordingOf(desk.log, [directory]) };
+  await writeJournal(directory, scenario.log, writing);
+  return { directory, recorded: recordingOf(scenario.log, [directory]) };
 }
 
 const seriesOf = (events: readonly Record<string, string>[], what: string): readonly string[] =>
   events.filter((event) => event['what'] === what).map((event) => event['series']!);
 
 describe.each(Object.entries(CHECKS))('beyond the allowance, for the %s check', (_, check) => {
-  const { desk, realBeganIndex } = hovering(check);
-  const replayed = recordingOf(desk.log);
+  const { scenario, realBeganIndex } = hovering(check);
+  const replayed = recordingOf(scenario.log);
 
   it('each recorded breach has its end, and the other breaches are counted', async () => {
-    const { recorded } = await journalOf(desk);
+    const { recorded } = await journalOf(scenario);
     const timeline = await timelineIn(recorded);
 
     expect(seriesOf(timeline, 'recovered')).toHaveLength(25);
@@ -76,8 +80,8 @@ describe.each(Object.entries(CHECKS))('beyond the allowance, for the %s check', 
   });
 
   it('the alert that fires has the history that a replay gives, also across a restart and in a later range', async () => {
-    const { directory, recorded } = await journalOf(desk, { ...SMALL, to: realBeganIndex + 1 });
-    await writeJournal(directory, desk.log, { ...SMALL, from: realBeganIndex + 2 });
+    const { directory, recorded } = await journalOf(scenario, { ...SMALL, to: realBeganIndex + 1 });
+    await writeJournal(directory, scenario.log, { ...SMALL, from: realBeganIndex + 2 });
     const linesIn = async (...args: Parameters<typeof storiesIn>) =>
       (await storiesIn(...args)).stories[0]?.lines.map(({ at, latency, text, what }) => ({
         at,
@@ -100,12 +104,12 @@ describe.each(Object.entries(CHECKS))('beyond the allowance, for the %s check', 
         .filter((event) => event['what'] === 'breach' && event['series'] === REAL)
         .map(({ index: _index, ...event }) => event);
 
-    expect(await startsIn((await journalOf(desk)).recorded)).toEqual(await startsIn(replayed));
+    expect(await startsIn((await journalOf(scenario)).recorded)).toEqual(await startsIn(replayed));
     expect(await startsIn(replayed)).toHaveLength(1);
   });
 
   it('retention drops the recorded breaches that never fired, with their labels and rows', async () => {
-    const { directory, recorded } = await journalOf(desk, {});
+    const { directory, recorded } = await journalOf(scenario, {});
     await dropUnfired(directory);
 
     const isOfSpike = (event: Record<string, string>) => /\.s\d/.test(event['series'] ?? '');
@@ -122,9 +126,9 @@ describe.each(Object.entries(CHECKS))('beyond the allowance, for the %s check', 
 
 it('a flood records only a burst of breaches, however large the allowance is', async () => {
   const count = BURST.breaches + 7;
-  const desk = deskOf().points(all(count, 95)).wait('1s').points(all(count, 20));
+  const scenario = scenarioOf().points(all(count, 95)).wait('1s').points(all(count, 20));
 
-  const timeline = await timelineIn((await journalOf(desk, {})).recorded);
+  const timeline = await timelineIn((await journalOf(scenario, {})).recorded);
 
   expect(seriesOf(timeline, 'breach')).toHaveLength(BURST.breaches);
   expect(seriesOf(timeline, 'recovered')).toEqual(seriesOf(timeline, 'breach'));
@@ -133,42 +137,42 @@ it('a flood records only a burst of breaches, however large the allowance is', a
 it('breaches that begin and end within one entry are recorded or left out in pairs', async () => {
   const spikes = Array.from({ length: 60 }, (_, i) => ['servers.a.cpu', i % 2 ? 20 : 95] as const);
 
-  const timeline = await timelineIn((await journalOf(deskOf().points(spikes))).recorded);
+  const timeline = await timelineIn((await journalOf(scenarioOf().points(spikes))).recorded);
 
   expect(seriesOf(timeline, 'breach')).toHaveLength(25);
   expect(seriesOf(timeline, 'recovered')).toHaveLength(25);
 });
 
 it('a deferred alert keeps the start of its breach, and its end', async () => {
-  const desk = deskOf();
-  desk.config(desk.state.config!.command.config, { maxAlerts: 1 });
-  desk.points(all(30, 95)).wait('5s').points(all(30, 20));
-  desk
+  const scenario = scenarioOf();
+  scenario.config(scenario.state.config!.command.config, { maxAlerts: 1 });
+  scenario.points(all(30, 95)).wait('5s').points(all(30, 20));
+  scenario
     .points(all(3, 95, 'late'))
     .wait('2m')
     .points(all(3, 20, 'late'))
     .wait('1m');
-  const { recorded } = await journalOf(desk);
+  const { recorded } = await journalOf(scenario);
 
   const { deferred } = await reportIn(recorded);
 
   expect(deferred).toHaveLength(2);
-  expect(deferred).toEqual((await reportIn(recordingOf(desk.log))).deferred);
+  expect(deferred).toEqual((await reportIn(recordingOf(scenario.log))).deferred);
   expect(seriesOf(await timelineIn(recorded), 'breach')).toHaveLength(25 + 3);
 });
 
 it('a breach that reaches into the next file keeps both its events when retention drops the others', async () => {
-  const desk = deskOf().points(all(3, 95)).wait('5s').points(all(2, 20));
-  const { directory, recorded } = await journalOf(desk, {});
-  const from = desk.log.length + 1;
+  const scenario = scenarioOf().points(all(3, 95)).wait('5s').points(all(2, 20));
+  const { directory, recorded } = await journalOf(scenario, {});
+  const from = scenario.log.length + 1;
   // The entry that ends the old breach of the series also begins a new breach.
-  desk
+  scenario
     .wait('5s')
     .points([...all(3, 20), ...all(3, 95)])
     .wait('5s')
     .points(all(3, 20))
     .wait('5s');
-  await writeJournal(directory, desk.log, { from });
+  await writeJournal(directory, scenario.log, { from });
 
   await dropUnfired(directory);
 
@@ -180,7 +184,7 @@ it('a breach that reaches into the next file keeps both its events when retentio
 
 it('hovering series do not make their day thin, also after a restart', async () => {
   // Long random names make each breach much larger than the usual breach.
-  const desk = deskOf();
+  const scenario = scenarioOf();
   const names = (hour: number) =>
     Array.from(
       { length: 25 },
@@ -188,12 +192,12 @@ it('hovering series do not make their day thin, also after a restart', async () 
     );
   for (let hour = 0; hour < 8; hour++) {
     const own = names(hour);
-    for (const value of [95, 20]) desk.points(own.map((name) => [name, value])).wait('5s');
-    desk.wait('1h');
+    for (const value of [95, 20]) scenario.points(own.map((name) => [name, value])).wait('5s');
+    scenario.wait('1h');
   }
-  const { directory } = await journalOf(desk);
-  const from = desk.log.length + 1;
-  await writeJournal(directory, desk.reading(REAL, 97).wait('3m').log, { ...SMALL, from });
+  const { directory } = await journalOf(scenario);
+  const from = scenario.log.length + 1;
+  await writeJournal(directory, scenario.reading(REAL, 97).wait('3m').log, { ...SMALL, from });
 
   const { files } = await listJournal([directory]);
   expect(files[0]?.bytes).toBeGreaterThan(SMALL.dayBytesMax);
@@ -201,11 +205,11 @@ it('hovering series do not make their day thin, also after a restart', async () 
 });
 
 describe('in a data directory', () => {
-  const { desk, realBeganIndex } = hovering();
+  const { scenario, realBeganIndex } = hovering();
 
-  async function site(last = desk.log.length) {
+  async function site(last = scenario.log.length) {
     const directory = await temporaryFolder();
-    const batches = desk.log.slice(0, last);
+    const batches = scenario.log.slice(0, last);
     const log = await record(directory, { batches, snapshotsAt: [last], segmentBytesMax: 100 });
     const order = { ...SMALL, dataDirectory: directory, clusterId: 'cluster' };
     await rebuild({ ...order, from: 1, fromAt: 0, to: last }, () => undefined);
@@ -215,7 +219,7 @@ describe('in a data directory', () => {
   }
 
   it('a rebuild records what the live recording does', async () => {
-    const live = await journalOf(desk);
+    const live = await journalOf(scenario);
     expect(await journalEvents((await site()).directory)).toEqual(
       await journalEvents(live.directory),
     );
@@ -246,7 +250,7 @@ describe('in a data directory', () => {
   ])(
     'the timeline with %s has no unknown part, and breachesLeftOut is %s',
     async (query, count) => {
-      const { recorded } = await journalOf(desk);
+      const { recorded } = await journalOf(scenario);
       const asked = { onProgress: (): void => undefined } as QueryContext;
 
       const answer = await timelineAnswer(recorded, {
@@ -274,7 +278,7 @@ describe('in a data directory', () => {
     const { file, log, run } = await site();
     await rewrite(file, 'pages');
     expect(await run('verify')).toMatchObject({ code: 0 });
-    await log.prune(desk.log.length);
+    await log.prune(scenario.log.length);
 
     expect(JSON.parse((await run('incidents', '-o', 'json')).stdout).incidents).toMatchObject([
       { labels: { series: REAL }, ending: 'resolved' },

@@ -6,13 +6,13 @@ import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import { verifyJournal } from '../../../../src/io/replay/verify/journal.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { journalEvents } from '../../../support/journal-files.ts';
-import { deskWith, FILE } from '../incident.ts';
+import { scenarioWith, FILE } from '../incident.ts';
 import { recordingOf, writeJournal } from './journals.ts';
 
 const FLAPPING_SERIES = 300;
 
 /** Two days with one incident each, and a day on which many series flap. Random names make the firings large. */
-const DESK = deskWith(
+const DESK = scenarioWith(
   FILE.replace(/\{name: HighCpu.*/, "{name: HighCpu, series: 'servers.*.cpu', above: 90}"),
 );
 for (const day of [0, 1])

@@ -22,7 +22,7 @@ import type { AlertQuery } from '../../../../src/io/replay/timeline/alert-filter
 import { eventJson } from '../../../../src/io/replay/timeline/event-json.ts';
 import { EVENT_KINDS } from '../../../../src/io/replay/timeline/timeline-event.ts';
 import { BelievedClock } from '../../../../src/io/replay/recording/believed-clock.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 
 export const ALL: Range = { from: null, to: null };
 export const EVERY_ALERT: AlertQuery = { kind: 'matchers', matchers: [] };
@@ -66,9 +66,7 @@ export async function writeJournal(
 /** Drops the breaches that never fired from every file of a journal, however little space that frees. */
 export async function dropUnfired(directory: string): Promise<void> {
   for (const file of (await listJournal([directory])).files) {
-    const copy = copyWithoutUnfiredBreaches(file, (steps) =>
-      Promise.resolve(runToCompletion(steps)),
-    );
+    const copy = copyWithoutUnfiredBreaches(file, (task) => Promise.resolve(runToCompletion(task)));
     await replace(file, await copy);
   }
 }

@@ -8,7 +8,7 @@ import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import { Masks } from '../../../../src/io/replay/journal/masks.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { obstacleKeysOf } from '../../../../src/projections/alerting/notifications/obstacles.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { changedTable, emptyTable } from '../../../../src/projections/state/store/table.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { configOf } from '../incident.ts';

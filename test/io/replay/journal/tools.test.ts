@@ -8,11 +8,11 @@ import { listJournal, type JournalFile } from '../../../../src/io/replay/journal
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
 import { DAMAGES } from '../../../support/file-damage.ts';
-import { deskWith } from '../incident.ts';
+import { scenarioWith } from '../incident.ts';
 import { writeJournal } from './journals.ts';
 
 /** Four days. On each day, the server with the number of that day is busy for four minutes. */
-const DESK = deskWith();
+const DESK = scenarioWith();
 const DAY_ENDS = [0, 1, 2, 3].map((day) => {
   if (day > 0) DESK.wait('25h');
   const series = `servers.s${day}.cpu`;
@@ -165,7 +165,7 @@ describe('tocsin verify', () => {
   it('finds a journal that tells another story than the log', async () => {
     const { directory, run } = await site();
     await rm(`${directory}/journal`, { recursive: true });
-    await writeJournal(directory, deskWith().readings({ 'servers.x.cpu': 95 }).wait('4m').log);
+    await writeJournal(directory, scenarioWith().readings({ 'servers.x.cpu': 95 }).wait('4m').log);
 
     expect(await run('verify')).toMatchObject({
       code: 1,

@@ -7,7 +7,7 @@ import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
 import { configOf as appliedConfigOf } from '../../../../src/projections/state/match/routing.ts';
 import { openAttempts } from '../../../../src/projections/views/views.ts';
 import { define } from '../../../support/scenario-definitions.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { configOf } from '../incident.ts';
 import { checkExport } from './checked-export.ts';
 
@@ -21,27 +21,27 @@ const PAGING = FILE.replace('group_by', 'escalation: privat-ops, group_by');
 const ALERT = { alertname: 'PrivatDown', host: 'privat-1' };
 const LABELS = Object.entries(ALERT).flat();
 
-function deskOf(file: string): Desk {
-  return new Desk({ config: configOf(file), integrationTypes: ['webhook', 'twilio', 'email'] });
+function scenarioOf(file: string): Scenario {
+  return new Scenario({ config: configOf(file), integrationTypes: ['webhook', 'twilio', 'email'] });
 }
 
-/** The desk's first two entries set the reducer version and the configuration. */
+/** The scenario's first two entries set the reducer version and the configuration. */
 describe.for([1, 4])('a redacted export from entry %i', (from) => {
   test('has notices whose receivers sort in another order than their pseudonyms', () => {
     const mail = 'to: privat@example.com, from: privat@example.com, smarthost: 127.0.0.1:1';
     const keys = `email_configs: [{${mail}, send_acknowledged: true}]`;
-    const desk = deskOf(`${PAGING}
+    const scenario = scenarioOf(`${PAGING}
 people: [{name: privat-zoe, ${keys}}, {name: privat-ana, ${keys}}]
 escalations: [{name: privat-ops, steps: [{notify: [privat-zoe, privat-ana], wait: 1h}]}]`);
-    desk.push(ALERT).at('1:00').answers('privat-zoe/email[0]', 503, 503);
+    scenario.push(ALERT).at('1:00').answers('privat-zoe/email[0]', 503, 503);
     const terms = { author: 'privat-max', comment: '', durationMs: null, before: 1_000 };
-    desk.append({ kind: 'ack', alerts: [fingerprint(LABELS)], ...terms }).at('1:01');
-    desk.answers('privat-zoe/email[0]', 404).push({ alertname: 'PrivatSlow' }).at('5:00');
-    return checkExport(desk, { from });
+    scenario.append({ kind: 'ack', alerts: [fingerprint(LABELS)], ...terms }).at('1:01');
+    scenario.answers('privat-zoe/email[0]', 404).push({ alertname: 'PrivatSlow' }).at('5:00');
+    return checkExport(scenario, { from });
   });
 
   test('holds the same pods, series and URLs as the original', () => {
-    const desk = deskOf(`${PAGING}
+    const scenario = scenarioOf(`${PAGING}
 people: [{name: privat-ana, webhook_configs: [${HOOK}]}]
 escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wait: 1h}]}]`);
     const values = {
@@ -59,12 +59,16 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
     for (const [name, [first, ...others]] of Object.entries(values)) {
       const labels = { alertname: `Privat${name}`, [name]: first };
       const terms = { author: 'privat-ana', comment: '', durationMs: null, before: 1_000 };
-      desk.push(labels).wait('1m');
-      desk.append({ kind: 'ack', alerts: [fingerprint(Object.entries(labels).flat())], ...terms });
-      for (const value of others) desk.push({ ...labels, [name]: value });
+      scenario.push(labels).wait('1m');
+      scenario.append({
+        kind: 'ack',
+        alerts: [fingerprint(Object.entries(labels).flat())],
+        ...terms,
+      });
+      for (const value of others) scenario.push({ ...labels, [name]: value });
     }
-    expect(desk.state.acks.size).toBe(7);
-    return checkExport(desk, { from: from === 1 ? 1 : 9 });
+    expect(scenario.state.acks.size).toBe(7);
+    return checkExport(scenario, { from: from === 1 ? 1 : 9 });
   });
 
   test.for([0, 70])(
@@ -74,15 +78,15 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
       const two = FILE.replace('[{name:', `[${web}, {resolved_contract: always, name:`);
       const file = two.replace('[alertname]', "['...']");
       const more = Array.from({ length: count }, (_, i) => [`label${i}`, `privat-${i}`]);
-      const desk = deskOf(file)
+      const scenario = scenarioOf(file)
         .push({ ...ALERT, ...Object.fromEntries(more) })
         .at('1:00');
-      desk
+      scenario
         .config(configOf(file.replace('receiver: privat-chat', 'receiver: privat-web')))
         .at('2:00');
-      const later = desk.log.length + 1;
-      desk.at('8:00').config(configOf(file)).at('20:00');
-      return checkExport(desk, { from: from === 1 ? from : later });
+      const later = scenario.log.length + 1;
+      scenario.at('8:00').config(configOf(file)).at('20:00');
+      return checkExport(scenario, { from: from === 1 ? from : later });
     },
   );
 
@@ -92,53 +96,57 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
       const web = `{name: privat-web, resolved_contract: always, webhook_configs: [{url: 'http://127.0.0.1:2/'}]}`;
       const file = (routes: string) =>
         `route: {receiver: privat-none, group_by: [alertname], routes: [${routes}]}\nreceivers: [{name: privat-none}, ${web}]`;
-      const desk = deskOf(
+      const scenario = scenarioOf(
         file(`{receiver: privat-web, continue: true}, {receiver: privat-web, group_by: ${by}}`),
       );
-      desk
+      scenario
         .push(ALERT)
         .at('1:00')
         .config(configOf(file('')))
         .at('20:00');
-      expect(desk.notifications).toHaveLength(4);
-      return checkExport(desk, { from });
+      expect(scenario.notifications).toHaveLength(4);
+      return checkExport(scenario, { from });
     },
   );
 
   test('bundles calls sooner than text messages', () => {
     const account = `api_url: 'http://127.0.0.1:1/', account_sid: AC${'0'.repeat(32)}, auth_token: privat`;
-    const desk = deskOf(`${PAGING}
+    const scenario = scenarioOf(`${PAGING}
 people: [{name: privat-ana, twilio_configs: [{${account}, type: call, from: '+4976543210', to: '+4976543211'}]}]
 escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1h}]}]`);
-    for (const name of 'ABCD') desk.push({ alertname: `Privat${name}` });
-    return checkExport(desk.at('3:00'), { from });
+    for (const name of 'ABCD') scenario.push({ alertname: `Privat${name}` });
+    return checkExport(scenario.at('3:00'), { from });
   });
 
   test('has the notifications that were imported from Alertmanager', () => {
-    const desk = deskOf(FILE);
+    const scenario = scenarioOf(FILE);
     const alerts = { firing: [labelHash(LABELS)], resolved: [] };
-    desk.append({
+    scenario.append({
       kind: 'imported',
       group: '{}:{alertname="PrivatDown"}',
       receiver: 'privat-chat',
-      expiresAt: desk.now + 3_600_000,
-      notified: [{ integration: 'privat-chat/webhook[0]', at: desk.now, ...alerts }],
+      expiresAt: scenario.now + 3_600_000,
+      notified: [{ integration: 'privat-chat/webhook[0]', at: scenario.now, ...alerts }],
     });
-    desk.at('1:00').push(ALERT, { from: '0:00', until: '0:30' });
-    return checkExport(desk.at('2:00'), { from });
+    scenario.at('1:00').push(ALERT, { from: '0:00', until: '0:30' });
+    return checkExport(scenario.at('2:00'), { from });
   });
 
   test('has the edit of a silence whose new pattern matches the same alerts', () => {
-    const desk = deskOf(FILE).push(ALERT).silence('s1', ['host=~"privat-.*"'], { until: '9:00' });
-    desk
+    const scenario = scenarioOf(FILE)
+      .push(ALERT)
+      .silence('s1', ['host=~"privat-.*"'], { until: '9:00' });
+    scenario
       .at('1:00')
       .silence('s2', ['host=~"privat-1.*"'], { edits: 's1', from: '0:00', until: '9:00' });
-    return checkExport(desk.at('2:00'), { from });
+    return checkExport(scenario.at('2:00'), { from });
   });
 
   test('misses no series for a pattern that matches nothing', () => {
-    const desk = deskOf(`${FILE}checks: [{name: Privat, series: 'privat.web-*', missing: 1m}]`);
-    return checkExport(desk.push(ALERT).at('6:00'), { from });
+    const scenario = scenarioOf(
+      `${FILE}checks: [{name: Privat, series: 'privat.web-*', missing: 1m}]`,
+    );
+    return checkExport(scenario.push(ALERT).at('6:00'), { from });
   });
 
   test.for(['ops/privat-chat/*', '*/privat*', '*/webhook*'])(
@@ -146,35 +154,35 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1h}]}]`);
     (keys) => {
       const series = `tocsin.delivery_failures;integration=${keys}`;
       const file = FILE.replaceAll('privat-chat', 'ops/privat-chat');
-      const desk = deskOf(`${file}checks: [{name: Privat, series: '${series}', above: 0}]`);
-      desk.answers('ops/privat-chat/webhook[0]', 503, 503, 503, 503, 503, 503, 503, 503);
-      return checkExport(desk.push(ALERT).at('6:00'), { from });
+      const scenario = scenarioOf(`${file}checks: [{name: Privat, series: '${series}', above: 0}]`);
+      scenario.answers('ops/privat-chat/webhook[0]', 503, 503, 503, 503, 503, 503, 503, 503);
+      return checkExport(scenario.push(ALERT).at('6:00'), { from });
     },
   );
 
   test('counts an unanswered call as no failure of the channel', () => {
-    const desk = deskOf(`${FILE}delivery_failures: {receiver: privat-chat, after: 1m}`);
-    desk.answers('privat-chat', 'hangs').push(ALERT).at('0:10');
+    const scenario = scenarioOf(`${FILE}delivery_failures: {receiver: privat-chat, after: 1m}`);
+    scenario.answers('privat-chat', 'hangs').push(ALERT).at('0:10');
     const detail = 'not delivered: Twilio reports no-answer for +4976543210';
     const ending = { try: 1, result: 'rejected', status: 0, detail, tookMs: 1 } as const;
-    const notification = openAttempts(desk.state)[0]?.id ?? '';
-    desk.append({ kind: 'outcome', notification, ...ending });
-    return checkExport(desk.at('3:00'), { from });
+    const notification = openAttempts(scenario.state)[0]?.id ?? '';
+    scenario.append({ kind: 'outcome', notification, ...ending });
+    return checkExport(scenario.at('3:00'), { from });
   });
 
   test('has a group that outlasts an edit of group_by', () => {
-    const desk = deskOf(FILE);
-    const subscribe = (groupBy: readonly string[]): Desk => {
+    const scenario = scenarioOf(FILE);
+    const subscribe = (groupBy: readonly string[]): Scenario => {
       const text = JSON.stringify({
         receiver: 'privat-chat',
         matchers: ['host=~".+"'],
         group_by: groupBy,
       });
-      const context = { applied: appliedConfigOf(desk.state).command, classicNames: false };
+      const context = { applied: appliedConfigOf(scenario.state).command, classicNames: false };
       const read = readDefinition('subscriptions', 'privat', text, context);
       if (!read.ok) throw new Error(read.message);
       const { definition } = read;
-      return desk.append(
+      return scenario.append(
         define({ kind: 'subscriptions', name: 'privat', expected: null, definition }),
       );
     };
@@ -183,8 +191,8 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1h}]}]`);
   });
 
   test('leaves out a lost connection to a chat service', () => {
-    const desk = deskOf(FILE).push(ALERT).at('1:00');
+    const scenario = scenarioOf(FILE).push(ALERT).at('1:00');
     const lost = { integration: 'privat-chat/webhook[0]', integrations: 1, problem: 'privat' };
-    return checkExport(desk.append({ kind: 'connections', connections: [lost] }), { from });
+    return checkExport(scenario.append({ kind: 'connections', connections: [lost] }), { from });
   });
 });

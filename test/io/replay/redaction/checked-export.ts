@@ -5,7 +5,7 @@ import path from 'node:path';
 import { expect } from 'vitest';
 import { exportCommand } from '../../../../src/io/cli/history/export.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
-import type { Desk } from '../../../support/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
 import { ask } from '../incident.ts';
 import { replayOf } from './replayed.ts';
 
@@ -21,7 +21,7 @@ interface ExportSketch {
 }
 
 export async function checkExport(
-  { log }: Pick<Desk, 'log'>,
+  { log }: Pick<Scenario, 'log'>,
   { from, keepsLabels = false, snapshotsAt = [] }: ExportSketch,
 ): Promise<void> {
   const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];

@@ -11,11 +11,11 @@ import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { WantedChange } from '../../../../src/io/base/ports/definitions.ts';
 import { configOf as appliedConfigOf } from '../../../../src/projections/state/match/routing.ts';
 import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
-import { hasRule } from '../../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { ruleMonitors } from '../../../support/rule-groups.ts';
 import { define } from '../../../support/scenario-definitions.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { configOf } from '../incident.ts';
 
 export const TEXT = 'privat words';
@@ -49,12 +49,12 @@ const FIRST_NAMES = {
 export const DEFINED_KINDS = Object.keys(FIRST_NAMES) as readonly DefinitionKind[];
 
 export class Company {
-  readonly desk: Desk;
+  readonly scenario: Scenario;
   readonly random: SeededRandom;
 
   constructor(seed: number, reducers: number) {
     this.random = new SeededRandom(seed);
-    this.desk = new Desk({
+    this.scenario = new Scenario({
       config: null,
       integrationTypes: CHANNEL_TYPES,
       reducers,
@@ -75,7 +75,9 @@ export class Company {
 
   /** Returns one of the names that the API has now. */
   name(kind: DefinitionKind): string {
-    const rows = [...entries(this.desk.state.definitions)].filter(([, row]) => row.kind === kind);
+    const rows = [...entries(this.scenario.state.definitions)].filter(
+      ([, row]) => row.kind === kind,
+    );
     return this.one(...rows.map(([, { name }]) => name).sort()) ?? FIRST_NAMES[kind][0];
   }
 
@@ -85,7 +87,7 @@ export class Company {
 
   /** Appends what the cluster's reducer version allows of the commands. */
   append(...commands: readonly Command[]): void {
-    this.desk.append(...readableCommands(this.desk.state, commands));
+    this.scenario.append(...readableCommands(this.scenario.state, commands));
   }
 
   /** Applies a random form of the file. Some forms rename its receiver, its person or its policy. */
@@ -135,7 +137,7 @@ export class Company {
 
   /** Appends the changes as one command, unless the API would refuse them before they reach the log. */
   change(wanted: readonly WantedChange[]): void {
-    const { state } = this.desk;
+    const { state } = this.scenario;
     const namesOf = (isGoing: boolean) =>
       Object.fromEntries(
         DEFINED_KINDS.map((kind) => [
@@ -159,7 +161,7 @@ export class Company {
 
   /** Like `maybe`, for keys that need reducer version 11. */
   #maybeNew(fields: object): object {
-    return hasRule(this.desk.state, 'teams') ? this.maybe(fields) : {};
+    return hasRule(this.scenario.state, 'teams') ? this.maybe(fields) : {};
   }
 
   #form(kind: DefinitionKind, name: string): object {

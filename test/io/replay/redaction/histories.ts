@@ -21,13 +21,13 @@ import { parseMatchers } from '../../../../src/io/config/matcher-text.ts';
 import { planRename, planSuccession } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
 import { configOf } from '../../../../src/projections/state/match/routing.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import { hasRule } from '../../../../src/projections/state/rules.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { entries, get, type Table } from '../../../../src/projections/state/store/table.ts';
-import { storm } from '../../../projections/bundles/storm-desk.ts';
+import { storm } from '../../../projections/bundles/storm-scenario.ts';
 import { evaluationOf } from '../../../support/rule-groups.ts';
 import { matchers } from '../../../support/scenario-config.ts';
-import type { Answer, Desk } from '../../../support/scenario.ts';
+import type { Answer, Scenario } from '../../../support/scenario.ts';
 import { ACTOR, Company, DEFINED_KINDS, HOSTS, TEXT } from './company.ts';
 
 type Action = (company: Company) => unknown;
@@ -42,7 +42,7 @@ function keyIn(company: Company, table: Table<unknown>): string {
 
 function integration(company: Company): string {
   const { integrations, name } = company.one(
-    ...configOf(company.desk.state).command.config.receivers,
+    ...configOf(company.scenario.state).command.config.receivers,
   );
   return integrationKey(name, company.one(...integrations));
 }
@@ -53,14 +53,14 @@ function seriesName(company: Company): string {
 
 /** The fields of a command with which a person acts on some alerts. */
 function amendment(company: Company) {
-  const { alerts } = company.desk.state;
+  const { alerts } = company.scenario.state;
   const labels = get(alerts, keyIn(company, alerts))?.labels ?? [];
   const times = { incidentStartedAt: 1, incidentEndedAt: 2 ** 42 };
   return { labels, ...times, text: TEXT, author: company.name('people'), actor: ACTOR };
 }
 
 function byPerson(company: Company) {
-  const { log, state } = company.desk;
+  const { log, state } = company.scenario;
   const alerts = [...new Set([keyIn(company, state.alerts), keyIn(company, state.alerts)])];
   return { alerts, before: log.length + 1, author: company.name('people'), actor: ACTOR };
 }
@@ -74,8 +74,8 @@ function push(company: Company): void {
       ['env', 'privat-env'],
     ]),
     annotations: ['summary', TEXT],
-    startsAt: company.desk.now,
-    endsAt: company.one(0, 0, company.desk.now),
+    startsAt: company.scenario.now,
+    endsAt: company.one(0, 0, company.scenario.now),
     generatorUrl: company.one('http://privat/', withSender('http://privat/', 'privat-shard')),
   }));
   company.append({ kind: 'alerts', source: 'privat-client', alerts });
@@ -88,7 +88,7 @@ function acknowledge(company: Company): void {
 
 function override(company: Company): void {
   if (company.one(true, false)) absence(company);
-  const startsAt = company.desk.now + company.one(0, 2 * MINUTE);
+  const startsAt = company.scenario.now + company.one(0, 2 * MINUTE);
   const times = { startsAt, endsAt: startsAt + company.one(4, 90) * MINUTE };
   const people = [...new Set([company.name('people'), company.name('people')])];
   company.append({
@@ -106,8 +106,8 @@ function override(company: Company): void {
 }
 
 function absence(company: Company): void {
-  if (!hasRule(company.desk.state, 'storedAbsences')) return;
-  const times = { startsAt: company.desk.now, endsAt: company.desk.now + 90 * MINUTE };
+  if (!hasRule(company.scenario.state, 'storedAbsences')) return;
+  const times = { startsAt: company.scenario.now, endsAt: company.scenario.now + 90 * MINUTE };
   const cover = { person: company.name('people'), ...times };
   company.append({
     kind: 'override',
@@ -159,7 +159,7 @@ function remove(company: Company): void {
 }
 
 function rename(company: Company): void {
-  const { now, state } = company.desk;
+  const { now, state } = company.scenario;
   const kind = company.one('people', ...DEFINED_KINDS);
   const situation = { state, now, parseMatchers: (text: string) => parseMatchers(text, false) };
   const plan = runToCompletion(planRename(situation, kind, company.name(kind), company.newName()));
@@ -167,7 +167,7 @@ function rename(company: Company): void {
 }
 
 function leave(company: Company): void {
-  const { state } = company.desk;
+  const { state } = company.scenario;
   const [leaver, successor] = [company.name('people'), company.name('people')];
   if (leaver === successor || !hasRule(state, 'leavers')) return;
   const plan = runToCompletion(planSuccession(state, leaver, successor));
@@ -175,20 +175,20 @@ function leave(company: Company): void {
 }
 
 function wait(company: Company): void {
-  company.desk.wait(company.one('1s', '15s', '15s', '40s', '2m'));
+  company.scenario.wait(company.one('1s', '15s', '15s', '40s', '2m'));
 }
 
 function fail(company: Company): void {
   const answer = company.one<Answer>(503, 401, 'hangs', 'hangs', 'accepted', {
     receipt: { ts: TEXT },
   });
-  company.desk.answers(integration(company), answer, answer, answer);
+  company.scenario.answers(integration(company), answer, answer, answer);
 }
 
 /** Ends the attempts that hang, or that a service has accepted. The fold reads some of these details. */
 function endAttempts(company: Company): void {
   for (const [notification, { bundle, status, tries }] of entries(
-    company.desk.state.notifications,
+    company.scenario.state.notifications,
   )) {
     if ((status !== 'trying' && status !== 'accepted') || bundle !== undefined) continue;
     const ending = company.one(
@@ -204,11 +204,11 @@ function endAttempts(company: Company): void {
 /** For each kind of command, what leads to it. The leader appends some kinds by itself while time passes. */
 const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   clock: [wait, wait, wait, wait, wait, wait, wait, wait],
-  flush: [(c) => c.desk.decidesWhile(() => c.one(push, acknowledge, rename)(c))],
+  flush: [(c) => c.scenario.decidesWhile(() => c.one(push, acknowledge, rename)(c))],
   digest: [wait],
   attempt: [wait],
   schedule: [wait],
-  scheduleReview: [(c) => c.desk.wait('7m')],
+  scheduleReview: [(c) => c.scenario.wait('7m')],
   outcome: [fail, fail, fail, fail, endAttempts, endAttempts, endAttempts],
   config: [(c) => c.reload(), (c) => c.reload()],
   define: [save, save, save, remove, rename, rename, rename, leave],
@@ -216,18 +216,18 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
     push,
     push,
     push,
-    (c) => storm(c.desk, 0, 9, { alertname: 'PrivatStorm', host: c.one(...HOSTS) }),
+    (c) => storm(c.scenario, 0, 9, { alertname: 'PrivatStorm', host: c.one(...HOSTS) }),
   ],
   refresh: [
     (c) => {
-      const fingerprints = [keyIn(c, c.desk.state.alerts)];
+      const fingerprints = [keyIn(c, c.scenario.state.alerts)];
       c.append({ kind: 'refresh', source: 'privat-client', fingerprints, ends: [0] });
     },
   ],
   observe: [1, 2, 3].map(
-    () => (c) => c.desk.readings({ [seriesName(c)]: c.one(1, 70, 99), [seriesName(c)]: 99 }),
+    () => (c) => c.scenario.readings({ [seriesName(c)]: c.one(1, 70, 99), [seriesName(c)]: 99 }),
   ),
-  forgetSeries: [(c) => c.desk.forgets(seriesName(c))],
+  forgetSeries: [(c) => c.scenario.forgets(seriesName(c))],
   takeOver: [
     (c) => {
       const name = seriesName(c);
@@ -239,10 +239,10 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   evaluation: [
     (c) => {
       const result = c.one({ [c.one(...HOSTS)]: 1, [c.one(...HOSTS)]: 2 }, {}, TEXT);
-      c.append(...evaluationOf(c.desk.state, c.desk.now, result));
+      c.append(...evaluationOf(c.scenario.state, c.scenario.now, result));
     },
   ],
-  ping: [(c) => c.desk.ping(c.name('heartbeats'), c.one('success', 'fail', 'start'), TEXT)],
+  ping: [(c) => c.scenario.ping(c.name('heartbeats'), c.one('success', 'fail', 'start'), TEXT)],
   intake: [intakeEvent, intakeEvent, intakeEvent],
   sender: [
     (c) => {
@@ -256,20 +256,22 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
     (c) =>
       c.append({
         kind: 'silence',
-        id: c.one('', keyIn(c, c.desk.state.silences)),
+        id: c.one('', keyIn(c, c.scenario.state.silences)),
         freshId: c.random.uuid(),
         matchers: matchers(c.one('host=privat-a', 'host=~"privat-[am]"', 'host=~"privat-[mam]"')),
-        startsAt: c.desk.now,
-        endsAt: c.desk.now + 10 * MINUTE,
+        startsAt: c.scenario.now,
+        endsAt: c.scenario.now + 10 * MINUTE,
         createdBy: c.name('people'),
         comment: TEXT,
         annotations: ['ticket', TEXT],
         actor: ACTOR,
       }),
   ],
-  expireSilence: [(c) => c.desk.unsilence(keyIn(c, c.desk.state.silences))],
+  expireSilence: [(c) => c.scenario.unsilence(keyIn(c, c.scenario.state.silences))],
   ack: [acknowledge, acknowledge, acknowledge],
-  unack: [(c) => c.append({ kind: 'unack', alerts: [keyIn(c, c.desk.state.acks)], actor: ACTOR })],
+  unack: [
+    (c) => c.append({ kind: 'unack', alerts: [keyIn(c, c.scenario.state.acks)], actor: ACTOR }),
+  ],
   escalate: [(c) => c.append({ kind: 'escalate', ...byPerson(c) })],
   note: [(c) => c.append({ kind: 'note', ...byPerson(c), text: TEXT })],
   lateNote: [(c) => c.append({ kind: 'lateNote', ...amendment(c) })],
@@ -296,14 +298,16 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   ],
   closePage: [
     (c) => {
-      const key = keyIn(c, c.desk.state.alerts);
+      const key = keyIn(c, c.scenario.state.alerts);
       c.append({ kind: 'closePage', fingerprint: key, closedBy: c.name('people'), actor: ACTOR });
     },
   ],
   override: [override, override],
   cancelOverride: [
     (c) => {
-      const [schedule, row] = c.one(...entries(c.desk.state.overrides)) ?? [c.name('schedules')];
+      const [schedule, row] = c.one(...entries(c.scenario.state.overrides)) ?? [
+        c.name('schedules'),
+      ];
       c.append({ kind: 'cancelOverride', schedule, id: row?.list[0]?.id ?? '0', actor: ACTOR });
     },
   ],
@@ -320,15 +324,15 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
       }),
   ],
   revokeCalendarLink: [
-    (c) => c.append({ kind: 'revokeCalendarLink', id: keyIn(c, c.desk.state.calendarLinks) }),
+    (c) => c.append({ kind: 'revokeCalendarLink', id: keyIn(c, c.scenario.state.calendarLinks) }),
   ],
   answer: [
     (c) => {
-      const notification = keyIn(c, c.desk.state.notifications);
+      const notification = keyIn(c, c.scenario.state.notifications);
       const about = c.one(
         { copy: { notification, receipt: { ts: TEXT } } },
         { call: notification },
-        { refusal: { sender: 'privat', sentAt: c.desk.now, isWrongCode: true } },
+        { refusal: { sender: 'privat', sentAt: c.scenario.now, isWrongCode: true } },
       );
       c.append(
         { kind: 'answer', id: c.one('a', 'b', 'c'), follows: 1, ...about },
@@ -338,7 +342,7 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   ],
   edited: [
     (c) => {
-      const notification = keyIn(c, c.desk.state.notifications);
+      const notification = keyIn(c, c.scenario.state.notifications);
       const edits = [{ notification, copy: 0, shown: 'privat' }];
       c.append({ kind: 'edited', edits, finished: [] });
     },
@@ -358,11 +362,13 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   ],
   imported: [
     (c) => {
-      const [, group] = c.one(...entries(c.desk.state.groups)) ?? [];
+      const [, group] = c.one(...entries(c.scenario.state.groups)) ?? [];
       if (group === undefined) return;
       const { receiver, text } = group;
-      const firing = Array.from(entries(c.desk.state.alerts), ([, row]) => labelHash(row.labels));
-      const at = c.desk.now;
+      const firing = Array.from(entries(c.scenario.state.alerts), ([, row]) =>
+        labelHash(row.labels),
+      );
+      const at = c.scenario.now;
       const notified = [{ integration: `${receiver}/webhook[0]`, at, firing, resolved: [] }];
       c.append({ kind: 'imported', group: text, receiver, expiresAt: at + 30 * MINUTE, notified });
     },
@@ -370,7 +376,7 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   issueCode: [
     (c) => {
       const code = { id: 'code', user: 'privat', version: 0, type: 'sms', sealed: TEXT } as const;
-      const endsAt = c.desk.now + 10 * MINUTE;
+      const endsAt = c.scenario.now + 10 * MINUTE;
       c.append({ kind: 'issueCode', person: c.name('people'), ...code, to: '+497654321', endsAt });
     },
   ],
@@ -380,13 +386,13 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   signIn: [
     (c) => {
       const user = { name: c.name('people'), email: 'privat@example.com', groups: ['privat'] };
-      const session = { id: c.one('privat-1', 'privat-2'), endsAt: c.desk.now + 30 * MINUTE };
+      const session = { id: c.one('privat-1', 'privat-2'), endsAt: c.scenario.now + 30 * MINUTE };
       c.append({ kind: 'signIn', issuer: 'http://privat/', ...user, ...session });
     },
   ],
-  signOut: [(c) => c.append({ kind: 'signOut', id: keyIn(c, c.desk.state.sessions) })],
+  signOut: [(c) => c.append({ kind: 'signOut', id: keyIn(c, c.scenario.state.sessions) })],
   linkKey: [(c) => c.append({ kind: 'linkKey', key: 'privat-key' })],
-  lead: [(c) => c.desk.dies().wait(c.one('3s', '4m')).leads(NODE)],
+  lead: [(c) => c.scenario.dies().wait(c.one('3s', '4m')).leads(NODE)],
   member: [
     (c) => {
       const addresses = { peer: 'privat:1', http: 'http://privat/' };
@@ -404,7 +410,7 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   // Some histories of the older version finalize the upgrade.
   reducers: [
     (c) => {
-      const { version } = c.desk.state.reducers;
+      const { version } = c.scenario.state.reducers;
       c.append({ kind: 'reducers', version: c.one(version, version, REDUCERS_MAX) });
     },
   ],
@@ -429,7 +435,7 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
 };
 
 /** Plays every action once, in a random order. The same arguments give the same log. */
-export function companyHistory(seed: number, reducers: number): Desk {
+export function companyHistory(seed: number, reducers: number): Scenario {
   const company = new Company(seed, reducers);
   // Most actions need alerts that somebody has been paged for.
   for (const action of [push, push, intakeEvent, wait]) action(company);
@@ -438,5 +444,5 @@ export function companyHistory(seed: number, reducers: number): Desk {
     .map((action) => ({ action, position: company.random.next() }))
     .sort((a, b) => a.position - b.position);
   for (const { action } of shuffled) action(company);
-  return company.desk;
+  return company.scenario;
 }

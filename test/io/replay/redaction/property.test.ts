@@ -11,7 +11,7 @@ import { entries, get } from '../../../../src/projections/state/store/table.ts';
 import type { Transition } from '../../../../src/projections/state/transitions.ts';
 import * as definitions from '../../../projections/definitions/histories.ts';
 import * as outside from '../../../support/scenario-histories.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { SEED } from '../../../support/seed.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { companyHistory } from './histories.ts';
@@ -20,8 +20,8 @@ import { checkExport } from './checked-export.ts';
 const VERSIONS = [10, REDUCERS_MAX];
 
 /** Exports the log from a random entry on. In half of the cases, a snapshot precedes that entry. */
-function checkRandomExport(desk: Desk, seed: number): Promise<void> {
-  const log = beforeRegrouping(desk.log);
+function checkRandomExport(scenario: Scenario, seed: number): Promise<void> {
+  const log = beforeRegrouping(scenario.log);
   const random = new SeededRandom(seed);
   const upTo = (most: number): number => Math.ceil(random.next() * most);
   const from = upTo(10) === 1 ? 1 : upTo(log.length);
@@ -34,7 +34,7 @@ function checkRandomExport(desk: Desk, seed: number): Promise<void> {
  * escalations. The order of names determines which group keeps that notification, and which pause continues. The manual
  * lists these limits.
  */
-function beforeRegrouping(log: Desk['log']): Desk['log'] {
+function beforeRegrouping(log: Scenario['log']): Scenario['log'] {
   const fold = new Fold();
   const end = log.findIndex((data, i) => {
     const before = fold.state;
@@ -92,7 +92,7 @@ function adaptedStep(step: definitions.Step, position: number): definitions.Step
   if ('overtakes' in step) return { overtakes: adapted(step.overtakes, `${position}`) };
   if (!('entry' in step)) return step;
   return {
-    entry: step.entry.map((draw, i) => (desk) => adapted(draw(desk), `${position}-${i}`)),
+    entry: step.entry.map((draw, i) => (scenario) => adapted(draw(scenario), `${position}-${i}`)),
   };
 }
 
@@ -100,7 +100,7 @@ function adaptedStep(step: definitions.Step, position: number): definitions.Step
  * Whether an edit merges several firing or pending alerts into one successor. The fold visits these alerts in the order
  * of their hashes, and the successor takes its value and its first wait from the first alert. The manual lists that limit.
  */
-function mergesAlerts({ log }: Desk): boolean {
+function mergesAlerts({ log }: Scenario): boolean {
   const fold = new Fold();
   return log.some((data, i) => {
     const transitions =
@@ -119,10 +119,10 @@ const runs = { numRuns: thorough(30, 1), endOnFailure: true };
 test('histories in which definitions change among faults', () =>
   fc.assert(
     fc.asyncProperty(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
-      const desk = new Desk({ config: definitions.FILE, reducers, skipsInvariants: true });
-      definitions.play(desk, steps.map(adaptedStep));
-      fc.pre(!mergesAlerts(desk));
-      return checkRandomExport(desk, seed);
+      const scenario = new Scenario({ config: definitions.FILE, reducers, skipsInvariants: true });
+      definitions.play(scenario, steps.map(adaptedStep));
+      fc.pre(!mergesAlerts(scenario));
+      return checkRandomExport(scenario, seed);
     }),
     runs,
   ));

@@ -11,7 +11,7 @@ import { configOf } from '../../../../src/projections/state/match/routing.ts';
 import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { addToList } from '../../../../src/projections/state/store/collections.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import type { Transition } from '../../../../src/projections/state/transitions.ts';
 import { CHANNEL_TYPES } from '../../../../src/commands/config/channel-traits.ts';
 

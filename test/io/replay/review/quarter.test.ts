@@ -21,13 +21,13 @@ let folder: string;
 beforeAll(async () => {
   company = new Company(Number(process.env['TOCSIN_TEST_SEED'] ?? 1), thorough(0.9, 0.2));
   folder = await mkdtemp(path.join(tmpdir(), 'tocsin-review-'));
-  await writeJournal(folder, company.desk.log);
+  await writeJournal(folder, company.scenario.log);
 }, 120_000);
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 async function reviewed(team?: string, journals = [folder]): Promise<Review> {
   const [, from, to] = QUARTERS;
-  const read = await readReview(recordingOf(company.desk.log, journals), {
+  const read = await readReview(recordingOf(company.scenario.log, journals), {
     range: { from: { kind: 'time', at: from }, to: { kind: 'time', at: to } },
     team,
     zone: ZONE,

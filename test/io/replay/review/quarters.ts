@@ -6,8 +6,8 @@
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import { fingerprintOf } from '../../../projections/on-call/desk.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { override } from '../../../support/schedules.ts';
 import { configOf } from '../incident.ts';
 
@@ -73,7 +73,7 @@ const ROTATIONS_BEGIN = '2025-09-22T09:00';
 const teamOf = (schedule: Schedule): Team => (schedule.startsWith('ops') ? 'ops' : 'east');
 
 export class Company {
-  readonly desk = new Desk({ config: null, startsAt: new Date(BEGINS_AT).toISOString() });
+  readonly scenario = new Scenario({ config: null, startsAt: new Date(BEGINS_AT).toISOString() });
   readonly ledger: Ledger = { incidents: [], interruptions: [], hours: [] };
   readonly #random: SeededRandom;
   readonly #receiverUrl: string;
@@ -87,7 +87,7 @@ export class Company {
   constructor(seed: number, incidentShare: number, receiverUrl = 'http://127.0.0.1:1') {
     this.#receiverUrl = receiverUrl;
     // A data directory has an entry of Raft in place of the first entry, so the second entry repeats the first.
-    this.desk.append({ kind: 'reducers', version: REDUCERS_MAX });
+    this.scenario.append({ kind: 'reducers', version: REDUCERS_MAX });
     this.#random = new SeededRandom(seed);
     this.#reload();
     for (let at = BEGINS_AT; at < ENDS_AT; at += HOUR_MS) {
@@ -99,13 +99,13 @@ export class Company {
       }
       if (isSlot && this.#random.next() < incidentShare) this.#breakSomething(at);
     }
-    this.desk.until(ENDS_AT);
+    this.scenario.until(ENDS_AT);
     this.#reload();
   }
 
   /** Makes the changes that are due at a full hour. */
   #edit(at: number): void {
-    this.desk.until(at);
+    this.scenario.until(at);
     const edit = {
       // Ivo joins, which moves everybody's weeks.
       '2026-01-14T12': () =>
@@ -132,13 +132,13 @@ export class Company {
         ...span,
       } as const;
       this.#overrides.push(made);
-      this.desk.append({
+      this.scenario.append({
         ...override(made.id, made.person, made.from, made.to),
         schedule: made.schedule,
       });
     } else if (running !== undefined && this.#random.next() < 0.1) {
       running.to = at;
-      this.desk.append({ kind: 'cancelOverride', schedule: running.schedule, id: running.id });
+      this.scenario.append({ kind: 'cancelOverride', schedule: running.schedule, id: running.id });
     }
   }
 
@@ -154,7 +154,7 @@ export class Company {
 
   /** Plays one incident. All its pages fall into the hour from `hourAt` on, in which no shift changes. */
   #breakSomething(hourAt: number): void {
-    const { desk, ledger } = this;
+    const { scenario, ledger } = this;
     const team = this.#pick(['ops', 'ops', 'east'] as const);
     const at = hourAt + this.#between(1, 20 * 60) * 1_000;
     const minute = (count: number): number => at + count * MINUTE_MS;
@@ -192,9 +192,10 @@ export class Company {
         toResolveMs: endedAt - own.at,
       });
     };
-    const fire = (when: number, own: Record<string, string> = labels) => desk.until(when).push(own);
+    const fire = (when: number, own: Record<string, string> = labels) =>
+      scenario.until(when).push(own);
     const end = (when: number, own: Record<string, string> = labels) =>
-      desk.until(when).push(own, { from: '0:00', until: desk.clock() });
+      scenario.until(when).push(own, { from: '0:00', until: scenario.clock() });
     const acknowledge = (when: number, person: string) => {
       const terms = {
         author: this.#nameNow(person),
@@ -202,7 +203,7 @@ export class Company {
         durationMs: course === 'dip' ? 2 * HOUR_MS : null,
         before: 2 ** 40,
       };
-      desk.until(when).append({ kind: 'ack', alerts: [fingerprintOf(labels)], ...terms });
+      scenario.until(when).append({ kind: 'ack', alerts: [fingerprintOf(labels)], ...terms });
     };
     const soon = at + this.#between(30, 170) * 1_000;
     const endsAt = minute(this.#between(20, 90));
@@ -223,7 +224,7 @@ export class Company {
       end(endsAt, { ...labels, severity: 'warning' });
       return;
     }
-    if (course === 'unconfirmed') desk.answers(this.#nameNow(first), 'accepted');
+    if (course === 'unconfirmed') scenario.answers(this.#nameNow(first), 'accepted');
     fire(at);
     interrupt(
       first,
@@ -294,7 +295,13 @@ ${policy(this.#eastPolicy, 'east')}
 ${this.#hasTeams ? 'teams: [{name: ops, people: [ben]}, {name: east, people: [fay]}]' : ''}
 `;
     const config = configOf(source);
-    this.desk.append({ kind: 'config', origin: 'tocsin.yml', source, externalUrl: null, config });
+    this.scenario.append({
+      kind: 'config',
+      origin: 'tocsin.yml',
+      source,
+      externalUrl: null,
+      config,
+    });
   }
 
   #nameNow(person: string): string {

@@ -12,10 +12,10 @@ import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import { interruptionsOf } from '../../../../src/io/replay/review/interruptions.ts';
 import { daysOf, periodBefore } from '../../../../src/io/replay/review/periods.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
-import { end, fingerprintOf } from '../../../projections/on-call/desk.ts';
-import type { Desk } from '../../../support/scenario.ts';
+import { end, fingerprintOf } from '../../../projections/on-call/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
 import { acknowledge } from '../incidents/company.ts';
-import { ask, deskWith, recorded } from '../incident.ts';
+import { ask, scenarioWith, recorded } from '../incident.ts';
 
 const file = (owner = '', teams = ''): string => `
 global: {resolve_timeout: 30d}
@@ -29,30 +29,30 @@ ${teams && `teams: [${teams.replace(/\w+/g, '{name: $&, people: [ana]}')}]`}
 `;
 
 /** Plays an incident at 03:00 on a day of January. It is acknowledged after 2 minutes, and ends after 30. */
-function night(desk: Desk, day: number, alertname = 'Down'): Desk {
-  desk.until(Date.UTC(2026, 0, day, 3)).push({ alertname });
-  acknowledge(desk.wait('2m'), { alertname }, 'ana');
-  return end(desk.wait('28m'), { alertname }).wait('1h');
+function night(scenario: Scenario, day: number, alertname = 'Down'): Scenario {
+  scenario.until(Date.UTC(2026, 0, day, 3)).push({ alertname });
+  acknowledge(scenario.wait('2m'), { alertname }, 'ana');
+  return end(scenario.wait('28m'), { alertname }).wait('1h');
 }
 
-function reload(desk: Desk, source: string): Desk {
-  return desk.append({ ...deskWith(source).state.config!.command, kind: 'config' });
+function reload(scenario: Scenario, source: string): Scenario {
+  return scenario.append({ ...scenarioWith(source).state.config!.command, kind: 'config' });
 }
 
 /** Plays the nights from 5 to 10 January, and writes a data directory whose log has only the last night. */
 async function site() {
-  const desk = deskWith(file());
-  for (const day of [5, 6, 7, 8, 9]) night(desk, day);
-  const cut = desk.log.length;
-  night(desk, 10);
+  const scenario = scenarioWith(file());
+  for (const day of [5, 6, 7, 8, 9]) night(scenario, day);
+  const cut = scenario.log.length;
+  night(scenario, 10);
   const directory = await temporaryFolder();
   const log = await record(directory, {
-    batches: desk.log,
+    batches: scenario.log,
     snapshotsAt: [cut],
     segmentBytesMax: 100,
   });
   const order = { dataDirectory: directory, clusterId: 'cluster', dayBytesMax: Infinity };
-  await rebuild({ ...order, from: 1, fromAt: 0, to: desk.log.length }, () => undefined);
+  await rebuild({ ...order, from: 1, fromAt: 0, to: scenario.log.length }, () => undefined);
   await log.prune(cut);
   return { directory, files: (await listJournal([directory])).files };
 }
@@ -169,9 +169,9 @@ it("measures people's hours in the zone of --tz", async () => {
 });
 
 it('says that one day has most of the incidents, and how to list them', async () => {
-  const desk = night(deskWith(file()), 5).until(Date.UTC(2026, 0, 7, 3));
-  for (let host = 0; host < 30; host++) desk.push({ alertname: 'Storm', host: `h${host}` });
-  const directory = await recorded(night(desk.wait('1m'), 9));
+  const scenario = night(scenarioWith(file()), 5).until(Date.UTC(2026, 0, 7, 3));
+  for (let host = 0; host < 30; host++) scenario.push({ alertname: 'Storm', host: `h${host}` });
+  const directory = await recorded(night(scenario.wait('1m'), 9));
 
   const { lines } = await ask(reviewCommand, directory);
   const hint = lines.find((line) => line.includes('tocsin incidents')) ?? '';
@@ -188,7 +188,7 @@ it('says that one day has most of the incidents, and how to list them', async ()
 });
 
 it('keeps the name of an alert as text in CSV and in the terminal', async () => {
-  const directory = await recorded(night(deskWith(file()), 5, '=SUM(A1,"x")\u001b[2J'));
+  const directory = await recorded(night(scenarioWith(file()), 5, '=SUM(A1,"x")\u001b[2J'));
 
   const csv = await ask(reviewCommand, directory, '--table', 'alerts', '-o', 'csv');
 
@@ -200,10 +200,10 @@ it('keeps the name of an alert as text in CSV and in the terminal', async () => 
 });
 
 it('shows the flaps and the longer `for` that noise finds', async () => {
-  const desk = deskWith(file());
+  const scenario = scenarioWith(file());
   for (const minute of [1, 3, 5])
-    desk.at(`${minute}:00`).reading('cpu.a', 95).wait('40s').reading('cpu.a', 5);
-  const directory = await recorded(desk.wait('1h'));
+    scenario.at(`${minute}:00`).reading('cpu.a', 95).wait('40s').reading('cpu.a', 5);
+  const directory = await recorded(scenario.wait('1h'));
 
   const [row] = JSON.parse((await ask(noiseCommand, directory, '-o', 'json')).text).noise;
 
@@ -223,9 +223,9 @@ async function countsOf(directory: string, team: string) {
 }
 
 it('leaves the past with the team that owned a policy then, and follows a renamed team', async () => {
-  const desk = night(deskWith(file('red', 'red, blue')), 5);
-  night(night(reload(desk, file('blue', 'red, blue')), 6), 7);
-  const directory = await recorded(reload(desk, file('navy', 'red, navy')));
+  const scenario = night(scenarioWith(file('red', 'red, blue')), 5);
+  night(night(reload(scenario, file('blue', 'red, blue')), 6), 7);
+  const directory = await recorded(reload(scenario, file('navy', 'red, navy')));
 
   const { teams } = await jsonOf(directory);
   const { lines } = await ask(reviewCommand, directory, '--team', 'red');
@@ -250,10 +250,10 @@ it('leaves the past with the team that owned a policy then, and follows a rename
 
 it.for(['ops', 'first', 'ana'])('counts a page by hand to %s under the paged team', async (to) => {
   const labels = ['alertname', 'TocsinPage', 'id', '1', 'to', to];
-  const desk = deskWith(file('red', 'red'));
-  desk.append({ kind: 'page', labels, to, summary: 'Customers cannot pay', author: 'support' });
+  const scenario = scenarioWith(file('red', 'red'));
+  scenario.append({ kind: 'page', labels, to, summary: 'Customers cannot pay', author: 'support' });
 
-  const directory = await recorded(desk.wait('5m'));
+  const directory = await recorded(scenario.wait('5m'));
 
   const { teams } = await jsonOf(directory);
 
@@ -270,15 +270,15 @@ it.for([
   const policy = '{name: pay, team: payments, steps: [{notify: [ana], wait: 4h}]}';
   const source = file('platform', 'platform, payments').replace('escalations: [', `$&${policy}, `);
   const labels = { alertname: 'Down' };
-  const desk = deskWith(source).push(labels).wait('34s');
-  if (acknowledgedBy.includes('ana')) acknowledge(desk, labels, 'ana');
+  const scenario = scenarioWith(source).push(labels).wait('34s');
+  if (acknowledgedBy.includes('ana')) acknowledge(scenario, labels, 'ana');
   const about = { alerts: [fingerprintOf(labels)], author: 'ana', before: 2 ** 40 };
-  desk
+  scenario
     .wait('26s')
     .append({ kind: 'reassign', to: 'pay', ...about })
     .wait('25s');
-  if (acknowledgedBy.includes('gita')) acknowledge(desk, labels, 'gita');
-  const directory = await recorded(desk.wait('1h'));
+  if (acknowledgedBy.includes('gita')) acknowledge(scenario, labels, 'gita');
+  const directory = await recorded(scenario.wait('1h'));
 
   const { summary, teams = [] } = await jsonOf(directory);
   const ofPayments = (await jsonOf(directory, '--team', 'payments')).summary;
@@ -299,7 +299,7 @@ it.for([
 ] as const)('refuses %j', async ([flags, message]) => {
   const { code, talk, text } = await ask(
     reviewCommand,
-    await recorded(night(deskWith(file()), 5)),
+    await recorded(night(scenarioWith(file()), 5)),
     ...flags,
   );
 

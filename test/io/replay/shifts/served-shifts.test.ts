@@ -13,7 +13,7 @@ import {
 } from '../../../../src/io/replay/shifts/served-shifts.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
 import { override } from '../../../support/schedules.ts';
-import { deskWith } from '../incident.ts';
+import { scenarioWith } from '../incident.ts';
 import { recordingOf } from '../journal/journals.ts';
 
 /** Parses a day of January 2026 with its hour, such as `05T09`. */
@@ -34,21 +34,21 @@ schedules:
 `;
 }
 
-const desk = deskWith(file());
+const scenario = scenarioWith(file());
 const reload = (when: string, source: string): void => {
-  const { command } = deskWith(source).state.config!;
-  desk.until(at(when)).append({ ...command, kind: 'config' });
+  const { command } = scenarioWith(source).state.config!;
+  scenario.until(at(when)).append({ ...command, kind: 'config' });
 };
 const renamed = { ana: 'anna', name: 'first' };
 // The override is backdated by two hours, and cancelled six hours before its end.
-desk.until(at('05T10')).append(override('o', 'ben', at('05T08'), at('05T18')));
-desk.until(at('05T12')).append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
+scenario.until(at('05T10')).append(override('o', 'ben', at('05T08'), at('05T18')));
+scenario.until(at('05T12')).append({ kind: 'cancelOverride', schedule: 'primary', id: 'o' });
 reload('06T12', file({ second: 'cy' }));
 reload('07T12', file({ second: 'cy', ...renamed }));
 reload('08T03', file({ second: 'cy', hours: '09:00', ...renamed }));
-const BEFORE_DELETION = desk.until(at('09T01')).push({ alertname: 'Disk' }).log.length;
+const BEFORE_DELETION = scenario.until(at('09T01')).push({ alertname: 'Disk' }).log.length;
 reload('09T12', file({ second: 'cy', ...renamed }).replace(/schedules:[^]*/, ''));
-desk.until(at('10T00')).push({ alertname: 'Disk' });
+scenario.until(at('10T00')).push({ alertname: 'Disk' });
 
 const SERVED = [
   'first 05T00 05T10 anna',
@@ -84,10 +84,10 @@ async function linesOf(
 /** Writes a data directory whose log has only the last day. */
 async function site() {
   const directory = await temporaryFolder();
-  const options = { batches: desk.log, snapshotsAt: [BEFORE_DELETION], segmentBytesMax: 100 };
+  const options = { batches: scenario.log, snapshotsAt: [BEFORE_DELETION], segmentBytesMax: 100 };
   const log = await record(directory, options);
   const order = { dataDirectory: directory, clusterId: 'cluster', dayBytesMax: Infinity };
-  await rebuild({ ...order, from: 1, fromAt: 0, to: desk.log.length }, () => undefined);
+  await rebuild({ ...order, from: 1, fromAt: 0, to: scenario.log.length }, () => undefined);
   await log.prune(BEFORE_DELETION);
   const { files } = await listJournal([directory]);
   const lines = async (from: string, to: string, more?: Partial<ServedQuestion>) => {
@@ -100,7 +100,7 @@ async function site() {
 
 describe('after an override, a successor, renames, an edited interval and a deletion', () => {
   it('the log gives the shifts as they were served', async () => {
-    expect(await linesOf(recordingOf(desk.log), '05T00', '10T00')).toEqual(SERVED);
+    expect(await linesOf(recordingOf(scenario.log), '05T00', '10T00')).toEqual(SERVED);
   });
 
   it('the journal gives the same shifts, also if its files are thin', async () => {
@@ -145,7 +145,7 @@ describe('after an override, a successor, renames, an edited interval and a dele
 it('keeps the shifts that a cover has served after the absence is ended', async () => {
   const absence = { person: 'ana', startsAt: at('05T10'), endsAt: at('05T18') };
   const away = { ...override('a', 'ben', absence.startsAt, absence.endsAt), absence };
-  const own = deskWith(file())
+  const own = scenarioWith(file())
     .until(at('05T09'))
     .append({ ...away, schedule: ABSENCES });
   own.until(at('05T12')).append({ kind: 'cancelOverride', schedule: ABSENCES, id: 'a' });

@@ -10,7 +10,7 @@ import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { CLUSTER, flipped } from '../../replay/journal/copies/days.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 
 const pinned = (format: number): string =>
   path.resolve(import.meta.dirname, `../../replay/journal/copies/format-${format}.backup`);
@@ -21,7 +21,7 @@ async function fileWith(bytes: Uint8Array): Promise<string> {
   return file;
 }
 
-async function backupOf({ log, now, state }: Desk): Promise<string> {
+async function backupOf({ log, now, state }: Scenario): Promise<string> {
   const journal = { dataDirectory: await temporaryFolder(), flush: () => Promise.resolve() };
   const view = { state, index: log.length, term: 1, at: now };
   return fileWith(await buffer(Readable.from(backupFor(view, CLUSTER, journal))));
@@ -91,19 +91,21 @@ it.each([['replay'], ['message', '5'], ['verify'], ['report', '--what-if']])(
 );
 
 it('the state of an earlier time is unknown, and the state of a later time is the last state', async () => {
-  const desk = new Desk().push({ alertname: 'Disk' }).at('1:00');
-  const file = await backupOf(desk);
+  const scenario = new Scenario().push({ alertname: 'Disk' }).at('1:00');
+  const file = await backupOf(scenario);
   expect(await inProcess('snapshot', 'show', file, '2026-01-01')).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('a backup has no log'),
   });
-  expect((await inProcess('snapshot', 'show', file, 'now')).stdout).toContain(rootOf(desk.state));
+  expect((await inProcess('snapshot', 'show', file, 'now')).stdout).toContain(
+    rootOf(scenario.state),
+  );
 });
 
 it('two backups are compared in the order in which they are given', async () => {
-  const desk = new Desk().at('1:00');
-  const older = await backupOf(desk);
-  const newer = await backupOf(desk.push({ alertname: 'Disk', host: 'db1' }));
+  const scenario = new Scenario().at('1:00');
+  const older = await backupOf(scenario);
+  const newer = await backupOf(scenario.push({ alertname: 'Disk', host: 'db1' }));
   expect((await inProcess('snapshot', 'diff', older, newer)).stdout).toMatch(
     /^Disk on db1: ok → firing\n/,
   );

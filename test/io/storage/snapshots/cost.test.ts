@@ -5,10 +5,10 @@ import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts'
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import { CHUNK_KEYS } from '../../../../src/io/storage/snapshots/format.ts';
 import type { Manifest } from '../../../../src/io/base/ports/snapshots.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { check, config } from '../../../support/scenario-config.ts';
 import {
-  busyDesk,
+  busyScenario,
   crashImage,
   metaOf,
   keepNewest,
@@ -21,11 +21,11 @@ afterEach(removeTemporaryFolders);
 
 describe('saving again', () => {
   it('writes no chunk when nothing changed', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(temporaryFolder());
-    const first = await store.save(desk.state, metaOf(desk));
-    desk.append({ kind: 'clock' });
-    const second = await store.save(desk.state, metaOf(desk));
+    const first = await store.save(scenario.state, metaOf(scenario));
+    scenario.append({ kind: 'clock' });
+    const second = await store.save(scenario.state, metaOf(scenario));
     expect(first.chunksWritten).toBe(new Set(hashesOf(first.manifest)).size);
     expect(second.chunksWritten).toBe(0);
     expect(second.manifest.root).toBe(first.manifest.root);
@@ -33,11 +33,11 @@ describe('saving again', () => {
   });
 
   it('writes the pages of one breach among ten thousand series, and no other', async () => {
-    const desk = deskOf(10_000);
+    const scenario = scenarioOf(10_000);
     const store = await openStore(temporaryFolder());
-    await store.save(desk.state, metaOf(desk));
-    desk.reading('servers.s7777.cpu', 99);
-    const { chunksWritten, manifest } = await store.save(desk.state, metaOf(desk));
+    await store.save(scenario.state, metaOf(scenario));
+    scenario.reading('servers.s7777.cpu', 99);
+    const { chunksWritten, manifest } = await store.save(scenario.state, metaOf(scenario));
     expect(chunksWritten).toBe(2);
     expect(pathsOf(manifest, 'breaches')).toEqual(['breaches/0/7']);
     await store.close();
@@ -45,27 +45,27 @@ describe('saving again', () => {
 
   it('writes as little after a restart', async () => {
     const folder = temporaryFolder();
-    const desk = deskOf(5_000);
+    const scenario = scenarioOf(5_000);
     const before = await openStore(folder);
-    await before.save(desk.state, metaOf(desk));
+    await before.save(scenario.state, metaOf(scenario));
     await before.close();
 
     const after = await openStore(folder);
     const { state } = await after.load();
-    const { chunksWritten } = await after.save(state, { ...metaOf(desk), index: 99 });
+    const { chunksWritten } = await after.save(state, { ...metaOf(scenario), index: 99 });
     expect(chunksWritten).toBe(0);
     await after.close();
   });
 
   it('writes everything when it does not know the stored chunks', async () => {
     const folder = temporaryFolder();
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const before = await openStore(folder);
-    const first = await before.save(desk.state, metaOf(desk));
+    const first = await before.save(scenario.state, metaOf(scenario));
     await before.close();
 
     const after = await openStore(folder);
-    const second = await after.save(desk.state, metaOf(desk));
+    const second = await after.save(scenario.state, metaOf(scenario));
     expect(second.chunksWritten).toBe(first.chunksWritten);
     await after.close();
   });
@@ -82,26 +82,26 @@ describe('the event loop', () => {
         pauses++;
       },
     };
-    const desk = deskOf(10_000);
+    const scenario = scenarioOf(10_000);
     const store = await openStore(temporaryFolder(), { pace });
-    const { manifest } = await store.save(desk.state, metaOf(desk));
+    const { manifest } = await store.save(scenario.state, metaOf(scenario));
     expect(pauses).toBeGreaterThanOrEqual(manifest.chunks.length);
     await store.close();
   });
 
   it('may change the state of the node meanwhile: the snapshot is of its own moment', async () => {
-    const desk = deskOf(5_000);
+    const scenario = scenarioOf(5_000);
     const folder = temporaryFolder();
     let changes = 0;
     const pace = {
       monotonicMs: () => performance.now(),
       pause: async () => {
-        desk.reading(`servers.s${changes++}.cpu`, 99);
+        scenario.reading(`servers.s${changes++}.cpu`, 99);
       },
     };
     const store = await openStore(folder, { pace, batchBytesMax: 1 });
-    const { state } = desk;
-    await store.save(state, metaOf(desk));
+    const { state } = scenario;
+    await store.save(state, metaOf(scenario));
     expect(changes).toBeGreaterThan(5);
     expect(pageBytes((await store.load()).state)).toEqual(pageBytes(state));
     await store.close();
@@ -111,42 +111,42 @@ describe('the event loop', () => {
 describe('pruning', () => {
   it('keeps the newest snapshots and exactly the chunks that they use', async () => {
     const folder = temporaryFolder();
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(folder);
     const manifests: Manifest[] = [];
     for (const name of ['c', 'd', 'e', 'f']) {
-      desk.reading(`servers.${name}.cpu`, 99).wait('3m');
-      manifests.push((await store.save(desk.state, metaOf(desk))).manifest);
+      scenario.reading(`servers.${name}.cpu`, 99).wait('3m');
+      manifests.push((await store.save(scenario.state, metaOf(scenario))).manifest);
     }
     await keepNewest(store, 2);
     expect(await storedIn(folder)).toEqual(chunksOf(manifests.slice(-2)));
 
-    desk.reading('servers.g.cpu', 99);
-    manifests.push((await store.save(desk.state, metaOf(desk))).manifest);
+    scenario.reading('servers.g.cpu', 99);
+    manifests.push((await store.save(scenario.state, metaOf(scenario))).manifest);
     await keepNewest(store, 1);
     expect(await storedIn(folder)).toEqual(chunksOf(manifests.slice(-1)));
-    expect(pageBytes((await store.load()).state)).toEqual(pageBytes(desk.state));
+    expect(pageBytes((await store.load()).state)).toEqual(pageBytes(scenario.state));
     await store.close();
   });
 
   it('writes a chunk again that it had dropped', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(temporaryFolder());
-    const { state } = desk;
-    await store.save(state, metaOf(desk));
-    desk.reading('servers.c.cpu', 99);
-    await store.save(desk.state, metaOf(desk));
+    const { state } = scenario;
+    await store.save(state, metaOf(scenario));
+    scenario.reading('servers.c.cpu', 99);
+    await store.save(scenario.state, metaOf(scenario));
     await keepNewest(store, 1);
-    await store.save(state, { ...metaOf(desk), index: 99 });
+    await store.save(state, { ...metaOf(scenario), index: 99 });
     expect(await store.load()).toMatchObject({ state, problems: [] });
     await store.close();
   });
 });
 
-/** A desk that knows so many series, none of them in breach. */
-function deskOf(count: number): Desk {
-  const desk = new Desk({ config: config({ checks: [check({ for: '1m' })] }) });
-  return desk.readings(
+/** A scenario that knows so many series, none of them in breach. */
+function scenarioOf(count: number): Scenario {
+  const scenario = new Scenario({ config: config({ checks: [check({ for: '1m' })] }) });
+  return scenario.readings(
     Object.fromEntries(Array.from({ length: count }, (_, i) => [`servers.s${i}.cpu`, 1])),
   );
 }

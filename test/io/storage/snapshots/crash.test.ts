@@ -12,7 +12,7 @@ import type { SimulatedDiskOptions } from '../../../support/simulator/simulated-
 import type { SnapshotStore } from '../../../../src/io/base/ports/snapshots.ts';
 import { openStoreIn, SnapshotWriteFailed } from '../../../../src/io/storage/snapshots/store.ts';
 import {
-  busyDesk,
+  busyScenario,
   crashImage,
   metaOf,
   keepNewest,
@@ -34,11 +34,11 @@ describe('a crash during a save', () => {
   it('at any write leaves the snapshot before it, and the next save clears up', async () => {
     // Given a store with one snapshot.
     const folder = path.join(temporaryFolder(), 'snapshots');
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const first = await openStore(folder);
-    await first.save(desk.state, metaOf(desk));
+    await first.save(scenario.state, metaOf(scenario));
     await first.close();
-    const { state: old } = desk;
+    const { state: old } = scenario;
 
     // When the next save, which writes chunk by chunk, is killed at each of its pauses in turn.
     const images: string[] = [];
@@ -49,10 +49,10 @@ describe('a crash during a save', () => {
         images.push(crashImage(folder));
       },
     };
-    desk.readings({ 'servers.c.cpu': 99, 'servers.d.cpu': 99 }).wait('5m');
+    scenario.readings({ 'servers.c.cpu': 99, 'servers.d.cpu': 99 }).wait('5m');
     const second = await openStore(folder, { pace, batchBytesMax: 1 });
     await second.load();
-    await second.save(desk.state, metaOf(desk));
+    await second.save(scenario.state, metaOf(scenario));
     await second.close();
     expect(images.length).toBeGreaterThan(10);
 
@@ -63,9 +63,9 @@ describe('a crash during a save', () => {
       expect(loaded.problems).toEqual([]);
       expect(pageBytes(loaded.state)).toEqual(pageBytes(old));
       // And the save that was cut short can be made again; nothing of the crash stays behind.
-      await store.save(desk.state, metaOf(desk));
+      await store.save(scenario.state, metaOf(scenario));
       await keepNewest(store, 1);
-      expect(rootOf((await store.load()).state)).toBe(rootOf(desk.state));
+      expect(rootOf((await store.load()).state)).toBe(rootOf(scenario.state));
       await store.close();
     }
   });
@@ -80,9 +80,9 @@ describe('a crash during a save', () => {
         images.push(crashImage(folder));
       },
     };
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(folder, { pace, batchBytesMax: 1 });
-    await store.save(desk.state, metaOf(desk));
+    await store.save(scenario.state, metaOf(scenario));
     await store.close();
 
     const again = await openStore(images[0] ?? '');
@@ -96,12 +96,12 @@ describe('a crash during a save', () => {
 describe('a power cut during a save of few changes', () => {
   it('at any operation leaves the snapshot before it or the new one, whole', async () => {
     // Given a database with one snapshot.
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const database = new SimulatedDatabase();
-    await (await storeIn(database)).save(desk.state, metaOf(desk));
-    const before = rootOf(desk.state);
-    desk.reading('servers.c.cpu', 99);
-    const after = rootOf(desk.state);
+    await (await storeIn(database)).save(scenario.state, metaOf(scenario));
+    const before = rootOf(scenario.state);
+    scenario.reading('servers.c.cpu', 99);
+    const after = rootOf(scenario.state);
 
     // When the power fails at each operation of the next save in turn.
     const found: string[] = [];
@@ -111,7 +111,7 @@ describe('a power cut during a save of few changes', () => {
       const broken = database.afterKill({ fault });
       const store = await storeIn(broken);
       await store.load();
-      const saved = store.save(desk.state, metaOf(desk)).then(() => 'saved' as const);
+      const saved = store.save(scenario.state, metaOf(scenario)).then(() => 'saved' as const);
       const end = await Promise.race([saved, broken.whenOff]);
       for (const kind of ['everything', 'nothing'] as const) {
         const { manifest, problems } = await (await storeIn(broken.afterPowerCut({ kind }))).load();
@@ -131,19 +131,21 @@ describe('a failed write', () => {
   it('is final: the store refuses further writes, even when the disk works again', async () => {
     // Given a store whose folder goes away under it, as when a disk is unmounted.
     const folder = path.join(temporaryFolder(), 'snapshots');
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(folder);
-    await store.save(desk.state, metaOf(desk));
+    await store.save(scenario.state, metaOf(scenario));
     await rename(folder, `${folder}-away`);
-    desk.reading('servers.c.cpu', 99);
-    const failed = await store.save(desk.state, metaOf(desk)).catch((error: unknown) => error);
+    scenario.reading('servers.c.cpu', 99);
+    const failed = await store
+      .save(scenario.state, metaOf(scenario))
+      .catch((error: unknown) => error);
     expect(failed).toBeInstanceOf(SnapshotWriteFailed);
     expect(failed).toMatchObject({ code: 'snapshot-write-failed' });
     expect(String(failed)).toContain('check the disk, then restart');
 
     // When it comes back, nothing more is written.
     await rename(`${folder}-away`, folder);
-    await expect(store.save(desk.state, metaOf(desk))).rejects.toBe(failed);
+    await expect(store.save(scenario.state, metaOf(scenario))).rejects.toBe(failed);
     await store.close();
   });
 });

@@ -20,7 +20,7 @@ import { pageBytes } from '../../../support/scenario-fold.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import {
-  busyDesk,
+  busyScenario,
   changeChunk,
   crashImage,
   flipped,
@@ -40,16 +40,16 @@ interface Saved {
   readonly state: State;
 }
 
-/** A store with three snapshots of one growing desk. */
+/** A store with three snapshots of one growing scenario. */
 async function threeSnapshots(): Promise<{ folder: string; saved: readonly Saved[] }> {
   const folder = path.join(temporaryFolder(), 'snapshots');
-  const desk = busyDesk();
+  const scenario = busyScenario();
   const store = await openStore(folder);
   const saved: Saved[] = [];
   for (const name of ['c', 'd', 'e']) {
-    desk.reading(`servers.${name}.cpu`, 99).wait('2m');
-    const { manifest } = await store.save(desk.state, metaOf(desk));
-    saved.push({ manifest, state: desk.state });
+    scenario.reading(`servers.${name}.cpu`, 99).wait('2m');
+    const { manifest } = await store.save(scenario.state, metaOf(scenario));
+    saved.push({ manifest, state: scenario.state });
   }
   await store.close();
   return { folder, saved };

@@ -10,29 +10,31 @@ import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { TABLES } from '../../../../src/projections/state/tables.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
-import { A, ack, fingerprintOf, onCall } from '../../../projections/on-call/desk.ts';
+import { A, ack, fingerprintOf, onCall } from '../../../projections/on-call/scenario.ts';
 import { check, config, heartbeat } from '../../../support/scenario-config.ts';
 import { define, put } from '../../../support/scenario-definitions.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { override } from '../../../support/schedules.ts';
 
 const CHECKS = [check({ for: '1m' }), check({ name: 'Quiet', series: 'jobs.*', missing: '1h' })];
 const EPOCH_MS = /\b1[78]\d{11}\b/;
 
-/** Records what `act` adds to a desk. The returned function runs a subcommand on the two snapshots around it. */
-async function around(desk: Desk, act: () => unknown) {
-  const from = desk.log.length;
+/** Records what `act` adds to a scenario. The returned function runs a subcommand on the two snapshots around it. */
+async function around(scenario: Scenario, act: () => unknown) {
+  const from = scenario.log.length;
   act();
   const folder = await temporaryFolder();
-  await record(folder, { batches: desk.log, snapshotsAt: [from, desk.log.length] });
+  await record(folder, { batches: scenario.log, snapshotsAt: [from, scenario.log.length] });
   return (subcommand: string, ...flags: readonly string[]) =>
     inProcess('snapshot', subcommand, folder, ...flags);
 }
 
 function aMinuteInWhichAnAlertFires() {
-  const desk = new Desk({ config: config({ checks: CHECKS }) });
-  desk.readings({ 'servers.web1.cpu': 99, 'servers.web2.cpu': 1, 'jobs.mail': 1 });
-  return around(desk, () => desk.at('7:00').readings({ 'servers.web2.cpu': 95, 'jobs.mail': 2 }));
+  const scenario = new Scenario({ config: config({ checks: CHECKS }) });
+  scenario.readings({ 'servers.web1.cpu': 99, 'servers.web2.cpu': 1, 'jobs.mail': 1 });
+  return around(scenario, () =>
+    scenario.at('7:00').readings({ 'servers.web2.cpu': 95, 'jobs.mail': 2 }),
+  );
 }
 
 describe('tocsin snapshot diff', () => {
@@ -72,19 +74,19 @@ describe('tocsin snapshot diff', () => {
   });
 
   it('says that a firing alert has lost a note, and does not repeat the withdrawn text', async () => {
-    const desk = new Desk({ config: onCall() }).push(A).at('1:00');
+    const scenario = new Scenario({ config: onCall() }).push(A).at('1:00');
     const note = { author: 'ben', text: 'a wrong guess' };
-    desk.append({ kind: 'note', alerts: [fingerprintOf(A)], ...note, before: 2 ** 40 });
-    const run = await around(desk, () =>
-      desk.append({
+    scenario.append({ kind: 'note', alerts: [fingerprintOf(A)], ...note, before: 2 ** 40 });
+    const run = await around(scenario, () =>
+      scenario.append({
         kind: 'withdrawNote',
         labels: ['alertname', 'A'],
         ...note,
         writtenBy: 'ben',
         writtenOn: fingerprintOf(A),
-        writtenAt: desk.now,
-        incidentStartedAt: desk.now - 60_000,
-        incidentEndedAt: desk.now,
+        writtenAt: scenario.now,
+        incidentStartedAt: scenario.now - 60_000,
+        incidentEndedAt: scenario.now,
       }),
     );
     const { stdout } = await run('diff');
@@ -93,10 +95,10 @@ describe('tocsin snapshot diff', () => {
   });
 
   it('says what people have done, and lets their texts not control the terminal', async () => {
-    const desk = new Desk({ config: onCall() }).push(A).push({ alertname: 'B' }).at('1:00');
-    const run = await around(desk, () => {
-      ack(desk, A, 'ana');
-      desk
+    const scenario = new Scenario({ config: onCall() }).push(A).push({ alertname: 'B' }).at('1:00');
+    const run = await around(scenario, () => {
+      ack(scenario, A, 'ana');
+      scenario
         .append({
           kind: 'note',
           alerts: [fingerprintOf(A)],
@@ -105,7 +107,7 @@ describe('tocsin snapshot diff', () => {
           before: 2 ** 40,
         })
         .silence('5b9e3a52-0000-4000-8000-000000000001', ['host="db\u001b"'], { until: '9:00:00' })
-        .append(override('o1', 'cy', desk.now, desk.now + 3_600_000))
+        .append(override('o1', 'cy', scenario.now, scenario.now + 3_600_000))
         .append(define(put(check({ name: 'Load' }))))
         .at('30:00');
     });
@@ -123,10 +125,12 @@ describe('tocsin snapshot diff', () => {
   });
 
   it('tells a recovery from an expiry, and names the changes of the configuration', async () => {
-    const desk = new Desk({ config: config({ checks: [check()] }) });
-    desk.reading('servers.a.cpu', 99).push({ alertname: 'Disk', host: 'db1' }, { until: '2:00' });
-    const run = await around(desk, () =>
-      desk
+    const scenario = new Scenario({ config: config({ checks: [check()] }) });
+    scenario
+      .reading('servers.a.cpu', 99)
+      .push({ alertname: 'Disk', host: 'db1' }, { until: '2:00' });
+    const run = await around(scenario, () =>
+      scenario
         .at('3:00')
         .reading('servers.a.cpu', 1)
         .config(config({ checks: [check({ for: '5m' })], heartbeats: [heartbeat()] })),
@@ -218,17 +222,17 @@ describe('a configuration with a secret, and with definitions of the API', () =>
     }));
     return { ...model, receivers };
   };
-  const newDesk = () =>
-    new Desk({ config: withUrl('http://chat.example/hush1') }).append(define(put(check())));
+  const newScenario = () =>
+    new Scenario({ config: withUrl('http://chat.example/hush1') }).append(define(put(check())));
 
   it.each([
     ['hush1', false],
     ['hush2', true],
   ])('has other integrations after a reload with %s: %s', async (token, isChanged) => {
-    const desk = newDesk();
-    const from = desk.log.length;
-    const run = await around(desk, () =>
-      desk
+    const scenario = newScenario();
+    const from = scenario.log.length;
+    const run = await around(scenario, () =>
+      scenario
         .push(A)
         .config(withUrl(`http://chat.example/${token}`))
         .push(A),
@@ -242,7 +246,7 @@ describe('a configuration with a secret, and with definitions of the API', () =>
   });
 
   it('is not mixed up with its redacted copy', () => {
-    const original = structuredClone(configOf(newDesk().state));
+    const original = structuredClone(configOf(newScenario().state));
     const files = [redactedConfig(original, () => ''), original].map(({ command }) =>
       JSON.stringify(fileConfigOf(command.config)),
     );
@@ -251,9 +255,9 @@ describe('a configuration with a secret, and with definitions of the API', () =>
 });
 
 it('diff has one sentence for many alerts with the same name and change', async () => {
-  const desk = new Desk({ config: onCall() });
-  const run = await around(desk, () => {
-    for (const host of 'abcde') ack(desk.push({ ...A, host }), { ...A, host }, 'ana');
+  const scenario = new Scenario({ config: onCall() });
+  const run = await around(scenario, () => {
+    for (const host of 'abcde') ack(scenario.push({ ...A, host }), { ...A, host }, 'ana');
   });
   const { stdout } = await run('diff');
   expect(stdout).toMatch(/^A ×5: ok → firing \(a, b, c and 2 more; .*\nA ×5: acknowledged by ana/);
@@ -299,10 +303,10 @@ it.each([['show'], ['show', 'now'], ['diff']])(
 );
 
 it('says that Tocsin was down at the requested time', async () => {
-  const desk = new Desk({ config: onCall() }).push(A);
-  const start = desk.now;
-  const run = await around(desk, () =>
-    desk.at('0:20').append({ kind: 'lead', node: 'b', previousAt: start + 10_000 }),
+  const scenario = new Scenario({ config: onCall() }).push(A);
+  const start = scenario.now;
+  const run = await around(scenario, () =>
+    scenario.at('0:20').append({ kind: 'lead', node: 'b', previousAt: start + 10_000 }),
   );
   const [up, down] = ['2026-01-05T00:00:05Z', '2026-01-05T00:00:15Z'];
   const note = /lies in an outage.*saw nothing from \S+:10.000Z to \S+:20.000Z/;
@@ -312,13 +316,13 @@ it('says that Tocsin was down at the requested time', async () => {
 });
 
 it('show begins with the firing alerts, the people and the active silences', async () => {
-  const desk = new Desk({ config: onCall() });
-  for (let i = 0; i < 30; i++) desk.push({ alertname: 'B', host: `web${i}` });
-  const run = await around(desk, () => {
-    ack(desk.at('0:05').push(A), A, 'ana');
-    desk
+  const scenario = new Scenario({ config: onCall() });
+  for (let i = 0; i < 30; i++) scenario.push({ alertname: 'B', host: `web${i}` });
+  const run = await around(scenario, () => {
+    ack(scenario.at('0:05').push(A), A, 'ana');
+    scenario
       .silence('5b9e3a52-0000-4000-8000-000000000001', ['host="db"'], { until: '0:10' })
-      .append(override('o1', 'cy', desk.now, desk.now + 5_000));
+      .append(override('o1', 'cy', scenario.now, scenario.now + 5_000));
   });
   const { stdout } = await run('show');
   expect(stdout).toMatch(
@@ -333,7 +337,7 @@ it('show begins with the firing alerts, the people and the active silences', asy
 it.each(['show', 'show --table alerts,groups,config', 'diff 1 latest', 'tables'])(
   '%s fits a terminal',
   async (line) => {
-    const { log } = new Desk({ config: onCall() }).push(A).at('1:00');
+    const { log } = new Scenario({ config: onCall() }).push(A).at('1:00');
     const folder = await temporaryFolder();
     await record(folder, { batches: log, snapshotsAt: [log.length] });
     const stdout = Object.assign(new Captured(), { columns: 80 });

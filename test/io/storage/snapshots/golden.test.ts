@@ -40,11 +40,11 @@ import {
   holding,
   onCall,
   take,
-} from '../../../projections/on-call/desk.ts';
+} from '../../../projections/on-call/scenario.ts';
 import { critical, Site } from '../../../projections/reload/site.ts';
 import { RELEASES } from '../../../released/from-git.ts';
 import { intake, trigger } from '../../../support/intake-commands.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { evaluationOf, ruleMonitors } from '../../../support/rule-groups.ts';
 import {
   check,
@@ -70,7 +70,7 @@ interface Golden {
   /** The reducer version that folds its story. */
   readonly reducers: number;
   /** Plays what the store holds. It calls `onHalf` where the first of two snapshots is taken. */
-  readonly story: (reducers: number, onHalf: (desk: Desk) => void) => Desk;
+  readonly story: (reducers: number, onHalf: (scenario: Scenario) => void) => Scenario;
 }
 
 /** The stores of the current format. */
@@ -203,16 +203,16 @@ describe('the golden store of this format', () => {
     const store = await openStore(crashImage(path.join(golden, 'store')));
     const { manifest } = await store.load();
     await store.close();
-    const desk = story(reducers, () => undefined);
+    const scenario = story(reducers, () => undefined);
     expect(manifest?.reducerVersion).toBe(reducers);
-    expect(rootOf(desk.state)).toBe(manifest?.root);
-    expect(manifest?.config).toEqual(metaOfCluster(desk).config);
+    expect(rootOf(scenario.state)).toBe(manifest?.root);
+    expect(manifest?.config).toEqual(metaOfCluster(scenario).config);
   });
 });
 
 /** A bit of everything that a state can hold, in a handful of commands. */
-function aBitOfEverything(reducers: number, onHalf: (desk: Desk) => void): Desk {
-  const desk = new Desk({
+function aBitOfEverything(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const scenario = new Scenario({
     reducers,
     startsAt: '2026-01-05T00:00:00Z',
     config: config({
@@ -225,7 +225,7 @@ function aBitOfEverything(reducers: number, onHalf: (desk: Desk) => void): Desk 
       ],
     }),
   });
-  desk
+  scenario
     .readings({ 'servers.a.cpu': 99.5, 'servers.b.cpu': 12, 'backup.nightly': 1 })
     .push({ alertname: 'DiskFull', host: 'db-1' }, { annotations: { summary: 'Platte 95 % voll' } })
     .push({ alertname: 'Down', host: 'db-2' })
@@ -233,10 +233,10 @@ function aBitOfEverything(reducers: number, onHalf: (desk: Desk) => void): Desk 
     .answers('team', 503, 'ok')
     .answers('night', 400)
     .at('2:00');
-  onHalf(desk);
+  onHalf(scenario);
   // What only this version of the fold keeps.
-  if (reducers >= 3) actors(desk);
-  return desk
+  if (reducers >= 3) actors(scenario);
+  return scenario
     .append({ kind: 'member', ...memberOf('node-1') })
     .append({ kind: 'member', ...memberOf('node-2') })
     .append({ kind: 'forgetMember', node: 'node-2' })
@@ -256,14 +256,14 @@ function aBitOfEverything(reducers: number, onHalf: (desk: Desk) => void): Desk 
  * What version 10 keeps: a hold with its alerts, a take-over, who has asked for a step, a subscription, an obstacle, and
  * an intake with an open alert, an alert that a person has closed, and a refusal.
  */
-function heldAlerts(reducers: number, onHalf: (desk: Desk) => void): Desk {
-  const desk = ack(new Desk({ reducers, config: holding() }).push(A).at('1:00'), A);
-  desk.push({ ...A, host: 'b' }).at('4:00');
-  onHalf(desk);
-  take(desk, A, 'ben').push(B).at('7:00').append(escalateCommand(B));
+function heldAlerts(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const scenario = ack(new Scenario({ reducers, config: holding() }).push(A).at('1:00'), A);
+  scenario.push({ ...A, host: 'b' }).at('4:00');
+  onHalf(scenario);
+  take(scenario, A, 'ben').push(B).at('7:00').append(escalateCommand(B));
   const subscription = ownRoute({ matchers: matchers('intake="zabbix"'), receiver: 'team' });
   const definition = { text: '{}', attachment: '', routes: [] };
-  desk.append(
+  scenario.append(
     define(
       {
         kind: 'intakes',
@@ -284,8 +284,10 @@ function heldAlerts(reducers: number, onHalf: (desk: Desk) => void): Desk {
     ),
   );
   const closed = trigger('zabbix', 'fan', 'Fan stopped');
-  desk.append(trigger('zabbix', 'disk'), { ...closed, refusal: 'message is missing' }).at('8:00');
-  return desk.append(
+  scenario
+    .append(trigger('zabbix', 'disk'), { ...closed, refusal: 'message is missing' })
+    .at('8:00');
+  return scenario.append(
     {
       kind: 'closePage',
       fingerprint: fingerprint(closed.events[0]?.labels ?? []),
@@ -296,20 +298,20 @@ function heldAlerts(reducers: number, onHalf: (desk: Desk) => void): Desk {
 }
 
 /** What versions 5 and 6 keep for different times: ends that are refused, doubts and imports. */
-function daysOfFailures(reducers: number, onHalf: (desk: Desk) => void): Desk {
-  const desk = new Desk({
+function daysOfFailures(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const scenario = new Scenario({
     reducers: 5,
     config: config({ route: route({ interval: '6h' }), receivers: [receiver('team', true, true)] }),
   });
   const lasting = { alertname: 'Down', host: 'db-1' };
   const firing = [labelHash(labelsFrom(Object.entries(lasting)))];
-  desk
+  scenario
     .append({
       kind: 'imported',
       group: '{}:{alertname="Down"}',
       receiver: 'team',
       expiresAt: Date.parse('3026-01-05T00:00:00Z'),
-      notified: [{ integration: 'team/webhook[0]', at: desk.now, firing, resolved: [] }],
+      notified: [{ integration: 'team/webhook[0]', at: scenario.now, firing, resolved: [] }],
     })
     .answers('team/webhook[1]', 'unreadable', ...Array<number>(100).fill(404))
     .push(lasting, { until: '100:00:00' })
@@ -317,17 +319,17 @@ function daysOfFailures(reducers: number, onHalf: (desk: Desk) => void): Desk {
     .push({ alertname: 'DiskFull', host: 'db-2' }, { until: '1:00:00' })
     .silence('5b9e3a52-0000-4000-8000-000000000001', ['host="db-1"'], { until: '1:00:00' })
     .at('12:00:00');
-  onHalf(desk);
-  return desk.append({ kind: 'reducers', version: reducers }).at('48:00:00');
+  onHalf(scenario);
+  return scenario.append({ kind: 'reducers', version: reducers }).at('48:00:00');
 }
 
 /** What version 7 keeps: the room, and breaches that wait for it. */
-function littleRoom(reducers: number, onHalf: (desk: Desk) => void): Desk {
+function littleRoom(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
   const checks = [check({ for: '1m' }), check({ name: 'Quiet', missing: '10m' })];
-  const desk = new Desk({ reducers: 6, config: config({ checks }) });
-  desk.reading('servers.a.cpu', 99).at('2:00');
-  onHalf(desk);
-  return desk
+  const scenario = new Scenario({ reducers: 6, config: config({ checks }) });
+  scenario.reading('servers.a.cpu', 99).at('2:00');
+  onHalf(scenario);
+  return scenario
     .append({ kind: 'reducers', version: reducers }, { kind: 'room', rows: 0 })
     .readings({ 'servers.b.cpu': 95, 'servers.c.cpu': 96, 'servers.d.cpu': 97 })
     .at('4:00')
@@ -337,16 +339,19 @@ function littleRoom(reducers: number, onHalf: (desk: Desk) => void): Desk {
 }
 
 /** What version 8 keeps: newer readings of breaches, a missed tick that is due, and the rows of {@link withMonitors} and {@link withOnCall}. */
-function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
+function slowReceiver(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
   const model = config({
     checks: [check({ for: '1m' })],
     receivers: [receiver('team', true, true)],
   });
-  const desk = new Desk({ reducers: 7, config: model }).answers('team', 'hangs');
-  desk.readings({ 'servers.a.cpu': 92.5, 'servers.b.cpu': 93 }).at('2:00');
-  onHalf(desk);
+  const scenario = new Scenario({ reducers: 7, config: model }).answers('team', 'hangs');
+  scenario.readings({ 'servers.a.cpu': 92.5, 'servers.b.cpu': 93 }).at('2:00');
+  onHalf(scenario);
   return withOnCall(
-    withMonitors(desk.append({ kind: 'reducers', version: reducers }), { ...model, ...ON_CALL }),
+    withMonitors(scenario.append({ kind: 'reducers', version: reducers }), {
+      ...model,
+      ...ON_CALL,
+    }),
   )
     .readings({ 'servers.a.cpu': 100, 'servers.b.cpu': 99 })
     .reading('servers.b.cpu', 1)
@@ -356,7 +361,7 @@ function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
 }
 
 /** What version 9 keeps: alerts that an edit has replaced, an alert with two sources, and waits that a gap has interrupted. */
-function editsDuringAnIncident(reducers: number, onHalf: (desk: Desk) => void): Desk {
+function editsDuringAnIncident(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
   const modelWith = (severity: string): Config =>
     config({
       checks: [
@@ -367,13 +372,13 @@ function editsDuringAnIncident(reducers: number, onHalf: (desk: Desk) => void): 
       heartbeats: [heartbeat({ interval: '1h' })],
       monitors: ruleMonitors('1m', { name: 'Down' }),
     });
-  const desk = new Desk({ reducers: 8, config: modelWith('warning') });
-  desk.readings({ 'servers.a.cpu': 99, 'hosts.a.load': 95, 'backup.nightly': 1 });
-  desk.ping('backup').at('2:00');
-  onHalf(desk);
-  desk.append({ kind: 'reducers', version: reducers });
-  return desk
-    .append(...evaluationOf(desk.state, desk.now, { a: 1 }))
+  const scenario = new Scenario({ reducers: 8, config: modelWith('warning') });
+  scenario.readings({ 'servers.a.cpu': 99, 'hosts.a.load': 95, 'backup.nightly': 1 });
+  scenario.ping('backup').at('2:00');
+  onHalf(scenario);
+  scenario.append({ kind: 'reducers', version: reducers });
+  return scenario
+    .append(...evaluationOf(scenario.state, scenario.now, { a: 1 }))
     .push({ alertname: 'Load', series: 'hosts.a.load' }, { until: '1:00:00' })
     .ping('backup', 'start', '', 'earlier-run')
     .ping('backup', 'start')
@@ -388,13 +393,13 @@ function editsDuringAnIncident(reducers: number, onHalf: (desk: Desk) => void): 
 }
 
 /** What version 9 keeps of alerts in a dip: a suspended acknowledgement, an Unacknowledge and an Escalate. */
-function answersDuringDips(reducers: number, onHalf: (desk: Desk) => void): Desk {
-  const desk = new Desk({ reducers, config: onCall() });
-  desk.push(A).push(B).push(C).at('4:00');
-  for (const labels of [A, B]) ack(desk, labels, 'ana', span('8h'));
-  onHalf(desk);
-  for (const labels of [A, B, C]) end(desk, labels);
-  return desk
+function answersDuringDips(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const scenario = new Scenario({ reducers, config: onCall() });
+  scenario.push(A).push(B).push(C).at('4:00');
+  for (const labels of [A, B]) ack(scenario, labels, 'ana', span('8h'));
+  onHalf(scenario);
+  for (const labels of [A, B, C]) end(scenario, labels);
+  return scenario
     .at('7:00')
     .append({ kind: 'unack', alerts: [fingerprintOf(B)] })
     .append(escalateCommand(C));
@@ -407,16 +412,16 @@ const ON_CALL = {
 };
 
 /** Definitions with a removed route, an override, an escalation, an acknowledgement, a held digest and the key of links. */
-function withOnCall(desk: Desk): Desk {
+function withOnCall(scenario: Scenario): Scenario {
   const paced = { ...receiver('paced'), digest: { limit: 1, perMs: span('1h'), except: [] } };
   const own = ownRoute({ receiver: 'paced', escalation: 'ops', groupBy: ['...'] });
   const alerts = [
     fingerprint(labelsFrom(Object.entries({ alertname: 'Load', series: 'hosts.a.load' }))),
   ];
-  return desk
+  return scenario
     .append(
       { kind: 'linkKey', key: 'not a secret' },
-      override('o1', 'cy', desk.now, desk.now + span('1h')),
+      override('o1', 'cy', scenario.now, scenario.now + span('1h')),
     )
     .append(
       define(
@@ -440,10 +445,10 @@ function withOnCall(desk: Desk): Desk {
 }
 
 /** Windows, instances, a heartbeat, a rule of Prometheus, and the result of a poll. */
-function withMonitors(desk: Desk, model: Config): Desk {
+function withMonitors(scenario: Scenario, model: Config): Scenario {
   const series = { cpu: 'servers.<host>.cpu', all: 'servers.*.cpu' };
   const monitors = ruleMonitors('1m', { name: 'Down', for: '1h' });
-  desk.config({
+  scenario.config({
     ...model,
     expressionChecks: [
       expressionCheck({
@@ -460,22 +465,22 @@ function withMonitors(desk: Desk, model: Config): Desk {
   const results = monitors.flatMap(({ name, ruleGroups = [] }) =>
     ruleGroups.map(({ id }) => ({ monitor: name, part: id, problem: 'answered 502' })),
   );
-  return desk
+  return scenario
     .ping('backup')
-    .append(...evaluationOf(desk.state, desk.now, { a: 1 }))
+    .append(...evaluationOf(scenario.state, scenario.now, { a: 1 }))
     .append({ kind: 'polls', node: 'node-1', results });
 }
 
-function actors(desk: Desk): void {
+function actors(scenario: Scenario): void {
   const id = '5b9e3a52-0000-4000-8000-000000000002';
-  desk
+  scenario
     .append({
       kind: 'silence',
       id: '',
       freshId: id,
       matchers: [{ name: 'host', op: '=', value: 'db-3' }],
-      startsAt: desk.now,
-      endsAt: desk.now + 3_600_000,
+      startsAt: scenario.now,
+      endsAt: scenario.now + 3_600_000,
       createdBy: 'bob',
       comment: 'the disk is being replaced',
       annotations: [],
@@ -498,7 +503,7 @@ function memberOf(node: string): Omit<SetMember, 'kind'> {
 }
 
 /** Of a cluster that changes: a bit of everything that a configuration can hold. */
-function metaOfCluster(desk: Desk): SnapshotMeta {
+function metaOfCluster(scenario: Scenario): SnapshotMeta {
   const confState = {
     voters: ['node-1', 'node-4'],
     votersOutgoing: ['node-1', 'node-2'],
@@ -507,7 +512,7 @@ function metaOfCluster(desk: Desk): SnapshotMeta {
     promote: ['node-3'],
     autoLeave: true,
   };
-  return { ...metaOf(desk), config: { index: 3, confState } };
+  return { ...metaOf(scenario), config: { index: 3, confState } };
 }
 
 /** Two snapshots of the story, all in tables: LevelDB's logs are files that git ignores. */
@@ -515,11 +520,11 @@ async function makeGolden(golden: string, { reducers, story }: Golden): Promise<
   const folder = path.join(temporaryFolder(), 'snapshots');
   const store = await openStore(folder);
   const saves: Promise<unknown>[] = [];
-  const desk = story(reducers, (half) => {
+  const scenario = story(reducers, (half) => {
     saves.push(store.save(half.state, metaOf(half)));
   });
   await Promise.all(saves);
-  await store.save(desk.state, metaOfCluster(desk));
+  await store.save(scenario.state, metaOfCluster(scenario));
   await store.close();
   await compact(folder);
   rmSync(golden, { recursive: true, force: true });
@@ -563,7 +568,7 @@ async function printed(golden: string, line: string): Promise<string> {
 }
 
 /** Ana is away, Ben holds a second host, and the catch-all has the alert of a team without anybody on call. */
-function nightOfTwoTeams(reducers: number, onHalf: (desk: Desk) => void): Desk {
+function nightOfTwoTeams(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
   const phone = (name: string): string =>
     `ntfy_configs: [{api_url: 'http://127.0.0.1:9', topic: ${name}}]`;
   const file = `

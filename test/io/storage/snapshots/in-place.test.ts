@@ -8,7 +8,13 @@ import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { openSnapshotsReadOnly } from '../../../../src/io/storage/snapshots/read-only.ts';
-import { busyDesk, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
+import {
+  busyScenario,
+  metaOf,
+  openStore,
+  removeTemporaryFolders,
+  temporaryFolder,
+} from './store.ts';
 import { thorough } from '../../../support/thorough.ts';
 
 let writer: ChildProcess | null = null;
@@ -63,16 +69,16 @@ describe('a store that is read in place', () => {
 
   it('is left as it was, and nothing is written elsewhere', async () => {
     const dataDir = temporaryFolder();
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(path.join(dataDir, 'snapshots'));
-    await store.save(desk.state, metaOf(desk));
+    await store.save(scenario.state, metaOf(scenario));
     await store.close();
     const before = digestOf(path.join(dataDir, 'snapshots'));
     vi.stubEnv('TMPDIR', path.join(dataDir, 'there is no such folder'));
 
     const opened = await openSnapshotsReadOnly(dataDir);
     if (!opened.ok) throw new Error(opened.message);
-    expect((await opened.snapshots.list()).indexes).toEqual([desk.log.length]);
+    expect((await opened.snapshots.list()).indexes).toEqual([scenario.log.length]);
     await opened.snapshots.close();
     expect(digestOf(path.join(dataDir, 'snapshots'))).toEqual(before);
     expect(readdirSync(dataDir)).toEqual(['snapshots']);
@@ -81,9 +87,9 @@ describe('a store that is read in place', () => {
   it('does not mind a table that is just being written', async () => {
     // Given tables with the next numbers, as LevelDB makes them before its manifest names them.
     const folder = path.join(temporaryFolder(), 'snapshots');
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(folder);
-    await store.save(desk.state, metaOf(desk));
+    await store.save(scenario.state, metaOf(scenario));
     await store.close();
     const numbers = Array.from({ length: 20 }, (_, i) => String(i + 1).padStart(6, '0'));
     for (const number of numbers) {
@@ -93,7 +99,7 @@ describe('a store that is read in place', () => {
     const opened = await openSnapshotsReadOnly(folder);
     if (!opened.ok) throw new Error(opened.message);
     expect(await opened.snapshots.list()).toEqual({
-      indexes: [desk.log.length],
+      indexes: [scenario.log.length],
       problems: [],
       lost: null,
     });
@@ -115,15 +121,15 @@ type Record = readonly [key: string, base64: string];
 /** What saving so many snapshots writes, in the order in which it is written. */
 async function recordsOfSnapshots(count: number): Promise<readonly (readonly Record[])[]> {
   const folder = path.join(temporaryFolder(), 'snapshots');
-  const desk = busyDesk();
+  const scenario = busyScenario();
   const names = Array.from({ length: 3_000 }, (_, i) => `servers.s${i}.cpu`);
-  desk.readings(Object.fromEntries(names.map((name) => [name, 1])));
+  scenario.readings(Object.fromEntries(names.map((name) => [name, 1])));
   const written = new Set<string>();
   const records: Record[][] = [];
   for (let i = 0; i < count; i++) {
-    desk.reading(`servers.s${i}.cpu`, 99);
+    scenario.reading(`servers.s${i}.cpu`, 99);
     const store = await openStore(folder);
-    await store.save(desk.state, metaOf(desk));
+    await store.save(scenario.state, metaOf(scenario));
     await store.close();
     const opened = await openLevel(folder);
     if (!opened.ok) throw new Error(opened.message);

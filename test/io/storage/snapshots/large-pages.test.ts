@@ -20,7 +20,7 @@ import type { State } from '../../../../src/projections/state/state.ts';
 import { changedTable, entries } from '../../../../src/projections/state/store/table.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { check, config } from '../../../support/scenario-config.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { closeMachines, KINDS, transfer } from './machines.ts';
 import {
   flipped,
@@ -37,21 +37,21 @@ afterEach(async () => {
 });
 
 const ALERTS = 2_000;
-const desk = new Desk({ config: config({ checks: [check({ series: '*', above: 90 })] }) })
+const scenario = new Scenario({ config: config({ checks: [check({ series: '*', above: 90 })] }) })
   .answers('team/webhook[0]', 503, 503, 503, 503, 503)
   .readings(Object.fromEntries(Array.from({ length: ALERTS }, (_, i) => [`s${i}`, 99])))
   .wait('31s');
 
 /** The state in which each alert of the notification takes its URL from `urlOf` whenever it is read. */
 function withUrls(urlOf: () => string): State {
-  const { notifications } = desk.state;
+  const { notifications } = scenario.state;
   const rows = Array.from(entries(notifications), ([id, row]) => {
     const alerts = row.alerts.map((alert) =>
       Object.defineProperty({ ...alert }, 'generatorUrl', { get: urlOf }),
     );
     return [id, { ...row, alerts }] as const;
   });
-  return { ...desk.state, notifications: changedTable(notifications, rows) };
+  return { ...scenario.state, notifications: changedTable(notifications, rows) };
 }
 
 it('a snapshot pauses within the row, and has the root of the state', async () => {
@@ -63,7 +63,7 @@ it('a snapshot pauses within the row, and has the root of the state', async () =
   const pace = { monotonicMs: () => read, pause: async () => void (readAtPause = read) };
   const store = await openStore(temporaryFolder(), { pace });
 
-  const { manifest } = await store.save(state, metaOf(desk));
+  const { manifest } = await store.save(state, metaOf(scenario));
 
   expect(read).toBe(ALERTS);
   expect(most).toBeLessThanOrEqual(256);
@@ -76,7 +76,7 @@ it('a backup has a row of 68 MB in small parts, and can be restored', async () =
   const url = 'x'.repeat(34_000);
   const state = withUrls(() => url);
 
-  const parts = [...backupOf({ state, index: 9, term: 1, at: desk.now }, 'cluster')];
+  const parts = [...backupOf({ state, index: 9, term: 1, at: scenario.now }, 'cluster')];
 
   const pages: StatePage[] = [];
   for await (const part of readBackup(Readable.from(parts)))
@@ -88,7 +88,7 @@ it('a backup has a row of 68 MB in small parts, and can be restored', async () =
 describe('a row of 6 MB', () => {
   const url = 'x'.repeat(3_000);
   const large = (version: number): State => ({ ...withUrls(() => url), reducers: { version } });
-  const meta = (reducerVersion: number) => ({ ...metaOf(desk), reducerVersion });
+  const meta = (reducerVersion: number) => ({ ...metaOf(scenario), reducerVersion });
 
   async function saved(version = REDUCERS_MAX): Promise<string> {
     const folder = temporaryFolder();

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { closeMachines, hashesOf, KINDS, storedOf, type Kind, type Machine } from './machines.ts';
-import { busyDesk, metaOf, keepNewest, removeTemporaryFolders } from './store.ts';
+import { busyScenario, metaOf, keepNewest, removeTemporaryFolders } from './store.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import { sampled } from '../../../support/thorough.ts';
 
@@ -97,14 +97,14 @@ describe.each(KINDS)('a store %s of a newer build', (_, kind) => {
   });
 });
 
-/** Two snapshots of one growing desk. */
+/** Two snapshots of one growing scenario. */
 async function twoSnapshots(kind: Kind) {
   const machine: Machine = await kind.machine();
-  const desk = busyDesk();
+  const scenario = busyScenario();
   const save = async (name: string) => {
-    desk.reading(`servers.${name}.cpu`, 99).wait('2m');
-    const { manifest } = await machine.store.save(desk.state, metaOf(desk));
-    return { manifest, state: desk.state };
+    scenario.reading(`servers.${name}.cpu`, 99).wait('2m');
+    const { manifest } = await machine.store.save(scenario.state, metaOf(scenario));
+    return { manifest, state: scenario.state };
   };
   return { machine, saved: [await save('c'), await save('d')] as const };
 }

@@ -6,10 +6,10 @@ import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { Projection } from '../../../../src/projections/projection.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { check, config, receiver, route } from '../../../support/scenario-config.ts';
 import {
-  busyDesk,
+  busyScenario,
   metaOf,
   keepNewest,
   openStore,
@@ -35,28 +35,28 @@ describe('a snapshot store', () => {
 
   it('returns the state of the newest snapshot, with its metadata', async () => {
     const folder = temporaryFolder();
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(folder);
-    const { manifest } = await store.save(desk.state, metaOf(desk));
+    const { manifest } = await store.save(scenario.state, metaOf(scenario));
     await store.close();
 
     const again = await openStore(folder);
     const loaded = await again.load();
     expect(loaded.manifest).toEqual(manifest);
-    expect(pageBytes(loaded.state)).toEqual(pageBytes(desk.state));
+    expect(pageBytes(loaded.state)).toEqual(pageBytes(scenario.state));
     expect(loaded.problems).toEqual([]);
     await again.close();
   });
 
   it('takes two saves that overlap one after the other', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(temporaryFolder());
-    const first = store.save(desk.state, metaOf(desk));
-    desk.reading('servers.c.cpu', 99);
-    const second = store.save(desk.state, metaOf(desk));
+    const first = store.save(scenario.state, metaOf(scenario));
+    scenario.reading('servers.c.cpu', 99);
+    const second = store.save(scenario.state, metaOf(scenario));
     const pruned = keepNewest(store, 1);
     await Promise.all([first, second, pruned]);
-    expect(pageBytes((await store.load()).state)).toEqual(pageBytes(desk.state));
+    expect(pageBytes((await store.load()).state)).toEqual(pageBytes(scenario.state));
     await store.close();
   });
 });
@@ -65,14 +65,14 @@ describe('law: for any run of commands', () => {
   it('save and load give the same state, the same root and the same future', async () => {
     await fc.assert(
       fc.asyncProperty(steps, steps, steps, async (before, between, future) => {
-        // Given a desk with any past, saved in the middle of it and at its end.
+        // Given a scenario with any past, saved in the middle of it and at its end.
         const folder = temporaryFolder();
-        const desk = new Desk({ config: null });
+        const scenario = new Scenario({ config: null });
         const store = await openStore(folder);
-        for (const play of before) play(desk);
-        await store.save(desk.state, metaOf(desk));
-        for (const play of between) play(desk);
-        const { manifest } = await store.save(desk.state, metaOf(desk));
+        for (const play of before) play(scenario);
+        await store.save(scenario.state, metaOf(scenario));
+        for (const play of between) play(scenario);
+        const { manifest } = await store.save(scenario.state, metaOf(scenario));
         await store.close();
 
         // When it is loaded by another process.
@@ -81,17 +81,17 @@ describe('law: for any run of commands', () => {
         await again.close();
 
         // Then it has the same bytes, and the same root when that is computed anew.
-        expect(pageBytes(state)).toEqual(pageBytes(desk.state));
+        expect(pageBytes(state)).toEqual(pageBytes(scenario.state));
         expect(rootOf(state)).toBe(manifest.root);
-        expect(rootOf(desk.state)).toBe(manifest.root);
+        expect(rootOf(scenario.state)).toBe(manifest.root);
 
         // And whatever is appended next folds to the same state from it.
-        for (const play of future) play(desk);
+        for (const play of future) play(scenario);
         const projection = new Projection(state);
-        for (const [i, bytes] of desk.log.slice(manifest.index).entries()) {
+        for (const [i, bytes] of scenario.log.slice(manifest.index).entries()) {
           projection.apply(manifest.index + i + 1, decodeBatch(bytes));
         }
-        expect(pageBytes(projection.state)).toEqual(pageBytes(desk.state));
+        expect(pageBytes(projection.state)).toEqual(pageBytes(scenario.state));
         removeTemporaryFolders();
       }),
       { numRuns: thorough(40, 12) },
@@ -99,7 +99,7 @@ describe('law: for any run of commands', () => {
   });
 });
 
-type Step = (desk: Desk) => void;
+type Step = (scenario: Scenario) => void;
 
 const host = fc.constantFrom('a', 'b', 'c', '__proto__', 'ü');
 /** Minus zero has no bytes of its own, and halves have no short form. */
@@ -115,27 +115,27 @@ const models = [
 ];
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  fc.tuple(host, value).map(([name, number]): Step => (desk) => {
-    desk.reading(`servers.${name}.cpu`, number);
+  fc.tuple(host, value).map(([name, number]): Step => (scenario) => {
+    scenario.reading(`servers.${name}.cpu`, number);
   }),
-  fc.tuple(host, fc.boolean()).map(([name, ends]): Step => (desk) => {
+  fc.tuple(host, fc.boolean()).map(([name, ends]): Step => (scenario) => {
     const labels = { alertname: 'Pushed', host: name };
-    desk.push(labels, ends ? { until: desk.clock() } : {});
+    scenario.push(labels, ends ? { until: scenario.clock() } : {});
   }),
-  fc.tuple(host, fc.integer({ min: 1, max: 3 })).map(([name, n]): Step => (desk) => {
-    desk.silence(`s-${n}`, [`host="${name}"`], { until: '9999:00:00' });
+  fc.tuple(host, fc.integer({ min: 1, max: 3 })).map(([name, n]): Step => (scenario) => {
+    scenario.silence(`s-${n}`, [`host="${name}"`], { until: '9999:00:00' });
   }),
-  fc.integer({ min: 1, max: 3 }).map((n): Step => (desk) => {
-    desk.unsilence(`s-${n}`);
+  fc.integer({ min: 1, max: 3 }).map((n): Step => (scenario) => {
+    scenario.unsilence(`s-${n}`);
   }),
-  fc.constantFrom(...models).map((model): Step => (desk) => {
-    desk.config(model);
+  fc.constantFrom(...models).map((model): Step => (scenario) => {
+    scenario.config(model);
   }),
-  fc.constantFrom('1s', '1m', '7m', '5h').map((text): Step => (desk) => {
-    desk.wait(text);
+  fc.constantFrom('1s', '1m', '7m', '5h').map((text): Step => (scenario) => {
+    scenario.wait(text);
   }),
-  fc.constantFrom('ok' as const, 500, 400, 'hangs' as const).map((answer): Step => (desk) => {
-    desk.answers('team', answer);
+  fc.constantFrom('ok' as const, 500, 400, 'hangs' as const).map((answer): Step => (scenario) => {
+    scenario.answers('team', answer);
   }),
 );
 

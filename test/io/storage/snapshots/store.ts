@@ -11,7 +11,7 @@ import { droppedFrom } from '../../../../src/io/daemon/node/storage/thinning.ts'
 import type { SnapshotMeta, SnapshotStore } from '../../../../src/io/base/ports/snapshots.ts';
 import { reducerVersionOf } from '../../../../src/projections/state/reducers.ts';
 import { EMPTY_CONFIG } from '../../../../src/raft/confchange.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { check, config } from '../../../support/scenario-config.ts';
 
 const folders: string[] = [];
@@ -73,22 +73,22 @@ export function flipped(bytes: Uint8Array, at: number = bytes.length >> 1): Uint
   return copy;
 }
 
-/** The facts of a snapshot of a desk's state, as the node would give them. */
-export function metaOf(desk: Desk): SnapshotMeta {
+/** The facts of a snapshot of a scenario's state, as the node would give them. */
+export function metaOf(scenario: Scenario): SnapshotMeta {
   return {
-    reducerVersion: reducerVersionOf(desk.state),
+    reducerVersion: reducerVersionOf(scenario.state),
     clusterId: '6f1d2a5e-0000-4000-8000-000000000001',
-    index: desk.log.length,
+    index: scenario.log.length,
     term: 1,
-    at: desk.now,
+    at: scenario.now,
     chain: '00'.repeat(32),
     config: { index: 0, confState: { ...EMPTY_CONFIG, voters: ['node-1'] } },
   };
 }
 
-/** A desk with a bit of everything: checks, breaches, alerts, groups, a silence, what was told. */
-export function busyDesk(): Desk {
-  const desk = new Desk({
+/** A scenario with a bit of everything: checks, breaches, alerts, groups, a silence, what was told. */
+export function busyScenario(): Scenario {
+  const scenario = new Scenario({
     config: config({
       checks: [
         check({ for: '1m' }),
@@ -96,7 +96,7 @@ export function busyDesk(): Desk {
       ],
     }),
   });
-  return desk
+  return scenario
     .readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 10, 'backup.nightly': 1 })
     .push({ alertname: 'DiskFull', instance: 'db-1' }, { annotations: { summary: 'fast voll' } })
     .push({ alertname: 'DiskFull', instance: 'db-2' })

@@ -11,9 +11,9 @@ import { chunkKey, manifestKey } from '../../../../src/io/storage/snapshots/form
 import type { Manifest } from '../../../../src/io/base/ports/snapshots.ts';
 import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { config } from '../../../support/scenario-config.ts';
-import type { Desk } from '../../../support/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
 import {
-  busyDesk,
+  busyScenario,
   flipped,
   metaOf,
   openStore,
@@ -153,8 +153,8 @@ describe('what a person may mistype', () => {
   it('the snapshot before the only one', async () => {
     const dataDir = temporaryFolder();
     const store = await openStore(path.join(dataDir, 'snapshots'));
-    const desk = busyDesk();
-    await store.save(desk.state, metaOf(desk));
+    const scenario = busyScenario();
+    await store.save(scenario.state, metaOf(scenario));
     await store.close();
     expect(await run('diff', dataDir)).toMatchObject({
       code: 1,
@@ -226,9 +226,9 @@ describe('tocsin snapshot show', () => {
 
   it('lets no label move the cursor', async () => {
     const dataDir = temporaryFolder();
-    const desk = busyDesk().push({ alertname: 'Evil', text: '\u001b[2J\nSILENCES' });
+    const scenario = busyScenario().push({ alertname: 'Evil', text: '\u001b[2J\nSILENCES' });
     const store = await openStore(path.join(dataDir, 'snapshots'));
-    await store.save(desk.state, metaOf(desk));
+    await store.save(scenario.state, metaOf(scenario));
     await store.close();
     const { stdout } = await run('show', dataDir);
     expect(stdout).not.toContain('\u001b');
@@ -289,10 +289,10 @@ describe('tocsin snapshot verify', () => {
     // Given most chunks in one table, 20 more snapshots in the log, and a bit of the table's index.
     const dataDir = temporaryFolder();
     const folder = path.join(dataDir, 'snapshots');
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const series = Array.from({ length: 60_000 }, (_, i) => [`servers.s${i}.cpu`, 1]);
-    desk.readings(Object.fromEntries(series));
-    await saved(folder, [desk]);
+    scenario.readings(Object.fromEntries(series));
+    await saved(folder, [scenario]);
     await compact(dataDir);
     const [table = ''] = readdirSync(folder).filter((each) => each.endsWith('.ldb'));
     const store = await openStore(folder);
@@ -300,8 +300,8 @@ describe('tocsin snapshot verify', () => {
     await store.load();
     const indexes: number[] = [];
     for (let i = 0; i < 20; i++) {
-      desk.reading(`servers.s${i}.cpu`, 99);
-      indexes.push((await store.save(desk.state, metaOf(desk))).manifest.index);
+      scenario.reading(`servers.s${i}.cpu`, 99);
+      indexes.push((await store.save(scenario.state, metaOf(scenario))).manifest.index);
     }
     await store.close();
     const bytes = readFileSync(path.join(folder, table));
@@ -421,18 +421,18 @@ describe('tocsin snapshot … | head', () => {
   });
 });
 
-async function saved(folder: string, desks: readonly Desk[]): Promise<void> {
+async function saved(folder: string, scenarios: readonly Scenario[]): Promise<void> {
   const store = await openStore(folder);
-  for (const desk of desks) await store.save(desk.state, metaOf(desk));
+  for (const scenario of scenarios) await store.save(scenario.state, metaOf(scenario));
   await store.close();
 }
 
 /** A data directory with two snapshots; the second has a series and a configuration more. */
 async function twoSnapshots(): Promise<{ dataDir: string; manifests: readonly Manifest[] }> {
   const dataDir = temporaryFolder();
-  const desk = busyDesk();
+  const scenario = busyScenario();
   const store = await openStore(path.join(dataDir, 'snapshots'));
-  const first = await store.save(desk.state, metaOf(desk));
+  const first = await store.save(scenario.state, metaOf(scenario));
   const integration = {
     type: 'webhook',
     position: 0,
@@ -440,15 +440,15 @@ async function twoSnapshots(): Promise<{ dataDir: string; manifests: readonly Ma
     settings:
       '{"http_config":{"basic_auth":{"password":"hunter2hunter2"}},"url":"https://a/T000/B000"}',
   };
-  desk.append({
+  scenario.append({
     kind: 'config',
     origin: 'tocsin.yml',
     source: 'global:\n  smtp_auth_password: hunter2hunter2\n',
     externalUrl: 'https://me:hunter2hunter2@tocsin.example',
     config: config({ receivers: [{ name: 'team', integrations: [integration] }] }),
   });
-  desk.reading('servers.c.cpu', 1);
-  const second = await store.save(desk.state, metaOf(desk));
+  scenario.reading('servers.c.cpu', 1);
+  const second = await store.save(scenario.state, metaOf(scenario));
   await store.close();
   return { dataDir, manifests: [first.manifest, second.manifest] };
 }

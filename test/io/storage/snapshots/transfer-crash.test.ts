@@ -21,7 +21,7 @@ import { pageBytes } from '../../../support/scenario-fold.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { bring, chunkOf, hashesOf, offer, openSimulated, transfer } from './machines.ts';
 import {
-  busyDesk,
+  busyScenario,
   crashImage,
   inDatabase,
   metaOf,
@@ -171,10 +171,10 @@ interface Moment {
 }
 
 function twoMoments(): { readonly before: Moment; readonly after: Moment } {
-  const desk = busyDesk();
-  const before = { state: desk.state, meta: metaOf(desk) };
-  desk.readings({ 'servers.c.cpu': 99, 'servers.d.cpu': 99 }).wait('5m');
-  return { before, after: { state: desk.state, meta: metaOf(desk) } };
+  const scenario = busyScenario();
+  const before = { state: scenario.state, meta: metaOf(scenario) };
+  scenario.readings({ 'servers.c.cpu': 99, 'servers.d.cpu': 99 }).wait('5m');
+  return { before, after: { state: scenario.state, meta: metaOf(scenario) } };
 }
 
 async function storeWith(folder: string, { state, meta }: Moment): Promise<SnapshotStore> {

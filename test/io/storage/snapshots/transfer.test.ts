@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { manifestKey } from '../../../../src/io/storage/snapshots/format.ts';
 import type { Manifest } from '../../../../src/io/base/ports/snapshots.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import type { Desk } from '../../../support/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import {
   bring,
@@ -23,7 +23,7 @@ import {
   manifestBytes,
 } from './machines.ts';
 import {
-  busyDesk,
+  busyScenario,
   crashImage,
   flipped,
   inDatabase,
@@ -41,19 +41,19 @@ afterEach(async () => {
 
 describe.each(KINDS)('a snapshot that travels between stores %s', (_, kind) => {
   it('brings a member that has nothing to the same state', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
 
     const { state, manifest, sent } = await transfer(leader.store, newer.index, follower.store);
     expect(sent).toBe(hashesOf(newer).length);
     expect(manifest).toEqual(newer);
-    expect(pageBytes(state)).toEqual(pageBytes(desk.state));
+    expect(pageBytes(state)).toEqual(pageBytes(scenario.state));
 
     // And the next process has it, marked as not from its own log.
     await follower.restart();
     const loaded = await follower.store.load();
     expect(loaded).toMatchObject({ manifest: newer, problems: [], isReceived: true });
-    expect(pageBytes(loaded.state)).toEqual(pageBytes(desk.state));
+    expect(pageBytes(loaded.state)).toEqual(pageBytes(scenario.state));
   });
 
   it('sends only what the other lacks, and leaves its older snapshot alone', async () => {
@@ -72,25 +72,25 @@ describe.each(KINDS)('a snapshot that travels between stores %s', (_, kind) => {
   });
 
   it('passes from member to member', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     const [second, third] = [await kind.machine(), await kind.machine()];
     await transfer(leader.store, newer.index, second.store);
     const { state } = await transfer(second.store, newer.index, third.store);
-    expect(pageBytes(state)).toEqual(pageBytes(desk.state));
+    expect(pageBytes(state)).toEqual(pageBytes(scenario.state));
   });
 
   it('makes the next save cost what changed, no more', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
     const { state } = await transfer(leader.store, newer.index, follower.store);
-    const same = await follower.store.save(state, { ...metaOf(desk), index: newer.index + 1 });
+    const same = await follower.store.save(state, { ...metaOf(scenario), index: newer.index + 1 });
     expect(same.chunksWritten).toBe(0);
     expect(same.manifest.root).toBe(newer.root);
 
-    desk.reading('servers.z.cpu', 1);
-    const onLeader = await leader.store.save(desk.state, metaOf(desk));
+    scenario.reading('servers.z.cpu', 1);
+    const onLeader = await leader.store.save(scenario.state, metaOf(scenario));
     const index = newer.index + 2;
-    const onFollower = await follower.store.save(desk.state, { ...metaOf(desk), index });
+    const onFollower = await follower.store.save(scenario.state, { ...metaOf(scenario), index });
     expect(onFollower.chunksWritten).toBe(onLeader.chunksWritten);
     expect((await follower.store.load()).isReceived).toBe(false);
   });
@@ -109,11 +109,11 @@ describe.each(KINDS)('a snapshot %s that came from another member', (_, kind) =>
   });
 
   it('is gone after that, and can come again', async () => {
-    const { leader, desk, older, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, older, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
     await keepNewest(follower.store, 1);
     await transfer(leader.store, older.index, follower.store);
-    await follower.store.save(desk.state, metaOf(desk));
+    await follower.store.save(scenario.state, metaOf(scenario));
     await keepNewest(follower.store, 1);
     expect(await storedOf(follower.store, hashesOf(older))).toEqual(shared(older, newer));
 
@@ -125,7 +125,7 @@ describe.each(KINDS)('a snapshot %s that came from another member', (_, kind) =>
     const { leader, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
     await keepNewest(follower.store, 1);
-    const own = busyDesk();
+    const own = busyScenario();
     const { index } = newer;
     const { manifest } = await follower.store.save(own.state, { ...metaOf(own), index });
     await transfer(leader.store, index, follower.store);
@@ -135,17 +135,17 @@ describe.each(KINDS)('a snapshot %s that came from another member', (_, kind) =>
   });
 
   it('was not received any more once this member has saved one of its own in its place', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
     const { state } = await transfer(leader.store, newer.index, follower.store);
-    await follower.store.save(state, { ...metaOf(desk), term: 2, index: newer.index });
+    await follower.store.save(state, { ...metaOf(scenario), term: 2, index: newer.index });
     expect((await follower.store.load()).isReceived).toBe(false);
   });
 });
 
 describe.each(KINDS)('a transfer %s that is broken off', (_, kind) => {
   it('continues with the missing chunks when it is offered again', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
     const first = await offer(leader.store, newer.index, follower.store);
     const half = first.missing().slice(0, first.missing().length >> 1);
@@ -154,11 +154,11 @@ describe.each(KINDS)('a transfer %s that is broken off', (_, kind) => {
     const again = await offer(leader.store, newer.index, follower.store);
     expect(again.missing()).toEqual(hashesOf(newer).filter((hash) => !half.includes(hash)));
     await bring(leader.store, again);
-    expect(pageBytes(await again.finish())).toEqual(pageBytes(desk.state));
+    expect(pageBytes(await again.finish())).toEqual(pageBytes(scenario.state));
   });
 
   it('continues in the next process, which logs no problem', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
     const first = await offer(leader.store, newer.index, follower.store);
     const half = first.missing().slice(0, first.missing().length >> 1);
@@ -169,7 +169,7 @@ describe.each(KINDS)('a transfer %s that is broken off', (_, kind) => {
     const again = await offer(leader.store, newer.index, follower.store);
     expect(again.missing()).toEqual(hashesOf(newer).filter((hash) => !half.includes(hash)));
     await bring(leader.store, again);
-    expect(pageBytes(await again.finish())).toEqual(pageBytes(desk.state));
+    expect(pageBytes(await again.finish())).toEqual(pageBytes(scenario.state));
   });
 
   it('keeps its chunks while the member saves and prunes, and restarts, and prunes', async () => {
@@ -180,7 +180,7 @@ describe.each(KINDS)('a transfer %s that is broken off', (_, kind) => {
     const [one = '', two = '', ...rest] = first.missing();
     await keepNewest(follower.store, 1);
     await bring(leader.store, first, [one]);
-    const own = busyDesk().wait('1m');
+    const own = busyScenario().wait('1m');
     await follower.store.save(own.state, { ...metaOf(own), index: newer.index - 1 });
     await keepNewest(follower.store, 1);
     await bring(leader.store, first, [two]);
@@ -232,7 +232,7 @@ describe.each(KINDS)('a transfer %s that is broken off', (_, kind) => {
     const follower = await kind.machine();
     const incoming = await offer(leader.store, older.index, follower.store);
     await bring(leader.store, incoming);
-    const own = busyDesk().wait('1m');
+    const own = busyScenario().wait('1m');
     const meta = { ...metaOf(own), index: newer.index };
     const { manifest } = await follower.store.save(own.state, meta);
     // This process may still be sent the rest.
@@ -247,7 +247,7 @@ describe.each(KINDS)('a transfer %s that is broken off', (_, kind) => {
 
 describe.each(KINDS)('what arrives %s and is not what it should be', (_, kind) => {
   it('each chunk in turn, with one bit flipped: it is ignored, and asked for again', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     for (const hash of hashesOf(newer)) {
       const follower = await kind.machine();
       const incoming = await offer(leader.store, newer.index, follower.store);
@@ -261,7 +261,7 @@ describe.each(KINDS)('what arrives %s and is not what it should be', (_, kind) =
       expect(await follower.store.chunk(hash)).toBeNull();
       await expect(incoming.finish()).rejects.toThrow(/1 chunks/);
       await bring(leader.store, incoming);
-      expect(pageBytes(await incoming.finish())).toEqual(pageBytes(desk.state));
+      expect(pageBytes(await incoming.finish())).toEqual(pageBytes(scenario.state));
     }
   });
 
@@ -321,7 +321,7 @@ describe.each(KINDS)('what arrives %s and is not what it should be', (_, kind) =
 
   it('a chunk that rots between its arrival and the end is asked for again', async () => {
     // Given bytes that change after they were checked and before they are stored.
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     let rot: Uint8Array = new Uint8Array(1);
     const follower = await kind.machine(() => {
       rot[rot.length >> 1] = 0xc1;
@@ -342,11 +342,11 @@ describe.each(KINDS)('what arrives %s and is not what it should be', (_, kind) =
     await expect(incoming.finish()).rejects.toThrow(/is damaged/);
     expect(incoming.missing()).toEqual([hash]);
     await bring(leader.store, incoming);
-    expect(pageBytes(await incoming.finish())).toEqual(pageBytes(desk.state));
+    expect(pageBytes(await incoming.finish())).toEqual(pageBytes(scenario.state));
   });
 
   it('bytes of the sender may be used for other things once they were stored', async () => {
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     const follower = await kind.machine();
     const manifest = Uint8Array.from((await leader.store.manifestBytes(newer.index)) ?? []);
     const taken = await follower.store.receive(manifest);
@@ -357,7 +357,7 @@ describe.each(KINDS)('what arrives %s and is not what it should be', (_, kind) =
       await taken.incoming.put([[hash, bytes]]);
       bytes.fill(0);
     }
-    expect(pageBytes(await taken.incoming.finish())).toEqual(pageBytes(desk.state));
+    expect(pageBytes(await taken.incoming.finish())).toEqual(pageBytes(scenario.state));
     await follower.restart();
     expect(await follower.store.load()).toMatchObject({ manifest: newer, problems: [] });
   });
@@ -375,7 +375,7 @@ describe.each(KINDS)('a store %s that sends', (_, kind) => {
 
   it('sends no chunk that has rotted, and its next save repairs it', async () => {
     // Given a store that has stored a chunk, and finds only when it is to send it that it rotted.
-    const { leader, desk, newer } = await leaderWithTwo(kind);
+    const { leader, scenario, newer } = await leaderWithTwo(kind);
     let rot: Uint8Array = new Uint8Array(1);
     const second = await kind.machine(() => {
       rot[rot.length >> 1] = 0xc1;
@@ -388,7 +388,7 @@ describe.each(KINDS)('a store %s that sends', (_, kind) => {
     expect(incoming.missing()).not.toContain(hash);
     expect(await second.store.chunk(hash)).toBeNull();
 
-    const { manifest } = await second.store.save(desk.state, metaOf(desk));
+    const { manifest } = await second.store.save(scenario.state, metaOf(scenario));
     expect(await second.store.chunk(hash)).not.toBeNull();
     expect(await second.store.load()).toMatchObject({ manifest, problems: [] });
   });
@@ -397,9 +397,9 @@ describe.each(KINDS)('a store %s that sends', (_, kind) => {
 describe('a store in LevelDB that sends', () => {
   it('sends no manifest that is damaged, or that is stored under the index of another', async () => {
     const folder = path.join(temporaryFolder(), 'snapshots');
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(folder);
-    const { index } = (await store.save(desk.state, metaOf(desk))).manifest;
+    const { index } = (await store.save(scenario.state, metaOf(scenario))).manifest;
     await store.close();
     await inDatabase(folder, async (db) => {
       const bytes = await db.get(manifestKey(index));
@@ -427,9 +427,9 @@ describe('a store in LevelDB that sends', () => {
   });
 
   it('and is closed meanwhile, has nothing more to send', async () => {
-    const desk = busyDesk();
+    const scenario = busyScenario();
     const store = await openStore(temporaryFolder());
-    const { manifest } = await store.save(desk.state, metaOf(desk));
+    const { manifest } = await store.save(scenario.state, metaOf(scenario));
     await store.close();
     expect(await store.manifestBytes(manifest.index)).toBeNull();
     expect(await store.chunk(hashesOf(manifest)[0] ?? '')).toBeNull();
@@ -438,19 +438,19 @@ describe('a store in LevelDB that sends', () => {
 
 interface Led {
   readonly leader: Machine;
-  readonly desk: Desk;
+  readonly scenario: Scenario;
   readonly older: Manifest;
   readonly newer: Manifest;
 }
 
-/** A leader with two snapshots, of which the newer one is the present state of the desk. */
+/** A leader with two snapshots, of which the newer one is the present state of the scenario. */
 async function leaderWithTwo(kind: Kind): Promise<Led> {
   const leader = await kind.machine();
-  const desk = busyDesk();
-  const first = await leader.store.save(desk.state, metaOf(desk));
-  desk.readings({ 'servers.c.cpu': 99, 'servers.d.cpu': 99 }).wait('5m');
-  const second = await leader.store.save(desk.state, metaOf(desk));
-  return { leader, desk, older: first.manifest, newer: second.manifest };
+  const scenario = busyScenario();
+  const first = await leader.store.save(scenario.state, metaOf(scenario));
+  scenario.readings({ 'servers.c.cpu': 99, 'servers.d.cpu': 99 }).wait('5m');
+  const second = await leader.store.save(scenario.state, metaOf(scenario));
+  return { leader, scenario, older: first.manifest, newer: second.manifest };
 }
 
 /** Chunks of one snapshot that another has, too; they never have all in common. */

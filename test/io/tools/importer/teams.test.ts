@@ -9,7 +9,7 @@ import { convert } from '../../../../src/io/tools/importer/write/convert.ts';
 import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { scratch } from '../../../system/blackbox/program.ts';
-import { openDesk } from '../../daemon/http/harness.ts';
+import { openHarness } from '../../daemon/http/harness.ts';
 import { EXAMPLE as ONCALL } from './oncall/example.ts';
 import { changing, readOnCall } from './oncall/read.ts';
 import { exampleAccount, named, team } from './opsgenie/example.ts';
@@ -52,7 +52,7 @@ it('converts saved answers of Opsgenie with teams, and a node accepts the file',
 
   expect(report.replace(/\s+/g, ' ')).toMatch(/^Imported from Opsgenie: [^.]*, 2 teams\./);
   const smtp = "global: {smtp_from: a@example.test, smtp_smarthost: '127.0.0.1:1'}";
-  const { url } = await openDesk({}, {}, undefined, smtp);
+  const { url } = await openHarness({}, {}, undefined, smtp);
   const applied = await inProcess('definition', 'apply', `${folder}/definitions.yml`, '--url', url);
   expect(applied).toMatchObject({ code: 0 });
   const listed = await inProcess('definition', 'ls', '-o', 'csv', '--url', url);

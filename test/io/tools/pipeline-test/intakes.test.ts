@@ -100,8 +100,8 @@ async function recordedTest(data: string) {
 }
 
 test('a recorded test has the events and closes, and neither keys nor summaries', async () => {
-  const { desk } = eventfulHalfHour();
-  const { files } = await recordedTest(await recorded(desk));
+  const { scenario } = eventfulHalfHour();
+  const { files } = await recordedTest(await recorded(scenario));
   expect(files).not.toMatch(/private-key|is full/);
   expect(files.match(/action: trigger, id: private-disk/g)).toHaveLength(2);
   expect(files).toMatch(/at: 4m, action: close, id: private-disk/);
@@ -110,8 +110,8 @@ test('a recorded test has the events and closes, and neither keys nor summaries'
 });
 
 test('a recorded test needs no key_file', async () => {
-  const desk = site(WITH_KEY_FILE).sends('trigger', 'a').at('5:00');
-  expect((await recordedTest(await recorded(desk))).files).toContain('id: a');
+  const scenario = site(WITH_KEY_FILE).sends('trigger', 'a').at('5:00');
+  expect((await recordedTest(await recorded(scenario))).files).toContain('id: a');
 });
 
 test('tocsin check takes the routes of an intake, and says which cluster has the intake', async () => {

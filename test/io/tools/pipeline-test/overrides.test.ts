@@ -7,7 +7,7 @@ import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
 import { testCommand } from '../../../../src/io/cli/check/test.ts';
 import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { override } from '../../../support/schedules.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:1'}]";
@@ -97,31 +97,31 @@ test.each([
 test('a recorded test has the overrides of its range, including an override that began earlier', async () => {
   const read = readConfig(CONFIG, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error('the configuration is refused');
-  const desk = new Desk({ config: null }).append({ kind: 'config', ...read.command });
-  const start = desk.now;
+  const scenario = new Scenario({ config: null }).append({ kind: 'config', ...read.command });
+  const start = scenario.now;
   const minutes = (count: number): number => start + count * 60_000;
   const page = (alertname: string, from: string, until: string) =>
-    desk.at(from).push({ alertname }, { until });
-  desk.append(
+    scenario.at(from).push({ alertname }, { until });
+  scenario.append(
     override('over', 'cy', start, minutes(1)),
     override('earlier', 'ben', minutes(1), minutes(12)),
     override('far', 'cy', minutes(600), minutes(700)),
     override('stranded', 'gone', start, minutes(700)),
   );
   page('A', '5:00', '5:30');
-  desk.at('7:00').append(override('cancelled', 'cy', minutes(7), minutes(600)));
+  scenario.at('7:00').append(override('cancelled', 'cy', minutes(7), minutes(600)));
   page('B', '8:00', '8:30');
-  desk.at('10:00').append({ kind: 'cancelOverride', schedule: 'primary', id: 'cancelled' });
+  scenario.at('10:00').append({ kind: 'cancelOverride', schedule: 'primary', id: 'cancelled' });
   page('C', '13:00', '13:30').at('15:00');
   const absence = { person: 'ana', startsAt: minutes(15), endsAt: minutes(600) };
-  desk.append({
+  scenario.append({
     ...override('away', 'ben', minutes(15), minutes(600)),
     schedule: ABSENCES,
     absence,
   });
   page('D', '16:00', '16:30').at('20:00');
   const [data, folder] = [await temporaryFolder(), await temporaryFolder()];
-  await record(data, { batches: desk.log });
+  await record(data, { batches: scenario.log });
   const file = path.join(folder, 'monday.yml');
 
   const recorded = await run('--record', data, '--from', new Date(minutes(4)).toISOString(), file);

@@ -9,8 +9,8 @@ import { exportCommand } from '../../../../src/io/cli/history/export.ts';
 import { testCommand } from '../../../../src/io/cli/check/test.ts';
 import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
-import { ask, configOf, deskWith, recorded as stored } from '../../replay/incident.ts';
-import { Desk } from '../../../support/scenario.ts';
+import { ask, configOf, scenarioWith, recorded as stored } from '../../replay/incident.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { thorough } from '../../../support/thorough.ts';
 
 async function run(...args: readonly string[]) {
@@ -31,27 +31,27 @@ beforeAll(async () => {
 });
 
 /** Twenty minutes: two servers, a datacenter, a silence that is ended, a pager that is down. */
-function incident(): Desk {
-  const desk = new Desk({ config: null }).append(config);
-  desk.push({ alertname: 'Old', severity: 'minor' }, { from: '0:00', until: '30:00' });
+function incident(): Scenario {
+  const scenario = new Scenario({ config: null }).append(config);
+  scenario.push({ alertname: 'Old', severity: 'minor' }, { from: '0:00', until: '30:00' });
   for (let step = 0; step <= 120; step++) {
     const seconds = step * 10;
-    desk.at(`${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`);
+    scenario.at(`${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`);
     const isBusy = step >= 36 && step < 60;
-    desk.readings({
+    scenario.readings({
       'servers.a.cpu': isBusy ? 95 : 20,
       'servers.b.cpu': 30,
       'servers.db.disk.root.free_percent': step >= 48 && step < 90 ? 5 : 50,
     });
-    if (step === 36) desk.answers('web-pager', 503, 503, 503);
+    if (step === 36) scenario.answers('web-pager', 503, 503, 503);
     if (step === 42) {
-      desk.push({ alertname: 'DatacenterDown', dc: 'fra' }, { until: '12:00' });
-      desk.push({ alertname: 'InstanceDown', dc: 'fra', 'host name': 'a' }, { until: '12:00' });
+      scenario.push({ alertname: 'DatacenterDown', dc: 'fra' }, { until: '12:00' });
+      scenario.push({ alertname: 'InstanceDown', dc: 'fra', 'host name': 'a' }, { until: '12:00' });
     }
-    if (step === 45) desk.silence('s1', ['team=ops'], { until: '15:00' });
-    if (step === 54) desk.unsilence('s1');
+    if (step === 45) scenario.silence('s1', ['team=ops'], { until: '15:00' });
+    if (step === 54) scenario.unsilence('s1');
   }
-  return desk;
+  return scenario;
 }
 
 const word = fc.oneof(
@@ -67,28 +67,30 @@ let silences = 0;
 
 /** Events that may occur at one time. */
 const action = fc.oneof(
-  fc.tuple(series, fc.constantFrom(5, 50, 95.5, -0.001)).map(([name, value]) => (desk: Desk) => {
-    desk.reading(name, value);
+  fc
+    .tuple(series, fc.constantFrom(5, 50, 95.5, -0.001))
+    .map(([name, value]) => (scenario: Scenario) => {
+      scenario.reading(name, value);
+    }),
+  fc.tuple(word, word, word).map(([alertname, label, value]) => (scenario: Scenario) => {
+    scenario.push({ alertname, [label]: value });
   }),
-  fc.tuple(word, word, word).map(([alertname, label, value]) => (desk: Desk) => {
-    desk.push({ alertname, [label]: value });
-  }),
-  fc.tuple(word, word, fc.nat(300_000)).map(([name, value, forMs]) => (desk: Desk) => {
-    desk.append({
+  fc.tuple(word, word, fc.nat(300_000)).map(([name, value, forMs]) => (scenario: Scenario) => {
+    scenario.append({
       kind: 'silence',
       id: '',
       freshId: `s${++silences}`,
       matchers: [{ name, op: '=', value }],
-      startsAt: desk.now,
-      endsAt: desk.now + 1_000 + forMs,
+      startsAt: scenario.now,
+      endsAt: scenario.now + 1_000 + forMs,
       createdBy: value,
       comment: '',
       annotations: [],
     });
   }),
-  fc.constant((desk: Desk) => void desk.unsilence(`s${silences}`)),
-  fc.constantFrom('ops-chat', 'web-pager').map((name) => (desk: Desk) => {
-    desk.answers(name, 503, 'ok', 503, 503);
+  fc.constant((scenario: Scenario) => void scenario.unsilence(`s${silences}`)),
+  fc.constantFrom('ops-chat', 'web-pager').map((name) => (scenario: Scenario) => {
+    scenario.answers(name, 503, 'ok', 503, 503);
   }),
 );
 
@@ -101,18 +103,23 @@ route: {receiver: ${receiver}, group_wait: 0s}
 receivers: [{name: ${receiver}, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
 `;
     const source = `${fileWith('pager')}heartbeats: [{name: backup, interval: 1h, grace: 1m}]`;
-    const desk = deskWith(fileWith('team')).at('5:00');
-    desk.append({
+    const scenario = scenarioWith(fileWith('team')).at('5:00');
+    scenario.append({
       kind: 'config',
       origin: 'tocsin.yml',
       source,
       externalUrl: null,
       config: configOf(source),
     });
-    desk.at('6:00').ping('backup').answers('pager', 503).push({ alertname: 'Down' }).at('21:00');
+    scenario
+      .at('6:00')
+      .ping('backup')
+      .answers('pager', 503)
+      .push({ alertname: 'Down' })
+      .at('21:00');
     const file = path.join(await temporaryFolder(), 'reload.yml');
 
-    const { code, talk } = await run('--record', await stored(desk, []), ...RANGE, file);
+    const { code, talk } = await run('--record', await stored(scenario, []), ...RANGE, file);
 
     expect(talk).toContain(
       'pings are left out if the configuration of the test lacks their heartbeat',
@@ -122,17 +129,19 @@ receivers: [{name: ${receiver}, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}
   });
 
   test('keeps two inputs in step if one of them always arrives late', async () => {
-    const desk = deskWith(`
+    const scenario = scenarioWith(`
 route: {receiver: team, group_wait: 0s, group_interval: 10s}
 receivers: [{name: team, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
 checks: [{name: Lag, series: {a: a, b: b}, value: a - b, above: 50}]
 `).at('1:00');
     for (let step = 0; step < 30; step++) {
-      desk.wait('10s').reading('a', 100 * step + (step >= 15 && step < 20 ? 500 : 0), desk.now - 1);
-      desk.reading('b', 100 * (step - 1), desk.now - 10_001);
+      scenario
+        .wait('10s')
+        .reading('a', 100 * step + (step >= 15 && step < 20 ? 500 : 0), scenario.now - 1);
+      scenario.reading('b', 100 * (step - 1), scenario.now - 10_001);
     }
     const file = path.join(await temporaryFolder(), 'lag.yml');
-    const data = await stored(desk, []);
+    const data = await stored(scenario, []);
 
     await run(
       '--record',
@@ -152,13 +161,13 @@ checks: [{name: Lag, series: {a: a, b: b}, value: a - b, above: 50}]
   });
 
   test('writes a late point with its own time, so that it does not resolve the alert', async () => {
-    const desk = new Desk({ config: null }).append(config).at('4:00');
+    const scenario = new Scenario({ config: null }).append(config).at('4:00');
     for (let step = 0; step < 30; step++) {
-      desk.wait('10s').reading('servers.a.cpu', 95, desk.now);
-      if (step === 12) desk.reading('servers.a.cpu', 5, '3:00');
+      scenario.wait('10s').reading('servers.a.cpu', 95, scenario.now);
+      if (step === 12) scenario.reading('servers.a.cpu', 5, '3:00');
     }
     const [data, folder] = [await temporaryFolder(), await temporaryFolder()];
-    await record(data, { batches: desk.log, snapshotsAt: [] });
+    await record(data, { batches: scenario.log, snapshotsAt: [] });
     const file = path.join(folder, 'late.yml');
 
     const range = ['--from', '2026-01-05T00:04:00Z', '--to', '2026-01-05T00:08:00Z'];
@@ -219,16 +228,16 @@ receivers:
     await writeFile(path.join(own, 'tocsin.yml'), source);
     const read = await readConfigFile({ file: path.join(own, 'tocsin.yml') });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    const desk = new Desk({
+    const scenario = new Scenario({
       config: null,
       integrationTypes: ['slack', 'webhook', 'pagerduty'],
     });
-    desk
+    scenario
       .append({ kind: 'config', ...read.command })
       .push({ alertname: 'Down' })
       .at('4:00');
     const data = await temporaryFolder();
-    await record(data, { batches: desk.log });
+    await record(data, { batches: scenario.log });
     const folder = await temporaryFolder();
 
     const recorded = await run('--record', data, path.join(folder, 'all.yml'));
@@ -260,9 +269,9 @@ receivers:
       fc.array(action, { minLength: 5, maxLength: 40 }),
       async (all) => {
         const own = path.join(data, String(++count));
-        const desk = new Desk({ config: null }).append(config);
-        for (const act of all) act(desk.wait('7s'));
-        await record(own, { batches: desk.wait('3m').log });
+        const scenario = new Scenario({ config: null }).append(config);
+        for (const act of all) act(scenario.wait('7s'));
+        await record(own, { batches: scenario.wait('3m').log });
         const file = path.join(own, 'it.yml');
         const { code, talk } = await run('--record', own, file);
         expect({ code, talk }).toMatchObject({ code: 0, talk: expect.stringContaining('wrote') });

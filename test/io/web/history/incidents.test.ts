@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FoundIncidents } from '../../../../src/io/service/api/incidents.ts';
-import { fingerprintOf } from '../../../projections/on-call/desk.ts';
+import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
 import { expectUsable, expectUsableOnScreens, textOf } from '../expectations.ts';
 import { startNode, type Night } from '../night.ts';

@@ -24,10 +24,10 @@ import { expectUsable, textOf } from '../expectations.ts';
 const QUARTER = 'from=2026-01-01&to=2026-04-01';
 
 async function startCompany() {
-  const { desk } = new Company(1, 0.3, (await Receiver.listen()).url);
+  const { scenario } = new Company(1, 0.3, (await Receiver.listen()).url);
   const folder = await scratch();
   const [batches, dataDir] = [
-    desk.log.slice(1).map((bytes) => decodeBatch(bytes)),
+    scenario.log.slice(1).map((bytes) => decodeBatch(bytes)),
     path.join(folder, 'data'),
   ];
   const writer = await DataWriter.open({
@@ -35,8 +35,8 @@ async function startCompany() {
     identity: { clusterId: crypto.randomUUID(), nodeId: crypto.randomUUID() },
     release: AGED_DEFAULTS.release,
     beginsAt: batches[0]!.at,
-    endsAt: desk.now,
-    busyFrom: desk.now,
+    endsAt: scenario.now,
+    busyFrom: scenario.now,
     retentionMs: DAY_MS,
   });
   for (const { at, commands } of batches) {
@@ -44,7 +44,7 @@ async function startCompany() {
     if (writer.isFull) await writer.flush();
   }
   await writer.close();
-  const config = await configFile(folder, desk.state.config!.command.source);
+  const config = await configFile(folder, scenario.state.config!.command.source);
   const node = await start({ config, dataDir, flags: ['--journal-retention', '36500d'] });
   await until(() => isReady(node));
   return node;

@@ -23,7 +23,7 @@ import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
 import { intakeWithKey, openAlertKey } from '../../../../src/projections/state/config/intakes.ts';
-import { hasRule } from '../../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../../src/projections/state/state-limits.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { entries, get } from '../../../../src/projections/state/store/table.ts';

@@ -11,7 +11,7 @@ import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { NodeHandle } from '../../../../src/io/base/ports/node.ts';
 import { interactiveIntegrations } from '../../../../src/projections/alerting/answers/interactive.ts';
 import { indexOfNotification } from '../../../../src/projections/alerting/answers/messages.ts';
-import { hasRule } from '../../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import { entries, get } from '../../../../src/projections/state/store/table.ts';
 import { triedCode } from '../../schedules.ts';
 import type { SimulatedCluster } from '../cluster.ts';

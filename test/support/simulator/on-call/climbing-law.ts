@@ -7,7 +7,7 @@
  */
 
 import type { Flush } from '../../../../src/commands/notifications/decisions.ts';
-import { hasRule } from '../../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { get } from '../../../../src/projections/state/store/table.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';

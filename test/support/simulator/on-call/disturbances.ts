@@ -11,7 +11,7 @@ import {
   overridePeopleFields,
 } from '../../../../src/commands/on-call/overrides.ts';
 import { overridesOf } from '../../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { RECURRING_LABEL } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';

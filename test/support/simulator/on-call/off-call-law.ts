@@ -13,7 +13,7 @@ import { configOf, routingOf } from '../../../../src/projections/state/match/rou
 import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
 import { peopleOnCall } from '../../../../src/projections/alerting/on-call/schedules/on-call-now.ts';
 import { overridesOf } from '../../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../src/projections/state/rules.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import type { Notification, State } from '../../../../src/projections/state/state.ts';
 import type { LocalTimeIn } from '../../../../src/projections/alerting/suppressors/muting.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';

@@ -118,6 +118,6 @@ describe('after an incident', { timeout: 120_000 }, () => {
 describe('docs/schema', () => {
   it.each(Object.entries(DOCUMENTS))('has the schema of tocsin.%s/1', async (name, schema) => {
     const text = `${JSON.stringify(z.toJSONSchema(schema, { io: 'input' }), null, 2)}\n`;
-    await expect(text).toMatchFileSnapshot(`../../../docs/schema/${name}-1.json`);
+    await expect(text).toMatchFileSnapshot(`../../../../docs/schema/${name}-1.json`);
   });
 });

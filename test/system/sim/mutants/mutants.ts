@@ -199,8 +199,8 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     edits: [
       {
         file: MACHINE,
-        was: 'this.#projection.foldInSteps(entry.index, decoded);',
-        becomes: 'this.#projection.foldInSteps(entry.index, { ...decoded, at: Date.now() });',
+        was: 'this.#projection.foldInterruptibly(entry.index, decoded);',
+        becomes: 'this.#projection.foldInterruptibly(entry.index, { ...decoded, at: Date.now() });',
       },
     ],
   },

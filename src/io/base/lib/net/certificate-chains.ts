@@ -6,7 +6,7 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 
 /** The trusted certificates by their subject. */
 export type Authorities = ReadonlyMap<string, readonly X509Certificate[]>;
@@ -17,7 +17,7 @@ const SENT_MAX = 16;
 const SIGNATURES_MAX = 32;
 const RSA_BITS_MIN = 1_024;
 
-export function* parseAuthorities(pems: readonly string[]): Steps<Authorities> {
+export function* parseAuthorities(pems: readonly string[]): Interruptible<Authorities> {
   const bySubject = new Map<string, X509Certificate[]>();
   for (const pem of pems) {
     try {

@@ -20,10 +20,10 @@ import {
   type Feed,
 } from '../../../../projections/sources/conditions/compiled-checks.ts';
 import { asOnePart } from '../../../../projections/state/match/one-part.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { secretsOfUrl } from '../../../base/http-client/url-secrets.ts';
-import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
+import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { abortable, failureWith, polling, type PollResult } from '../polling.ts';
 import { reasonIn } from './error-reason.ts';
@@ -154,7 +154,7 @@ const REFUSALS: ReadonlySet<number> = new Set([400, 413, 422, 500]);
 
 /** Parses Graphite's answer. Throws an error with a message for users if it is a failure that no target can cause. */
 function outcomeOf(
-  { body, isBroken, refusal, secrets, status }: HttpAnswer,
+  { body, isBroken, refusal, secrets, status }: PollResponse,
   url: string,
   bytesMax: number,
 ): Outcome {

@@ -12,7 +12,7 @@ import type { Observable } from 'rxjs';
 import type { Monitor } from '../../../../commands/config/config.ts';
 import type { ServerCertificates } from '../../../base/http-client/connection.ts';
 import { certDaysReadings } from '../cert-days.ts';
-import { sendPoll, type HttpAnswer } from '../http-poll.ts';
+import { sendPoll, type PollResponse } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import {
   abortable,
@@ -41,7 +41,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     const servers: ServerCertificates[] = [];
     const onCertificates = (server: ServerCertificates): void => void servers.push(server);
     const startMs = clock.monotonicMs();
-    let answer: Answer | null = null;
+    let answer: ProbeResponse | null = null;
     let problem: string | null;
     try {
       const sent = await sendPoll({ ...poll, onCertificates }, context, signal);
@@ -61,14 +61,14 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
   return polling(monitor, context, () => abortable(request), onFailure);
 }
 
-interface Answer {
+interface ProbeResponse {
   readonly status: number;
   readonly latencyMs: number;
 }
 
 /** Returns why a response is unhealthy, or null if it is healthy. */
 function answerProblem(
-  { isBroken, refusal, status }: HttpAnswer,
+  { isBroken, refusal, status }: PollResponse,
   expected: readonly number[],
 ): string | null {
   if (isBroken) return `answered ${status} with an incomplete body`;
@@ -86,7 +86,7 @@ function isHealthy(status: number, expected: readonly number[]): boolean {
   return expected.length > 0 ? expected.includes(status) : status >= 200 && status < 300;
 }
 
-function readingsOf(name: string, up: number, answer: Answer | null): readonly Reading[] {
+function readingsOf(name: string, up: number, answer: ProbeResponse | null): readonly Reading[] {
   const state = [
     [`${name}.up`, up],
     [`${name}.status`, answer?.status ?? 0],

@@ -6,7 +6,7 @@ import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../../commands/input/
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { RuleAlert, RuleOutcome } from '../../../../projections/views/prometheus/changes.ts';
 import { withLacking } from '../../../../projections/sources/prometheus/replicas.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { cutText } from '../../../base/lib/text/cut-labels.ts';
 import type { RuleResult, ReplicaResult } from './evaluate-rule.ts';
 
@@ -24,7 +24,7 @@ export function* mergedOutcome(
   rule: string,
   replies: readonly Reply[],
   before: readonly ReplicaStatus[],
-): Steps<RuleOutcome> {
+): Interruptible<RuleOutcome> {
   const results = replies.flatMap(({ result, ...reply }) =>
     typeof result === 'object' ? [{ ...reply, ...result }] : [],
   );
@@ -61,7 +61,7 @@ export function* mergedOutcome(
  */
 function* union(
   results: readonly (ReplicaResult & Pick<Reply, 'replica'>)[],
-): Steps<ReadonlyMap<string, RuleAlert>> {
+): Interruptible<ReadonlyMap<string, RuleAlert>> {
   const all = new Map<string, RuleAlert>();
   const ranked = results.toSorted((a, b) => Number(a.hasFailedText) - Number(b.hasFailedText));
   for (const { alerts } of ranked) {

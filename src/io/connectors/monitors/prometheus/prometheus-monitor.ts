@@ -19,9 +19,9 @@ import {
   ruleStatus,
 } from '../../../../projections/views/prometheus/views.ts';
 import { isFailing } from '../../../../projections/sources/prometheus/replicas.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { pause } from '../../../base/lib/time/within.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
@@ -133,7 +133,7 @@ async function runGroup(
  * Returns the slots for a group whose last evaluation was outside its regular slots, as happens at its start. While an
  * alert is pending, the group keeps the phase of that evaluation. Afterwards it returns to its regular slots.
  */
-function* slotsAfter(state: State, group: RuleGroup, lastAt: number): Steps<Slots> {
+function* slotsAfter(state: State, group: RuleGroup, lastAt: number): Interruptible<Slots> {
   const { intervalMs, rules } = group;
   for (const { id } of rules) {
     for (const { phase } of activeSets(state, id)) {

@@ -7,7 +7,7 @@
 
 import { activeSets, groupStatus } from '../../../../projections/views/prometheus/views.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { MonitorContext } from '../monitor-type.ts';
 import {
@@ -52,7 +52,7 @@ export async function record(
   return withError(outcome, () => true, `the evaluation is not recorded: ${refusal}`);
 }
 
-function* withoutNewSets(state: State, outcome: GroupOutcome): Steps<GroupOutcome> {
+function* withoutNewSets(state: State, outcome: GroupOutcome): Interruptible<GroupOutcome> {
   const rules: RuleOutcome[] = [];
   for (const rule of outcome.rules) {
     const alerts = new Map<string, RuleAlert>();

@@ -10,9 +10,9 @@ import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import { linkOf, pathOf, urlsById } from '../../../base/lib/replica-urls.ts';
 import type { Sample } from '../../../base/template/prometheus/functions.ts';
-import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
+import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext } from '../monitor-type.ts';
-import { readAnswer } from './answer.ts';
+import { readResponse } from './response.ts';
 import type { Settings } from './schema.ts';
 
 export type QueryResult =
@@ -97,7 +97,7 @@ export class Replica {
   }
 
   /** Resolves to the response, or to an error message if there is none. */
-  async #send(form: URLSearchParams, signal: AbortSignal): Promise<HttpAnswer | string> {
+  async #send(form: URLSearchParams, signal: AbortSignal): Promise<PollResponse | string> {
     const { timeout } = this.#settings;
     const timeoutMs = timeout ?? Math.min(this.#group.intervalMs, DEFAULT_TIMEOUT_MS_MAX);
     const request = new AbortController();
@@ -132,14 +132,14 @@ export class Replica {
     };
   }
 
-  async #readResponse({ body, isBroken, refusal, status }: HttpAnswer): Promise<QueryResult> {
+  async #readResponse({ body, isBroken, refusal, status }: PollResponse): Promise<QueryResult> {
     const answered = `${this.host}: answered ${status}`;
     if (isBroken) return unansweredResult(`${answered} with an incomplete body`);
     if (body.length > ANSWER_BYTES_MAX) {
       const error = `${answered} with over ${ANSWER_BYTES_MAX} bytes: select fewer series`;
       return { ok: false, error, isAnswered: status < 500 };
     }
-    const answer = await runInTurns(this.#modules.clock, readAnswer(body));
+    const answer = await runInTurns(this.#modules.clock, readResponse(body));
     if (answer?.ok === true && status < 300) {
       const why = answer.incomplete ?? (status === 206 ? 'Partial Content' : null);
       if (why === null || this.#group.allowsPartial === true) return answer;

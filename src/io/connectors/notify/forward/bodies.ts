@@ -6,7 +6,7 @@
  */
 
 import { withMark, withSender, withVia } from '../../../../commands/input/senders.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { alertLink } from '../../../base/lib/alert-link.ts';
 import type { ForwardedAlert, Forwarding } from '../../../base/ports/notifier.ts';
@@ -38,7 +38,7 @@ export interface EncodedAlert {
 /** The alerts of one request. */
 export type Batch = readonly EncodedAlert[];
 
-export function* batchesOf(origin: Origin): Steps<readonly Batch[]> {
+export function* batchesOf(origin: Origin): Interruptible<readonly Batch[]> {
   const batches: EncodedAlert[][] = [];
   let length = Infinity;
   for (const alert of origin.alerts) {

@@ -6,7 +6,7 @@
  * number of alerts.
  */
 
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { cutText } from '../../../base/lib/text/cut-labels.ts';
 import type { DeliveryResult } from '../../../base/ports/notifier.ts';
 import {
@@ -30,7 +30,7 @@ export function* replacementsOf(
   batch: Batch,
   { refusedAlerts, status }: DeliveryResult,
   origin: Origin,
-): Steps<readonly Batch[]> {
+): Interruptible<readonly Batch[]> {
   if (refusedAlerts === 'invalid') {
     const renamed: EncodedAlert[] = [];
     for (const each of batch) {

@@ -12,7 +12,7 @@ import {
   type Medium,
 } from '../../../../projections/alerting/bundles/problems.ts';
 import { isSilent } from '../../../../projections/alerting/on-call/urgency.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import {
   BUNDLED_STATES,
   type BundledSet,
@@ -54,7 +54,7 @@ const STATE_WORDS: Readonly<Record<BundledState, string>> = {
 export function* bundleSummaryOf(
   delivery: Summarized,
   { counts, sets }: NonNullable<OnCallContext['bundle']>,
-): Steps<Summary> {
+): Interruptible<Summary> {
   const { ackUrl, interaction, notification } = delivery;
   const phrases = new Phrases(delivery);
   const named: (readonly [BundledSet, Listing])[] = [];

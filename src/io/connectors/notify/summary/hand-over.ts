@@ -2,7 +2,7 @@
 
 import { escalatesTo } from '../../../../projections/alerting/on-call/directory.ts';
 import type { NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { ShiftNotice } from '../../../../projections/state/tables/notifications.ts';
 import { listingOf, Phrases } from './phrases.ts';
@@ -27,7 +27,7 @@ const MARKUP = /[^\p{L}\p{N} .,:;=()_/-]+/gu;
  * Returns the sentence about the acknowledged alerts whose policy notifies the schedule of the notice. An acknowledged
  * alert does not page the next shift. Returns an empty string if there is nothing to say.
  */
-export function* acknowledgedAlertsText(delivery: Summarized): Steps<string> {
+export function* acknowledgedAlertsText(delivery: Summarized): Interruptible<string> {
   const { decidedAt, onCall: { schedule = '', shift } = {} } = delivery.notification;
   const state = delivery.state?.();
   if (state === undefined || shift === undefined || !INCOMING.includes(shift.kind)) return '';

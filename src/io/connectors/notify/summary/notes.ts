@@ -3,7 +3,7 @@
 import { isNotice } from '../../../../commands/notifications/decisions.ts';
 import { notesOf } from '../../../../projections/alerting/on-call/work/notes.ts';
 import type { NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Note } from '../../../../projections/state/tables/on-call/notes.ts';
 import { oneLine } from '../../../base/lib/text/message-words.ts';
 import { listingOf, type Phrases } from './phrases.ts';
@@ -26,7 +26,7 @@ export type NoteLines = (max: number) => readonly string[];
 export function* newestNoteOf(
   { notification, state }: Summarized,
   firing: readonly NotifiedAlert[],
-): Steps<{ readonly note: Note; readonly alerts: readonly NotifiedAlert[] } | null> {
+): Interruptible<{ readonly note: Note; readonly alerts: readonly NotifiedAlert[] } | null> {
   if (state === undefined || isNotice(notification.reason)) return null;
   const examined = firing.slice(0, EXAMINED_MAX);
   let newest: Note | undefined;
@@ -47,7 +47,7 @@ export function* noteLinesOf(
   delivery: Summarized,
   firing: readonly NotifiedAlert[],
   phrases: Phrases,
-): Steps<NoteLines> {
+): Interruptible<NoteLines> {
   const [{ state }, newest] = [delivery, yield* newestNoteOf(delivery, firing)];
   if (state === undefined || newest === null) return () => [];
   const { alerts, note } = newest;

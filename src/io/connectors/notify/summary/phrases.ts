@@ -4,7 +4,7 @@ import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intake
 import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import type { NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import {
   CONTEXT_LABELS,
   isOfIntake,
@@ -71,7 +71,7 @@ export function firstFitting(
   return text;
 }
 
-export function* listingOf(alerts: readonly NotifiedAlert[]): Steps<Listing> {
+export function* listingOf(alerts: readonly NotifiedAlert[]): Interruptible<Listing> {
   const kinds = new Map<string, Kind>();
   for (const alert of alerts) {
     yield;
@@ -142,7 +142,7 @@ export class Phrases {
   }
 
   /** Chooses the labels that tell apart all alerts that the message names. Call this before any other method. */
-  *prepare(listings: readonly Listing[]): Steps<void> {
+  *prepare(listings: readonly Listing[]): Interruptible<void> {
     const named = listings.flatMap(({ kinds }) => kinds.flatMap(({ first }) => first));
     const all = named.map(({ labels }) => labels);
     this.#hasOneKind = new Set(all.map(kindKey)).size === 1;

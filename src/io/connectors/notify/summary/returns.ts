@@ -1,7 +1,7 @@
 /** Finds the alerts of which a message says that they have returned. */
 
 import type { Notification, NotifiedAlert, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get, pagesOf } from '../../../../projections/state/store/table.ts';
 import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
 
@@ -19,7 +19,7 @@ export function* returnsAmong(
   state: State,
   { receiver }: Notification,
   alerts: readonly NotifiedAlert[],
-): Steps<readonly NotifiedAlert[]> {
+): Interruptible<readonly NotifiedAlert[]> {
   /** The log time at which each alert returned, by fingerprint. */
   const returnedAt = new Map<string, number>();
   for (const { fingerprint, startsAt } of alerts) {
@@ -44,7 +44,7 @@ function* notifiedBefore(
   state: State,
   receiver: string,
   returnedAt: ReadonlyMap<string, number>,
-): Steps<ReadonlySet<string>> {
+): Interruptible<ReadonlySet<string>> {
   const known = new Set<string>();
   for (const { rows } of pagesOf(state.notifications)) {
     yield;

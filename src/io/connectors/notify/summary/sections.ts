@@ -13,7 +13,10 @@ import {
 import type { NotifiedAlert } from '../../../../projections/state/state.ts';
 import { addToList } from '../../../../projections/state/store/collections.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
 import { endingOf, type Ending } from '../../../base/lib/text/endings.ts';
@@ -64,7 +67,7 @@ const SORT_KEY_MAX = 200;
 export function* sectionsOf(
   delivery: Summarized,
   authors: ReadonlyMap<string, string>,
-): Steps<Sections> {
+): Interruptible<Sections> {
   const alerts = yield* inReadingOrder(delivery.notification.alerts);
   const { continued, downgrades } = yield* severityChanges(delivery, alerts);
   const { onCall, reason } = delivery.notification;
@@ -124,7 +127,7 @@ function endingIn({ state }: Summarized, fingerprint: string): Ending {
 /** Firing alerts, split into the alerts that are new to the integration and the alerts that it has already got. */
 type ByNews = Readonly<Record<'news' | 'known', NotifiedAlert[]>>;
 
-function* setOf<Item>(items: readonly Item[]): Steps<ReadonlySet<Item>> {
+function* setOf<Item>(items: readonly Item[]): Interruptible<ReadonlySet<Item>> {
   const set = new Set<Item>();
   for (const item of items) {
     set.add(item);
@@ -134,7 +137,9 @@ function* setOf<Item>(items: readonly Item[]): Steps<ReadonlySet<Item>> {
 }
 
 /** Sorts alerts by falling severity, and then by their labels, with `node-2` before `node-10`. */
-export function* inReadingOrder(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
+export function* inReadingOrder(
+  alerts: readonly NotifiedAlert[],
+): Interruptible<readonly NotifiedAlert[]> {
   if (alerts.length === 1) return alerts;
   const keyed: { alert: NotifiedAlert; rank: number; key: string }[] = [];
   for (const alert of alerts) {
@@ -143,7 +148,7 @@ export function* inReadingOrder(alerts: readonly NotifiedAlert[]): Steps<readonl
     keyed.push({ alert, rank: rankOf(alert.labels), key });
     yield;
   }
-  const sorted = yield* sortInSteps(
+  const sorted = yield* sortInterruptibly(
     keyed,
     (a, b) => b.rank - a.rank || compareStrings(a.key, b.key),
   );
@@ -158,7 +163,7 @@ export function* inReadingOrder(alerts: readonly NotifiedAlert[]): Steps<readonl
 function* newsTest(
   { id, notification: { decidedAt, group: key, integration, reason }, state }: Summarized,
   alerts: readonly NotifiedAlert[],
-): Steps<(alert: NotifiedAlert) => boolean> {
+): Interruptible<(alert: NotifiedAlert) => boolean> {
   const group = state && get(state().groups, key);
   if (group?.owed[integration] === id) {
     const { at = 0, firing = [] } = group.told[integration] ?? {};
@@ -180,7 +185,7 @@ interface SeverityChanges {
 function* severityChanges(
   delivery: Summarized,
   alerts: readonly NotifiedAlert[],
-): Steps<SeverityChanges> {
+): Interruptible<SeverityChanges> {
   const { config, notification, state } = delivery;
   const [downgrades, continued] = [
     yield* fallsFromOtherGroups(delivery, alerts),
@@ -224,7 +229,7 @@ function* severityChanges(
 function* fallsFromOtherGroups(
   { config, notification, state }: Summarized,
   alerts: readonly NotifiedAlert[],
-): Steps<Map<string, Downgrade>> {
+): Interruptible<Map<string, Downgrade>> {
   const falls = new Map<string, Downgrade>();
   const { decidedAt, reason } = notification;
   const group = state && get(state().groups, notification.group);

@@ -6,8 +6,8 @@
 import { ACK_ENDED, isAckNotice, isNotice } from '../../../../commands/notifications/decisions.ts';
 import { configOf, routeOfGroup, routingOf } from '../../../../projections/state/match/routing.ts';
 import type { Notification, NotifiedAlert } from '../../../../projections/state/state.ts';
-import { groupByInSteps } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { groupByInterruptibly } from '../../../../projections/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { noteLinesOf, type NoteLines } from './notes.ts';
@@ -79,7 +79,7 @@ interface ExpiredAcks {
   readonly wereHeld: boolean;
 }
 
-export function* storyOf(delivery: Summarized): Steps<Story> {
+export function* storyOf(delivery: Summarized): Interruptible<Story> {
   const { notification } = delivery;
   const authors = new Map<string, string>();
   for (const [fingerprint, author] of notification.onCall?.acknowledged ?? []) {
@@ -148,7 +148,7 @@ function* expiredAcksOf(
   firing: readonly NotifiedAlert[],
   headlineCount: number,
   authors: Authors,
-): Steps<ExpiredAcks | undefined> {
+): Interruptible<ExpiredAcks | undefined> {
   const [names, alerts] = [new Set<string>(), [] as NotifiedAlert[]];
   let wereHeld = true;
   for (const alert of firing) {
@@ -174,7 +174,10 @@ function* expiredAcksOf(
   };
 }
 
-function* firstEndOfHolds({ state }: Summarized, alerts: readonly NotifiedAlert[]): Steps<number> {
+function* firstEndOfHolds(
+  { state }: Summarized,
+  alerts: readonly NotifiedAlert[],
+): Interruptible<number> {
   let first = Infinity;
   for (const { fingerprint } of alerts) {
     yield;
@@ -192,12 +195,15 @@ function commentOf({ notification, state }: Summarized, authors: Authors): strin
   return ack && ack.author === authors.get(fingerprint) ? oneLine(ack.comment, COMMENT_MAX) : '';
 }
 
-function* unrecoveredOf({ state }: Summarized, { ended }: Sections): Steps<readonly Unrecovered[]> {
+function* unrecoveredOf(
+  { state }: Summarized,
+  { ended }: Sections,
+): Interruptible<readonly Unrecovered[]> {
   const found: Unrecovered[] = [];
   for (const ending of UNRECOVERED_ENDINGS) {
     const alerts = ended.get(ending);
     if (alerts === undefined) continue;
-    const byAuthor = yield* groupByInSteps(
+    const byAuthor = yield* groupByInterruptibly(
       alerts,
       ({ fingerprint }) => endedBy(state && get(state().alerts, fingerprint)) ?? 'somebody',
     );
@@ -241,8 +247,8 @@ type Authors = ReadonlyMap<string, string>;
 function* groupByAuthor(
   alerts: readonly NotifiedAlert[],
   authors: Authors,
-): Steps<ReadonlyMap<string, readonly NotifiedAlert[]>> {
-  return yield* groupByInSteps(alerts, ({ fingerprint }) => authors.get(fingerprint) ?? '');
+): Interruptible<ReadonlyMap<string, readonly NotifiedAlert[]>> {
+  return yield* groupByInterruptibly(alerts, ({ fingerprint }) => authors.get(fingerprint) ?? '');
 }
 
 function namesText(names: readonly string[]): string {
@@ -253,7 +259,7 @@ function namesText(names: readonly string[]): string {
 function* listingsByAuthor(
   alerts: readonly NotifiedAlert[],
   authors: Authors,
-): Steps<Story['acknowledged']> {
+): Interruptible<Story['acknowledged']> {
   const groups = yield* groupByAuthor(alerts, authors);
   if (groups.size > AUTHORS_MAX) return [[namesText([...groups.keys()]), yield* listingOf(alerts)]];
   const lists: [string, Listing][] = [];

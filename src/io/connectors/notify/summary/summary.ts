@@ -5,7 +5,7 @@ import { labelValue } from '../../../../commands/labels.ts';
 import { isNotice } from '../../../../commands/notifications/decisions.ts';
 import { sendsMessages } from '../../../../projections/alerting/notifications/notices.ts';
 import type { Notification, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { FAILURES_ALERT_NAME } from '../../../../projections/state/tables/failures.ts';
 import { bundleSummaryOf } from './bundle.ts';
 import { NOTE_MIN, withLongestNote } from './notes.ts';
@@ -76,7 +76,7 @@ export function usesSummary(
 }
 
 /** Each text is worded only when a template reads it. */
-export function* summaryOf(delivery: Summarized): Steps<Summary> {
+export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
   if (delivery.test !== undefined) return testSummaryOf(delivery.notification);
   const bundle = delivery.notification.onCall?.bundle;
   if (bundle !== undefined) return yield* bundleSummaryOf(delivery, bundle);

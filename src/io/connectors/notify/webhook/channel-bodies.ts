@@ -7,7 +7,7 @@
 
 import { labelPairs, labelValue } from '../../../../commands/labels.ts';
 import type { NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { alertTexts } from '../../../base/template/alert-texts.ts';
 import { byPriority } from '../alert-priority.ts';
@@ -32,7 +32,7 @@ interface ChannelBody {
 /** A body, with a key that distinguishes it from the other bodies of the notification. */
 type Keyed = readonly [key: string, body: ChannelBody];
 
-export function* channelBodies(alerts: readonly NotifiedAlert[]): Steps<readonly Keyed[]> {
+export function* channelBodies(alerts: readonly NotifiedAlert[]): Interruptible<readonly Keyed[]> {
   const ordered = yield* byPriority(alerts);
   const all: Keyed[] = [];
   for (const alert of ordered.slice(0, REQUESTS_MAX)) {

@@ -7,11 +7,11 @@
 
 import type { Labels } from '../../../../commands/labels.ts';
 import type { Notification, NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { cutText, valueLengthFor } from '../../../base/lib/text/cut-labels.ts';
 import { byPriority } from '../alert-priority.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { alertData, templateDataInSteps } from '../template-data.ts';
+import { alertData, templateDataInterruptibly } from '../template-data.ts';
 import { webhookPayload, type PayloadForm } from './payload.ts';
 
 export interface PayloadLimits {
@@ -38,7 +38,7 @@ export function* limitedPayload(
   notification: Notification,
   { adjustments, data }: Pick<NotificationTexts, 'adjustments' | 'data'>,
   { alertsMax, bytesMax, form }: PayloadLimits,
-): Steps<Buffer> {
+): Interruptible<Buffer> {
   const reservation = { mayGrow: (bytes: number): boolean => bytes <= bytesMax };
   const whole = yield* webhookPayload(notification, data, alertsMax, reservation, form);
   if (whole.length <= bytesMax) return whole;
@@ -56,7 +56,7 @@ export function* limitedPayload(
     alerts: first.concat(all.slice(first.length)),
   };
   const shortData = {
-    ...(yield* templateDataInSteps(short, data.ExternalURL, first)),
+    ...(yield* templateDataInterruptibly(short, data.ExternalURL, first)),
     Tocsin: data.Tocsin,
   };
   let [fitting, tooMany] = [1, first.length + 1];

@@ -6,12 +6,12 @@
  */
 
 import type { Notification, NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { BodyReservation } from '../body-memory.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert } from '../../../base/template/data.ts';
 import type { OnCallData } from '../../../base/template/on-call-data.ts';
-import { alertData, templateDataInSteps, type GroupData } from '../template-data.ts';
+import { alertData, templateDataInterruptibly, type GroupData } from '../template-data.ts';
 
 /** What differs in the body for incident.io. */
 export interface PayloadForm {
@@ -29,13 +29,13 @@ export function* webhookPayload(
   alertsMax: number,
   reservation: BodyReservation = { mayGrow: () => true },
   { metadata, version }: PayloadForm = { version: '4' },
-): Steps<Buffer> {
+): Interruptible<Buffer> {
   const { alerts: all } = notification;
   const isWhole = alertsMax === 0 || alertsMax >= all.length;
   const alerts = isWhole ? all : all.slice(0, alertsMax);
   const data = isWhole
     ? whole
-    : yield* templateDataInSteps(notification, whole.ExternalURL, alerts);
+    : yield* templateDataInterruptibly(notification, whole.ExternalURL, alerts);
   const first = { receiver: data.Receiver, status: data.Status };
   const last = (count: number): object => {
     if (count < alerts.length) reservation.omit?.(alerts.length - count);

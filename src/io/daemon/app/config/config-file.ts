@@ -13,7 +13,7 @@ import { replacementWarnings } from '../../../../projections/views/replacement-w
 import { REPLACED_NAMED_MAX } from '../../../../projections/admin/definitions/claims.ts';
 import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { jsonOf } from '../../../config/files/json.ts';
 import { missingRuleWarnings, ruleFilePaths } from '../../../config/rule-files/rule-files.ts';
@@ -173,10 +173,10 @@ export class ConfigFile implements NodeConfiguration {
     return global;
   }
 
-  readonly refusalOf = (command: ApplyConfig, state: State): Steps<string | null> =>
+  readonly refusalOf = (command: ApplyConfig, state: State): Interruptible<string | null> =>
     this.#refusalOf(command, state);
 
-  *#refusalOf(command: ApplyConfig, state: State): Steps<string | null> {
+  *#refusalOf(command: ApplyConfig, state: State): Interruptible<string | null> {
     const details = this.#details.get(command.config);
     if (details === undefined) return null;
     const isOwnApplied = state.config?.command.source === this.#command.source;

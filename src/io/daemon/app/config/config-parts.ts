@@ -9,7 +9,7 @@
 import { deserialize, serialize } from 'node:v8';
 import type { ApplyConfig, Config, Route } from '../../../../commands/config/config.ts';
 import { encodeConfig, keepEncoded, type EncodedConfig } from '../../../../log/codec.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 
 /** Deserializing this many items takes about two milliseconds. */
 const ITEMS_PER_PART = 256;
@@ -47,7 +47,7 @@ export function inParts({ config: given, ...command }: ApplyConfig): ConfigInPar
   };
 }
 
-export function* fromParts(parts: ConfigInParts): Steps<ApplyConfig> {
+export function* fromParts(parts: ConfigInParts): Interruptible<ApplyConfig> {
   const { command, fields, values } = parts;
   const routes = (yield* itemsOf(parts.routes)) as readonly ListedRoute[];
   for (const { route, parent } of routes)
@@ -72,7 +72,7 @@ function partsOf(items: readonly unknown[]): Parts {
   );
 }
 
-function* itemsOf(parts: Parts): Steps<readonly unknown[]> {
+function* itemsOf(parts: Parts): Interruptible<readonly unknown[]> {
   const items: unknown[] = [];
   for (const part of parts) {
     items.push(...(deserialize(part) as readonly unknown[]));

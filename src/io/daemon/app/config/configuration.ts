@@ -10,7 +10,7 @@ import { labelPairs, labelsFrom } from '../../../../commands/labels.ts';
 import { encodeBatch } from '../../../../log/codec.ts';
 import { fileCommandOf } from '../../../../projections/state/config/lists.ts';
 import { withoutRule } from '../../../../projections/decisions/readable-commands.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { MaskedSecret } from '../../../config/definitions/masks.ts';
 import { readConfigFile } from '../../../config/files/file.ts';

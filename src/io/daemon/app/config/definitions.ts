@@ -29,9 +29,12 @@ import {
 } from '../../../../projections/admin/definitions/refusals.ts';
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { runToCompletion, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { mayAct } from '../../../service/actions/may-act.ts';
 import { jsonOf } from '../../../config/files/json.ts';
@@ -329,7 +332,7 @@ function* readChanges(
   state: State,
   wanted: readonly WantedChange[],
   context: DefinitionContext,
-): Steps<(Prepared & { readonly texts: readonly ReceiverText[] }) | Refused> {
+): Interruptible<(Prepared & { readonly texts: readonly ReceiverText[] }) | Refused> {
   const changes: DefinitionChange[] = [];
   const [warnings, texts]: [string[], ReceiverText[]] = [[], []];
   for (const each of wanted) {

@@ -8,7 +8,7 @@ import { definitionKey, singular } from '../../../../commands/config/definitions
 import { definedRecipients, isInFile } from '../../../../projections/state/config/lists.ts';
 import { withRemaining } from '../../../../projections/admin/definitions/refusals.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { readDefinition } from '../../../config/definitions/read.ts';
 import { problemText } from '../../../config/problems.ts';
@@ -37,7 +37,7 @@ export function* refusalOfGlobal(
   { global }: ReadDetails,
   state: State,
   classicNames: boolean,
-): Steps<string | null> {
+): Interruptible<string | null> {
   const config = state.config?.command.config;
   if (config?.defined === undefined) return null;
   const applied = { ...file, config: withRemaining(file.config, config) };

@@ -4,7 +4,7 @@
  */
 
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import type { Rule } from '../../../../projections/state/rules.ts';
+import type { FoldRule } from '../../../../projections/state/fold-rules.ts';
 import { FAILURES_ALERT_NAME } from '../../../../projections/state/tables/failures.ts';
 import { Reader } from '../../../config/reader.ts';
 import { PROVIDER_FIELDS } from '../../../base/schema/providers.ts';
@@ -18,7 +18,7 @@ interface FileSetting {
 
 const PROVIDER_KEYS = Object.keys(PROVIDER_FIELDS);
 
-const FILE_SETTINGS: { readonly [Name in Rule]?: FileSetting } = {
+const FILE_SETTINGS: { readonly [Name in FoldRule]?: FileSetting } = {
   providers: {
     mayBeIn: ({ source }) => PROVIDER_KEYS.some((key) => source.includes(key)),
     isIn: ({ global = null }) => isFields(global) && PROVIDER_KEYS.some((key) => key in global),
@@ -34,7 +34,7 @@ const FILE_SETTINGS: { readonly [Name in Rule]?: FileSetting } = {
 let parsed: { readonly source: string; readonly sections: Fields } | undefined;
 
 /** Whether the file of `command` has the setting of `rule`. False for a rule whose setting the model shows. */
-export function hasFileSetting(command: ApplyConfig, rule: Rule): boolean {
+export function hasFileSetting(command: ApplyConfig, rule: FoldRule): boolean {
   const setting = FILE_SETTINGS[rule];
   if (setting?.mayBeIn(command) !== true) return false;
   const { source } = command;

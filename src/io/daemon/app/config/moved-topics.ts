@@ -5,7 +5,7 @@ import { definitionKey } from '../../../../commands/config/definitions.ts';
 import { settingsOf } from '../../../../projections/state/config/settings.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { addToList } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { treeOf } from '../../../config/definitions/tree.ts';
 import { linkOf } from '../../../base/lib/replica-urls.ts';
@@ -25,7 +25,7 @@ export function* movedTopicWarnings(
   before: State,
   after: State,
   global: ProviderSettings,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const former = new Map(receiversOf(before).map((each) => [each.name, each]));
   const namesByMove = new Map<string, string[]>();
   for (const receiver of receiversOf(after)) {

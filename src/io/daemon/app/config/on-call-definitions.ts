@@ -14,7 +14,7 @@ import {
 } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
 import { newName, pairingOf } from '../../../../projections/alerting/reload/pairing.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { warningSentenceOf } from '../../../config/definitions/read.ts';
 import { warnOfGaps } from '../../../config/schedule-gaps.ts';
 import { warnOfRotations } from '../../../config/warnings/rotations.ts';
@@ -36,7 +36,7 @@ export function* refusalOfOverrides(
   state: State,
   changes: readonly DefinitionChange[],
   now: number,
-): Steps<string | null> {
+): Interruptible<string | null> {
   const deleted = namesOf(
     changes.filter(({ definition, successor }) => definition === null && successor === undefined),
     'people',
@@ -113,7 +113,7 @@ export function* deletedCoverWarnings(
   state: State,
   changes: readonly DefinitionChange[],
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const isDeletion = changes.some(
     ({ definition, kind }) => kind === 'people' && definition === null,
   );

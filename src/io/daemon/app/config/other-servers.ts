@@ -3,7 +3,7 @@
 import { definitionKey, singular } from '../../../../commands/config/definitions.ts';
 import { definedRecipients } from '../../../../projections/state/config/lists.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { treeOf } from '../../../config/definitions/tree.ts';
 import { otherServerWarning } from '../../../config/warnings/other-servers.ts';
@@ -17,7 +17,7 @@ const WARNINGS_MAX = 100;
 export function* otherServerWarningsOfApi(
   { config, definitions }: State,
   global: ProviderSettings,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const warnings: string[] = [];
   for (const { kind, name } of config === null ? [] : definedRecipients(config.command.config)) {
     yield;

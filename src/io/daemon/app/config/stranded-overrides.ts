@@ -15,7 +15,7 @@ export function strandedOverrideWarnings(state: State, now: number): readonly st
   const { schedules } = directoryOf(config);
   const warnings: string[] = [];
   let count = 0;
-  // oxlint-disable-next-line walks/in-steps -- one row for each schedule, and one look-up for each person of an override
+  // oxlint-disable-next-line walks/interruptible -- one row for each schedule, and one look-up for each person of an override
   for (const [schedule, { list }] of entries(state.overrides)) {
     if (schedule === ABSENCES) continue;
     const hasSchedule = schedules.has(schedule);

@@ -11,32 +11,32 @@ import type { DefinitionChange } from '../../../../commands/config/definitions.t
 import { changedLists, withLists } from '../../../../projections/state/config/lists.ts';
 import { withoutRule } from '../../../../projections/decisions/readable-commands.ts';
 import { REDUCERS_MAX } from '../../../../projections/state/reducers.ts';
-import type { RuleDefinition } from '../../../../projections/state/rule-definition.ts';
+import type { FoldRuleDefinition } from '../../../../projections/state/fold-rule-definition.ts';
 import {
   FINALIZE_COMMAND,
   hasRule,
   ruleRefusal,
-  RULES,
-  type Rule,
-} from '../../../../projections/state/rules.ts';
+  FOLD_RULES,
+  type FoldRule,
+} from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { hasFileSetting } from './file-settings.ts';
 
-interface Setting extends RuleDefinition {
-  readonly rule: Rule;
+interface Setting extends FoldRuleDefinition {
+  readonly rule: FoldRule;
   readonly setting: string;
 }
 
-const SETTINGS: readonly Setting[] = Object.entries<RuleDefinition>(RULES).flatMap(
+const SETTINGS: readonly Setting[] = Object.entries<FoldRuleDefinition>(FOLD_RULES).flatMap(
   ([rule, { setting, ...definition }]) =>
-    setting === undefined ? [] : [{ ...definition, rule: rule as Rule, setting }],
+    setting === undefined ? [] : [{ ...definition, rule: rule as FoldRule, setting }],
 );
 
 /** A configuration with the settings removed that a given reducer version ignores. */
 interface Form {
   readonly command: ApplyConfig;
   /** The fold rules whose fields are left out. */
-  readonly ignored: readonly RuleDefinition[];
+  readonly ignored: readonly FoldRuleDefinition[];
 }
 
 /**

@@ -183,7 +183,7 @@ export class LiveRecorder implements FoldFollower {
     const { base } = this;
     const writer = new JournalWriter(
       { ...base, state, leader: this.#modules.leaderOf(this.#folded.term) },
-      { ...this.#options, run: (steps) => new EventLoopYield(realPace, this.#giveWay).run(steps) },
+      { ...this.#options, run: (task) => new EventLoopYield(realPace, this.#giveWay).run(task) },
     );
     return { writer, base, queue: [], queueBytes: 0, last: base, isOver: false };
   }

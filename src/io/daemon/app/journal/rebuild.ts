@@ -2,7 +2,7 @@
 
 import type { LogItem } from '../../../../log/read-log.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { EntryPosition } from '../../../replay/journal/chunks.ts';
 import { pendingEntryOf } from '../../../replay/journal/recorder.ts';
 import { JournalWriter, type WriterStart } from '../../../replay/journal/writer.ts';
@@ -133,12 +133,12 @@ class Rebuild {
     this.#beganMs = performance.now();
     return new JournalWriter(
       { ...this.#base, state, leader },
-      { ...this.#order, chainAt: () => this.#chain, run: (steps) => this.#inSlices(steps) },
+      { ...this.#order, chainAt: () => this.#chain, run: (task) => this.#inSlices(task) },
     );
   }
 
-  async #inSlices<Result>(steps: Steps<Result>): Promise<Result> {
-    for (let step = steps.next(); ; step = steps.next()) {
+  async #inSlices<Result>(task: Interruptible<Result>): Promise<Result> {
+    for (let step = task.next(); ; step = task.next()) {
       if (step.done === true) return step.value;
       const pause = this.#checkpoint();
       if (pause !== undefined) await pause;

@@ -134,7 +134,7 @@ async function withoutUnfiredBreaches(file: JournalFile): Promise<JournalFile> {
   const endBytes = await bytesOfSections(file, (section) => section === 'events.recovered');
   if (BREACH_BYTES_FACTOR * endBytes < FREED_PART_MIN * file.bytes) return file;
   const slices = new EventLoopYield(realPace);
-  return replace(file, await copyWithoutUnfiredBreaches(file, (steps) => slices.run(steps)));
+  return replace(file, await copyWithoutUnfiredBreaches(file, (task) => slices.run(task)));
 }
 
 /** Lowers the detail of a file, unless that would free too little. Returns the file as it is then. */

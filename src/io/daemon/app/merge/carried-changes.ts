@@ -25,7 +25,7 @@ import { auditEvents, oldestAudited } from '../../../../projections/state/audit.
 import { definedIn } from '../../../../projections/state/config/lists.ts';
 import { keysOfUse } from '../../../../projections/admin/definitions/references.ts';
 import { overridesOf } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';

@@ -18,9 +18,9 @@ import { auditEvents } from '../../../../projections/state/audit.ts';
 import { IMPORTED_NOTIFICATION_ID } from '../../../../projections/alerting/notifications/imported.ts';
 import { labelHash } from '../../../../projections/alerting/notifications/label-hash.ts';
 import { certainlyNotified } from '../../../../projections/alerting/notifications/uncertain-deliveries.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { Alert, Group, Silence, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { EXPIRED_KEEP_MS } from '../../../../projections/alerting/suppressors/silences.ts';
 
@@ -103,7 +103,7 @@ export function carriedAlert(
 export function* carriedNotifications(
   [key, group]: readonly [string, Group],
   states: MergeStates,
-): Steps<Carried<Imported>> {
+): Interruptible<Carried<Imported>> {
   const known = get(states.present.groups, key)?.told;
   const notified: Imported['notified'][number][] = [];
   for (const [integration, told] of Object.entries(group.told)) {

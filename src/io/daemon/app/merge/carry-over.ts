@@ -28,10 +28,10 @@ import {
   hasRoomFor,
   overridesOf,
 } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { readableCommands } from '../../../../projections/decisions/readable-commands.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { clientTime } from '../../http/modules.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
@@ -276,7 +276,7 @@ export async function carryState(
 }
 
 interface Table<Row, Item> {
-  readonly select: (row: Row) => Steps<Carried<Item>>;
+  readonly select: (row: Row) => Interruptible<Carried<Item>>;
   readonly commands: (items: readonly Item[]) => readonly Command[];
   /** Called for a row that is not carried over. If `refusal` is undefined, the row was stale. */
   readonly onLeftOut?: (row: Row, refusal?: string) => void;
@@ -288,7 +288,7 @@ async function carryRows<Row, Item extends object>(
   { commands, select, onLeftOut }: Table<Row, Item>,
 ): Promise<Tally> {
   const tally = { carried: 0, stale: 0, refused: 0 };
-  function* selectRows(batch: readonly Row[]): Steps<readonly Carried<Item>[]> {
+  function* selectRows(batch: readonly Row[]): Interruptible<readonly Carried<Item>[]> {
     const results: Carried<Item>[] = [];
     for (const row of batch) results.push(yield* select(row));
     return results;
@@ -354,7 +354,7 @@ async function commit(
 }
 
 /** Returns why `commands` would be dropped or ignored, or null. The result of a proposal does not show that. */
-function* refusalOfFold(state: State, commands: readonly Command[]): Steps<string | null> {
+function* refusalOfFold(state: State, commands: readonly Command[]): Interruptible<string | null> {
   // Without its field `people`, an override would put the wrong people on call.
   const losesPeople =
     !hasRule(state, 'overridePeople') &&

@@ -6,7 +6,7 @@
 import { posix } from 'node:path';
 import { integrationKey, type Config } from '../../../../commands/config/config.ts';
 import type { AppliedConfig } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { flawOfFile, namesFiles } from '../../../config/files/named-files.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
@@ -132,7 +132,7 @@ export class SecretFiles {
   }
 }
 
-function* addFilesOf({ monitors, receivers }: Config, files: Files): Steps<void> {
+function* addFilesOf({ monitors, receivers }: Config, files: Files): Interruptible<void> {
   const add = (settings: string, owner: string): void => {
     if (/_file"|"files"/.test(settings)) addFiles(files, JSON.parse(settings), [], owner);
   };

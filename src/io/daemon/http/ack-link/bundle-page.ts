@@ -5,7 +5,7 @@
  */
 
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../../projections/state/store/table.ts';
 import { ALL_ALERTS, setsAmong } from '../../answers/bundle-parts.ts';
 import { CONTEXT_LABELS } from '../../../base/lib/text/alert-places.ts';
@@ -22,7 +22,7 @@ const LISTED_MAX = { alerts: 2_000, sets: 500 };
 /** The alerts of a set are told apart by the labels in which this many of them differ. */
 const COMPARED_MAX = 20;
 
-export function* bundlePage(data: PageData): Steps<string> {
+export function* bundlePage(data: PageData): Interruptible<string> {
   const { alerts, author, newer, now, outcome, state } = data;
   // The sets with open alerts come first, so that nobody has to scroll past the acknowledged sets.
   const [openItems, doneItems]: [Markup[], Markup[]] = [[], []];

@@ -15,7 +15,7 @@ import { verifyToken } from '../../answers/verify.ts';
 import { keyUrlOf } from '../../../base/lib/ack-links.ts';
 import { runInSlices } from '../../../base/lib/long-work.ts';
 import type { CallKeys, KeyRequest, Reply } from '../../../base/ports/answers.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import { refusedBody, wholeFormBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

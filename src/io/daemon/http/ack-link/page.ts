@@ -11,9 +11,12 @@ import type { Labels } from '../../../../commands/labels.ts';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
 import { byAlertLabels } from '../../../../projections/views/alert-order.ts';
 import { DIP_MS_MAX } from '../../../../projections/alerting/on-call/dips.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../../projections/state/store/table.ts';
 import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
@@ -90,7 +93,7 @@ export interface PageData extends Coverage {
   readonly draft: string;
 }
 
-export function* ackPage(data: PageData): Steps<string> {
+export function* ackPage(data: PageData): Interruptible<string> {
   const { alerts, author, clock, hasReplaced, newer, next, now } = data;
   const { othersInBundle, outcome, reached, reassigned, state, tried } = data;
   const silencedBy = yield* activeSilences(state, alerts, now);
@@ -99,7 +102,9 @@ export function* ackPage(data: PageData): Steps<string> {
   let own: Ack | undefined;
   let closable = 0;
   const labelsOf = (fingerprint: string): Labels => existing(state.alerts, fingerprint).labels;
-  const sorted = yield* sortInSteps(alerts, (a, b) => byAlertLabels(labelsOf(a), labelsOf(b)));
+  const sorted = yield* sortInterruptibly(alerts, (a, b) =>
+    byAlertLabels(labelsOf(a), labelsOf(b)),
+  );
   for (const fingerprint of sorted) {
     yield;
     if (canClose(existing(state.alerts, fingerprint))) closable++;
@@ -174,7 +179,7 @@ function* activeSilences(
   state: State,
   alerts: readonly string[],
   now: number,
-): Steps<ReadonlyMap<string, ActiveSilence>> {
+): Interruptible<ReadonlyMap<string, ActiveSilence>> {
   const silences = yield* matchingSilences(state.silences, now);
   const found = new Map<string, ActiveSilence>();
   for (const fingerprint of alerts) {

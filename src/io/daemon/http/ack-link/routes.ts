@@ -9,9 +9,9 @@ import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
 import { notesOf } from '../../../../projections/alerting/on-call/work/notes.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { takeAnswer, type Answer } from '../../answers/answer.ts';
@@ -20,7 +20,7 @@ import { verifyToken } from '../../answers/verify.ts';
 import type { AckLink } from '../../../base/lib/ack-links.ts';
 import { nextSteps } from '../../../service/queries/on-call/next-steps.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { onlyMethods, refusalResponse } from '../body/answers.ts';
+import { onlyMethods, refusalResponse } from '../body/responses.ts';
 import { formBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';
@@ -152,7 +152,7 @@ function hasTakenEffect(outcome: Outcome, answer: AnswerInDip | undefined): bool
 }
 
 /** Whether one of the link's alerts has the comment as a note, or in its acknowledgement. An empty comment counts as saved. */
-function* isSaved(state: State, coverage: Coverage, comment: string): Steps<boolean> {
+function* isSaved(state: State, coverage: Coverage, comment: string): Interruptible<boolean> {
   if (comment === '') return true;
   for (const each of [...coverage.alerts, ...coverage.resolved, ...coverage.reassigned]) {
     const texts = [get(state.acks, each)?.comment, ...notesOf(state, each).map(({ text }) => text)];

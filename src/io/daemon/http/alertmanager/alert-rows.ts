@@ -9,7 +9,11 @@ import { causesByField } from '../../../../commands/notifications/causes.ts';
 import { labelValue } from '../../../../commands/labels.ts';
 import { byAlertLabels, byLabelSet } from '../../../../projections/views/alert-order.ts';
 import type { Alert, Group, State } from '../../../../projections/state/state.ts';
-import { firstOf, sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  firstOf,
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { entries, existing, get, pagesOf } from '../../../../projections/state/store/table.ts';
@@ -82,7 +86,7 @@ function* wantedAlerts(
   { state, now }: StateAtTime,
   query: AlertQuery,
   take: (fingerprint: string) => void,
-): Steps<void> {
+): Interruptible<void> {
   for (const { keys, rows } of pagesOf(state.alerts)) {
     for (const [i, alert] of rows.entries()) {
       if (!isFiring(alert, now)) continue;
@@ -151,7 +155,7 @@ export function* groupList(moment: ListedState, query: AlertQuery): Parts {
     byLabelSet(a.labels, b.labels) || (a.receiver < b.receiver ? -1 : 1);
   yield '[';
   let beforeGroup = '';
-  for (const group of yield* sortInSteps(groups, byLabelsAndReceiver)) {
+  for (const group of yield* sortInterruptibly(groups, byLabelsAndReceiver)) {
     const alerts: AlertEntry[] = [];
     for (const fingerprint of group.alerts) {
       const alert = get(state.alerts, fingerprint);
@@ -161,7 +165,7 @@ export function* groupList(moment: ListedState, query: AlertQuery): Parts {
       yield;
     }
     let before = `${beforeGroup}{"alerts":[`;
-    for (const [fingerprint, alert] of yield* sortInSteps(alerts, byLabels)) {
+    for (const [fingerprint, alert] of yield* sortInterruptibly(alerts, byLabels)) {
       yield* suppressions.lookInto(alert.labels);
       const json = writer.json(fingerprint, alert, group);
       yield json === null ? undefined : before + json;

@@ -12,14 +12,14 @@ import { LIMITS } from '../../../../commands/limits.ts';
 import type { Command } from '../../../../commands/command.ts';
 import { withoutReturned } from '../../../../commands/input/senders.ts';
 import { isPushedEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import {
   EXPIRED_KEEP_MS,
   silenceStatus,
 } from '../../../../projections/alerting/suppressors/silences.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
-import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
+import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../../service/api/alertmanager.ts';
 import { refusedInput } from '../catch-up.ts';
 import { requireReady, requireState } from '../require-ready.ts';

@@ -6,7 +6,10 @@ import {
   type SilenceStatus,
 } from '../../../../projections/alerting/suppressors/silences.ts';
 import type { Silence, State } from '../../../../projections/state/state.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import type { SilenceAnswer } from '../../../service/api/alertmanager.ts';
@@ -39,13 +42,13 @@ export function* silencesInOrder(
   state: State,
   now: number,
   isWanted: (silence: Silence) => boolean,
-): Steps<readonly (readonly [id: string, silence: Silence])[]> {
+): Interruptible<readonly (readonly [id: string, silence: Silence])[]> {
   const wanted: (readonly [id: string, silence: Silence])[] = [];
   for (const entry of entries(state.silences)) {
     yield;
     if (isWanted(entry[1])) wanted.push(entry);
   }
-  return yield* sortInSteps(wanted, ([, a], [, b]) => byUse(a, b, now));
+  return yield* sortInterruptibly(wanted, ([, a], [, b]) => byUse(a, b, now));
 }
 
 export function silenceJson(id: string, silence: Silence, now: number): SilenceAnswer {

@@ -13,7 +13,7 @@ import { matchedRoutes } from 'hono/route';
 import { actorOf, actorText, type Actor } from '../../../../commands/actor.ts';
 import { hasScope } from '../../../base/ports/principal.ts';
 import type { Grant } from '../../../base/ports/sign-in.ts';
-import { problem, refusalResponse, type RefusedProposal } from '../body/answers.ts';
+import { problem, refusalResponse, type RefusedProposal } from '../body/responses.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
 import { routeKey, ROUTES } from '../route-table.ts';

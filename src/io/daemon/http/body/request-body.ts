@@ -14,7 +14,7 @@ import type { Context } from 'hono';
 import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';
 import { toUtf8, utf8Problem, type TextProblem } from '../../../base/lib/text/text.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
-import { problem, setRetryAfter } from './answers.ts';
+import { problem, setRetryAfter } from './responses.ts';
 import {
   BodyFault,
   jsonSlices,

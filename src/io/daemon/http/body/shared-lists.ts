@@ -8,7 +8,7 @@
  */
 
 import type { Context } from 'hono';
-import { chunksOf, jsonStream, type TextParts } from './answers.ts';
+import { chunksOf, jsonStream, type TextParts } from './responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { RequestWork } from '../server/request-work.ts';

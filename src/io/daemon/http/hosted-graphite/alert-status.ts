@@ -15,8 +15,8 @@ import {
 } from '../../../../projections/sources/windows/samples.ts';
 import { listeningTime } from '../../../../projections/state/time/gaps.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { inputsOf, metricName, spanMs, type Input } from './alert-definitions.ts';
 import type { Alert } from './alert-request.ts';
 
@@ -31,7 +31,7 @@ export function* triggeredMetrics(
   state: State,
   at: number,
   alerts: readonly Alert[],
-): Steps<ReadonlyMap<string, readonly string[]>> {
+): Interruptible<ReadonlyMap<string, readonly string[]>> {
   const [counts, checks] = [yield* alertCounts(state), checksByName(state)];
   const inBreach = alerts.filter(({ name }) => checks.get(name)?.some(({ id }) => counts.has(id)));
   const inputsByName = new Map(inBreach.map((alert) => [alert.name, inputsOf(alert)]));
@@ -64,7 +64,7 @@ export function* unknownAlerts(
   state: State,
   at: number,
   alerts: readonly Alert[],
-): Steps<ReadonlySet<string>> {
+): Interruptible<ReadonlySet<string>> {
   const [{ instances }, seriesOf] = [yield* unknownChecks(state, at), yield* seriesCounts(state)];
   const checks = checksByName(state);
   const isUnknown = (name: string): boolean =>
@@ -86,7 +86,7 @@ function* metricsOf(
   input: Input,
   position: number,
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const metrics: string[] = [];
   let hasSeries = false;
   for (const [id, samples] of seriesOf(position)) {

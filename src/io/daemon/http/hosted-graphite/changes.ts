@@ -9,7 +9,7 @@ import { keysOfUse } from '../../../../projections/admin/definitions/references.
 import type { State } from '../../../../projections/state/state.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { refusedChange } from '../tocsin/definition-changes.ts';
@@ -72,7 +72,7 @@ export function renamedInUsers(state: State, { row: old }: Item, name: string): 
       }),
     );
   const changes: WantedChange[] = [];
-  // oxlint-disable-next-line walks/in-steps -- a plan cannot pause, and DEFINITIONS_MAX bounds the table
+  // oxlint-disable-next-line walks/interruptible -- a plan cannot pause, and DEFINITIONS_MAX bounds the table
   for (const [, row] of entries(state.definitions)) {
     if (!row.uses.flatMap(keysOfUse).includes(used)) continue;
     if (changes.length === RENAMED_USERS_MAX) {

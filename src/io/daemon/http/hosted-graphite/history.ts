@@ -8,7 +8,7 @@ import type { Context } from 'hono';
 import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import { DAY_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { jsonText, problem } from '../body/answers.ts';
+import { jsonText, problem } from '../body/responses.ts';
 import { askTimeline } from '../timeline-lines.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';

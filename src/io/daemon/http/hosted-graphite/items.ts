@@ -8,7 +8,10 @@
 
 import { definitionKey, type DefinitionKind } from '../../../../commands/config/definitions.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { runToCompletion, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
@@ -47,7 +50,7 @@ export class Collection<Request> {
 
   /** Returns the items in a state, by id. */
   in(state: State): ReadonlyMap<string, Item<Request>> {
-    const items = runToCompletion(itemsInSteps(state)).get(this.kind) ?? new Map();
+    const items = runToCompletion(itemsInterruptibly(state)).get(this.kind) ?? new Map();
     return items as ReadonlyMap<string, Item<Request>>;
   }
 
@@ -119,7 +122,7 @@ type Items = ReadonlyMap<DefinitionKind, ReadonlyMap<string, Item>>;
 const itemsByTable = new WeakMap<object, Items>();
 const itemByRow = new WeakMap<DefinitionRow, Item | null>();
 
-export function* itemsInSteps({ definitions }: State): Steps<Items> {
+export function* itemsInterruptibly({ definitions }: State): Interruptible<Items> {
   const known = itemsByTable.get(definitions);
   if (known !== undefined) return known;
   const items = new Map<DefinitionKind, Map<string, Item>>();

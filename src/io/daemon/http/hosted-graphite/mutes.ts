@@ -11,12 +11,12 @@ import { LIMITS } from '../../../../commands/limits.ts';
 import { addToList } from '../../../../projections/state/store/collections.ts';
 import { clientTimeOf } from '../../../../projections/state/time/client-time.ts';
 import type { Silence, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { intervalHolds } from '../../../../projections/alerting/suppressors/muting.ts';
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { refusalResponse } from '../body/answers.ts';
+import { refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { silenceWarnings } from '../../../service/queries/shards/shard-writes.ts';
 import { refusedSilences } from '../shard-hints.ts';
@@ -186,7 +186,7 @@ export class Mutes {
   }
 }
 
-function* silencesByName(state: State, at: number): Steps<Silences> {
+function* silencesByName(state: State, at: number): Interruptible<Silences> {
   const byName = new Map<string, (readonly [string, Silence])[]>();
   for (const entry of entries(state.silences)) {
     yield;

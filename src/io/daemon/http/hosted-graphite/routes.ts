@@ -8,7 +8,7 @@
 
 import { Hono } from 'hono';
 import { sameSiteChanges } from '../auth/origins.ts';
-import { methodsByPath, onlyMethods, problem } from '../body/answers.ts';
+import { methodsByPath, onlyMethods, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { requireReady } from '../require-ready.ts';
@@ -18,7 +18,7 @@ import { alertRoutes } from './alerts.ts';
 import { channelRoutes } from './channels.ts';
 import { Refusal } from './form.ts';
 import { alertHistory } from './history.ts';
-import { itemsInSteps } from './items.ts';
+import { itemsInterruptibly } from './items.ts';
 import { muteRoutes } from './mutes.ts';
 import { scheduleRoutes } from './schedules.ts';
 import { HOSTED_GRAPHITE_ROUTES } from './scopes.ts';
@@ -32,7 +32,7 @@ export function hostedGraphiteRoutes(
     c.header('Cache-Control', 'no-store');
     // Fill the cache of items now, with yields. Reading thousands of definitions for the first time is slow, and the
     // routes later read them in code that cannot yield.
-    await c.get('work').steps(itemsInSteps(modules.node.view().state));
+    await c.get('work').steps(itemsInterruptibly(modules.node.view().state));
     await next();
   });
   app.onError((error, c) => {

@@ -1,7 +1,7 @@
 /** Finds the alert that an action of Opsgenie's API means, if a proxy has merged the slashes of the alias in the path. */
 
 import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get, pagesOf } from '../../../../projections/state/store/table.ts';
 import type { OpsgenieAction } from '../../../connectors/intakes/opsgenie.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
@@ -30,7 +30,7 @@ export async function withRestoredAlias(
   return found === undefined || another !== undefined ? about : { ...about, alias: found };
 }
 
-function* idsThatMergeTo(node: NodeHandle, intake: string, alias: string): Steps<string[]> {
+function* idsThatMergeTo(node: NodeHandle, intake: string, alias: string): Interruptible<string[]> {
   const start = openAlertKey(intake, '');
   const ids: string[] = [];
   for (const { keys } of pagesOf(node.view().state.intakeAlerts)) {

@@ -1,11 +1,11 @@
 /** Receives and parses the body of a request to an intake, within the memory that the server has for bodies. */
 
 import type { Context } from 'hono';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { readBody } from '../../../connectors/intakes/body.ts';
 import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Failure } from '../body/answers.ts';
+import type { Failure } from '../body/responses.ts';
 import { bytesBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -49,8 +49,8 @@ export async function receiveBody(
       charged = Math.max(charged, memory.needed);
       return memory.isGranted;
     };
-    const steps = readBody(bytes, c.req.header('content-type'), { takesList, charge });
-    const parsed = await work.steps(steps, bytes.length);
+    const task = readBody(bytes, c.req.header('content-type'), { takesList, charge });
+    const parsed = await work.steps(task, bytes.length);
     if (parsed.ok) return parsed;
     // A retry helps only if the body would fit without the other requests.
     if (!memory.isGranted && bytes.length + charged <= work.bytesInFlightMax) {
@@ -71,7 +71,7 @@ function packingOf(c: Context<HttpEnv>): string {
 }
 
 /** Says why `readBody` has refused a body. `excess` is the limit that the body exceeds, or null if it is not JSON. */
-export function* unparsedBody(bytes: Buffer, excess: string | null): Steps<Failure> {
+export function* unparsedBody(bytes: Buffer, excess: string | null): Interruptible<Failure> {
   if (excess !== null) return { status: 413, message: `the body has ${excess}: send less at once` };
   const found = yield* jsonProblem(bytes);
   const place =

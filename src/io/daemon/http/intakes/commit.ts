@@ -6,7 +6,7 @@ import { lengthOfEvent } from '../../../connectors/intakes/event.ts';
 import type { Translation } from '../../../connectors/intakes/translate.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
-import { failureOfProposal, type Failure } from '../body/answers.ts';
+import { failureOfProposal, type Failure } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 
 /**

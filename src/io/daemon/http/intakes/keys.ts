@@ -8,7 +8,7 @@ import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { schemeAndCredentials } from '../auth/auth.ts';
-import { failureOfProposal, type Failure } from '../body/answers.ts';
+import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { IntakeBody } from './bodies.ts';
 

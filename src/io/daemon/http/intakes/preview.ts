@@ -4,7 +4,7 @@ import type { Context } from 'hono';
 import type { Intake } from '../../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { intakesOf } from '../../../../projections/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import {
   intakePreviewRequestSchema,
   type IntakePreview,
@@ -19,7 +19,7 @@ import {
   type IntakeRoute,
   type TranslationRules,
 } from '../../../connectors/intakes/translate.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import type { Serve } from '../serve.ts';

@@ -9,7 +9,7 @@ import type { Intake, IntakeFormat } from '../../../../commands/input/intakes.ts
 import { outputsOf } from '../../../../commands/input/heartbeats.ts';
 import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
 import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { fieldsOf, wordOf, type Fields } from '../../../connectors/intakes/draft.ts';
 import { heartbeatNameOf } from '../../../connectors/intakes/opsgenie.ts';
@@ -21,13 +21,18 @@ import {
 } from '../../../connectors/intakes/translate.ts';
 import { CLUSTER_HEADER } from '../../../base/lib/cluster-header.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
-import { failureOfProposal, type Failure } from '../body/answers.ts';
+import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { IntakeResult } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import type { CommitPing } from '../pings.ts';
 import { withRestoredAlias } from './aliases.ts';
-import { acceptedAnswer, failureAnswer, pingAnswer, requestStatusAnswer } from './answers.ts';
+import {
+  acceptedResponse,
+  failureResponse,
+  pingResponse,
+  requestStatusResponse,
+} from './responses.ts';
 import { receiveBody, type ParseBody } from './bodies.ts';
 import { commitEvents } from './commit.ts';
 import { findIntake, knownIntake, opsgenieKeyOf, pagerDutyKeyOf, unknownKey } from './keys.ts';
@@ -105,7 +110,7 @@ export class IntakeRequests {
     const intake = sent.intake ?? (await findIntake(node, route, key));
     if ('status' in intake) return this.#refuseUnknown(c, route, intake, key);
     const request = { c, route, key, intake };
-    if (path.asks === 'status') return requestStatusAnswer(c, path.requestId, clientTime(node));
+    if (path.asks === 'status') return requestStatusResponse(c, path.requestId, clientTime(node));
     const cluster = c.req.header(CLUSTER_HEADER);
     if (cluster !== undefined && cluster === node.status().clusterId)
       return this.#refuse(request, LOOP);
@@ -173,10 +178,10 @@ export class IntakeRequests {
     };
     for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
       const { intake } = request;
-      const steps = translate(intake, received, rules);
+      const task = translate(intake, received, rules);
       const translation = await c
         .get('work')
-        .steps(steps, Number(c.req.header('content-length')) || Infinity);
+        .steps(task, Number(c.req.header('content-length')) || Infinity);
       const { events, failures, format, refusal } = translation;
       if (refusal !== null) {
         const message = failures.length === 0 ? refusal : `${refusal}; ${failuresText(failures)}`;
@@ -193,7 +198,7 @@ export class IntakeRequests {
         counters.intakeRequest(intake.name, 'accepted');
         const sent = sentIdOf(received);
         const isRepeatable = sent !== '' && sent.length <= REPEATED_ID_MAX;
-        return acceptedAnswer(c, route, isRepeatable ? sent : (events[0]?.id ?? sent));
+        return acceptedResponse(c, route, isRepeatable ? sent : (events[0]?.id ?? sent));
       }
       if (failure !== 'stale') return this.#refuse(request, failure, format);
       const current = await findIntake(node, route, key);
@@ -217,7 +222,7 @@ export class IntakeRequests {
     if (refused !== null) return this.#refuse(request, failureOfProposal(refused));
     if (!isKnown()) return this.#refuse(request, NO_HEARTBEAT);
     counters.intakeRequest(request.intake.name, 'accepted');
-    return pingAnswer(request.c, request.route);
+    return pingResponse(request.c, request.route);
   }
 
   async #refuse(
@@ -228,7 +233,7 @@ export class IntakeRequests {
     this.#modules.counters.intakeRequest(intake.name, resultOf(failure));
     // After a 5xx the cluster could not commit a refusal either.
     if (failure.status < 500) await this.#refusals.record(intake.name, format, failure.message);
-    return failureAnswer(c, route, failure);
+    return failureResponse(c, route, failure);
   }
 
   /** Refuses a request whose intake is not known. */
@@ -239,7 +244,7 @@ export class IntakeRequests {
         this.#parts.unknownKeys.note(c.get('clientAddress'), route, key.length),
       );
     this.#modules.counters.intakeRequest(null, resultOf(failure));
-    return failureAnswer(c, route, failure);
+    return failureResponse(c, route, failure);
   }
 }
 

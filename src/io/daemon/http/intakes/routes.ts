@@ -9,7 +9,7 @@ import type { NodeHandle } from '../../../base/ports/node.ts';
 import { isPreflight } from '../auth/auth.ts';
 import type { HttpEnv } from '../env.ts';
 import { INTAKE_ROUTES } from '../route-table.ts';
-import { failureAnswer } from './answers.ts';
+import { failureResponse } from './responses.ts';
 import { decoded, INTAKE_ROOTS, ownPathOf, readIntakePath } from './paths.ts';
 import { alertInQuery, type IntakeRequests } from './requests.ts';
 
@@ -35,14 +35,15 @@ export function mountIntakes(app: Hono<HttpEnv>, prefix: string, requests: Intak
     const path = readIntakePath(method, below);
     const { asks, route } = path;
     c.header('Cache-Control', 'no-store');
-    if (asks === 'unknown') return failureAnswer(c, route, { status: 404, message: usages[route] });
+    if (asks === 'unknown')
+      return failureResponse(c, route, { status: 404, message: usages[route] });
     const isWrite =
       WRITES.includes(method) || (method === 'GET' && alertInQuery(c, route) !== undefined);
     // A browser sends a preflight by itself, so a preflight is no ping.
     if ((asks === 'event' && !isWrite) || isPreflight(c)) {
       c.header('Allow', WRITES.join(', '));
       const message = `method ${method} is not allowed: this URL takes alerts as JSON with POST`;
-      return failureAnswer(c, route, { status: 405, message });
+      return failureResponse(c, route, { status: 405, message });
     }
     return requests.answer(c, path);
   };

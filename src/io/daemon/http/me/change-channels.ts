@@ -12,7 +12,7 @@ import {
   type IssueCode,
 } from '../../../../commands/on-call/channel-codes.ts';
 import { recentCodes } from '../../../../projections/admin/definitions/channel-codes.ts';
-import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import {
   codeSchema,
@@ -21,7 +21,7 @@ import {
 } from '../../../service/api/people/me.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { badRequest, problem, refusalResponse } from '../body/answers.ts';
+import { badRequest, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';
 import { refusedChange, validatedDraft } from '../tocsin/definition-changes.ts';

@@ -11,7 +11,7 @@ import { definitionKey } from '../../../../commands/config/definitions.ts';
 import { CODE_TRIES_MAX } from '../../../../commands/on-call/channel-codes.ts';
 import { settingsOf } from '../../../../projections/state/config/settings.ts';
 import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { ChannelCode } from '../../../../projections/state/tables/on-call/channel-codes.ts';
@@ -24,7 +24,7 @@ import type {
 } from '../../../service/api/people/me.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import { principalOf } from '../tocsin/identity.ts';

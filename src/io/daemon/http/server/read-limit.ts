@@ -11,7 +11,7 @@
 
 import type { MiddlewareHandler } from 'hono';
 import type { Clock } from '../../../base/ports/system.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import { networkOf } from './client-address.ts';
 import type { Connections } from './connections.ts';
 import type { Exchange } from './exchange.ts';

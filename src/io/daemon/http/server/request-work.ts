@@ -10,7 +10,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers';
 import { setImmediate } from 'node:timers/promises';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { HttpCounters } from '../counters.ts';
 import type { Exchange } from './exchange.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
@@ -91,12 +91,12 @@ export class RequestWork {
    * Runs a generator to its end in short slices, and resolves to its result. `size` is as in {@link turn}; without it,
    * the work has the lowest priority.
    */
-  async steps<Result>(steps: Steps<Result>, size = Infinity): Promise<Result> {
+  async steps<Result>(task: Interruptible<Result>, size = Infinity): Promise<Result> {
     for (;;) {
       const step = await this.turn(size, () => {
         const isOver = pieceOfWork();
         for (;;) {
-          const next = steps.next();
+          const next = task.next();
           if (next.done === true || isOver()) return next;
         }
       });

@@ -12,7 +12,7 @@ import { get } from '../../../../projections/state/store/table.ts';
 import type { Session } from '../../../../projections/state/tables/sessions.ts';
 import { within } from '../../../base/lib/time/within.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { RefusedProposal } from '../body/answers.ts';
+import type { RefusedProposal } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 

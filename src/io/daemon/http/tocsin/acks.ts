@@ -37,7 +37,7 @@ import {
 import { ackRefusal } from '../../../service/queries/shards/shard-writes.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonList, problem, refusalResponse, refusedAction } from '../body/answers.ts';
+import { jsonList, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';

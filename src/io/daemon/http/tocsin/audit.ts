@@ -2,10 +2,10 @@
 
 import type { Context } from 'hono';
 import { auditEvents, oldestAudited } from '../../../../projections/state/audit.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { AuditEvent } from '../../../../projections/state/state.ts';
 import type { AuditAnswer } from '../../../service/api/administration.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

@@ -10,10 +10,13 @@ import {
   CALENDAR_LINKS_MAX,
   type CreateCalendarLink,
 } from '../../../../commands/on-call/schedules.ts';
-import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import {
   CALENDAR_PATH,
@@ -26,7 +29,7 @@ import { calendarLinkId, tokenOfFileName } from '../../../base/lib/calendar-toke
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { unknownName } from '../../../service/queries/on-call/schedules.ts';
-import { badRequest, jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
+import { badRequest, jsonList, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { requireReady } from '../require-ready.ts';
@@ -99,14 +102,14 @@ function invalidLink(c: Context<HttpEnv>): Response {
 function* listLinks(
   state: State,
   schedule: string | undefined,
-): Steps<readonly ListedCalendarLink[]> {
+): Interruptible<readonly ListedCalendarLink[]> {
   const links: ListedCalendarLink[] = [];
   for (const [id, { at, ...link }] of entries(state.calendarLinks)) {
     yield;
     if (link.schedule !== (schedule ?? link.schedule)) continue;
     links.push({ id, ...link, createdAt: timeText(at) });
   }
-  return yield* sortInSteps(links, (a, b) =>
+  return yield* sortInterruptibly(links, (a, b) =>
     compareStrings(a.createdAt + a.id, b.createdAt + b.id),
   );
 }

@@ -38,7 +38,7 @@ import {
 } from '../../../service/queries/dependents.ts';
 import { definitionWarnings } from '../../../service/queries/shards/shard-writes.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonText, problem, refusalResponse, textStream } from '../body/answers.ts';
+import { jsonText, problem, refusalResponse, textStream } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';

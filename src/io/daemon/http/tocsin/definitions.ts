@@ -23,7 +23,7 @@ import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
 import { isCall } from '../../../../projections/alerting/on-call/urgency.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { groupBy } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import { KIND_OPERATIONS, type DirectoryAnswer } from '../../../service/api/definitions.ts';
@@ -32,7 +32,7 @@ import type { WrittenDefinition, WrittenDefinitions } from '../../../base/ports/
 import { checkStatuses } from '../../../service/queries/checks/check-status.ts';
 import { heartbeatStatus, recentPingsOf } from '../../../service/queries/sources/heartbeats.ts';
 import { intakeStatus } from '../../../service/queries/sources/intakes.ts';
-import { jsonText, problem } from '../body/answers.ts';
+import { jsonText, problem } from '../body/responses.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { monitorStatuses } from './monitor-status.ts';
@@ -48,12 +48,12 @@ interface Item extends WrittenDefinition {
 }
 
 /** Computes the status of each item in one response. It must be called for the items in the order of the file. */
-type StatusOf = (item: Item) => Steps<object>;
+type StatusOf = (item: Item) => Interruptible<object>;
 
 const STATUS_OF: Readonly<
   Record<
     DefinitionKind,
-    (state: State, modules: HttpModules, searchedMax?: number) => Steps<StatusOf>
+    (state: State, modules: HttpModules, searchedMax?: number) => Interruptible<StatusOf>
   >
 > = {
   *checks(state, { node }, searchedMax) {
@@ -76,13 +76,13 @@ const STATUS_OF: Readonly<
   teams: () => byName(() => null),
 };
 
-function* recipientStatuses(_state: State, modules: HttpModules): Steps<StatusOf> {
+function* recipientStatuses(_state: State, modules: HttpModules): Interruptible<StatusOf> {
   const all = yield* unreachableOf(modules);
   const statuses = new Map(all.map((unreachable) => [unreachable.name, { unreachable }]));
   return yield* byName((name) => statuses.get(name) ?? null);
 }
 
-function* byName(statusOf: (name: string) => object | null): Steps<StatusOf> {
+function* byName(statusOf: (name: string) => object | null): Interruptible<StatusOf> {
   yield;
   return function* ({ name }) {
     yield;
@@ -121,7 +121,7 @@ export function definitionRoutes(
   }
 }
 
-function* directory(state: State): Steps<DirectoryAnswer> {
+function* directory(state: State): Interruptible<DirectoryAnswer> {
   const calls: string[] = [];
   for (const { integrations, name } of state.config?.command.config.receivers ?? []) {
     yield;
@@ -188,7 +188,10 @@ export function definedRows(state: State, kind: DefinitionKind): readonly Defini
   return names.sort().flatMap((name) => get(state.definitions, definitionKey(kind, name)) ?? []);
 }
 
-function* listText(items: Iterable<Item>, statuses: Steps<StatusOf>): Generator<string | void> {
+function* listText(
+  items: Iterable<Item>,
+  statuses: Interruptible<StatusOf>,
+): Generator<string | void> {
   const statusOf = yield* statuses;
   let before = '';
   yield '[';
@@ -210,7 +213,7 @@ export function* oneItemText(
   item: Item,
   modules: HttpModules,
   searchedMax = SEARCHED_AT_ONCE_MAX,
-): Steps<string> {
+): Interruptible<string> {
   const statusOf = yield* STATUS_OF[kind](state, modules, searchedMax);
   const status = yield* statusOf(item);
   // Only a single heartbeat is shown with its pings. They would make the list of all heartbeats many times as long.

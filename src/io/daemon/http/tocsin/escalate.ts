@@ -7,7 +7,7 @@ import { escalateRequestSchema } from '../../../service/api/acks.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { escalationRows, isFiringOrInDip } from '../../../service/queries/on-call/acks.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonList, refusalResponse, refusedAction } from '../body/answers.ts';
+import { jsonList, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { readAlertRequest } from './acks.ts';

@@ -11,7 +11,7 @@
 
 import { ReadableStream, type ReadableStreamDefaultController } from 'node:stream/web';
 import type { Context } from 'hono';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';

@@ -5,7 +5,7 @@ import { auditText } from '../../../../commands/cluster/admin.ts';
 import type { ByHand } from '../../../../commands/input/series.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
-import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import {
   seriesGenerationOf,
   seriesTotal,
@@ -28,7 +28,7 @@ import {
 } from '../../../service/queries/checks/forgetting.ts';
 import { nearestSeries } from '../../../service/queries/checks/series-search.ts';
 import { alertName } from '../../../service/queries/wording/names.ts';
-import { badRequest, problem, refusalResponse } from '../body/answers.ts';
+import { badRequest, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { forbidden, withSignedInAuthor } from './identity.ts';

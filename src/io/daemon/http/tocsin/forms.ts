@@ -5,7 +5,7 @@ import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
 import { rosterOf } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { hasRule, type Rule } from '../../../../projections/state/rules.ts';
+import { hasRule, type FoldRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { FORM_KINDS, schedulePreviewSchema } from '../../../service/api/forms.ts';
 import { API } from '../../../service/api/operations.ts';
@@ -16,7 +16,7 @@ import { setupSigns } from '../../../service/queries/setup-signs.ts';
 import { setupOf } from '../../../service/queries/setup.ts';
 import type { policyKeys } from '../../../replay/file-keys.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
-import { badRequest, jsonList, problem } from '../body/answers.ts';
+import { badRequest, jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
@@ -31,10 +31,10 @@ type NewPolicyKey = Exclude<
 >;
 
 /** The keys of each kind that need a fold rule. Until the cluster has that fold rule, the form omits the key. */
-const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
+const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, FoldRule>>>> = {
   escalations: { ack_timeout: 'policyAckTimeouts', setup: 'setupMarks' } satisfies Record<
     NewPolicyKey,
-    Rule
+    FoldRule
   >,
   subscriptions: { otherwise: 'yieldingSubscriptions' },
   schedules: { announce: 'shiftAnnouncements', backs_up: 'backupSchedules' },

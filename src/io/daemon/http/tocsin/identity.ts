@@ -7,7 +7,7 @@ import { API } from '../../../service/api/operations.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
 import { hasScope, type Principal } from '../../../base/ports/principal.ts';
 import { SCOPES, type Scope } from '../../../base/ports/sign-in.ts';
-import { refusedAction } from '../body/answers.ts';
+import { refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';

@@ -8,9 +8,9 @@
 import type { Context } from 'hono';
 import type { Command } from '../../../../commands/command.ts';
 import type { Imported } from '../../../../commands/notifications/imported.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import {
   importSchema,
@@ -19,7 +19,7 @@ import {
 } from '../../../service/api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
 import { readTime, storedTime } from '../alertmanager/times.ts';
-import { problem, refusalResponse } from '../body/answers.ts';
+import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
@@ -60,7 +60,7 @@ export async function postImport(
  * Returns the validated import, or a message about its first problem. Items are validated one at a time, because
  * describing all problems at once would be slow.
  */
-function* readImport(body: unknown): Steps<ImportRequest | string> {
+function* readImport(body: unknown): Interruptible<ImportRequest | string> {
   for (const list of ['silences', 'notifications'] as const) {
     const items = (Object(body) as Readonly<Record<string, unknown>>)[list];
     if (!Array.isArray(items)) continue;
@@ -80,7 +80,7 @@ export function* importCommands(
   { notifications, silences }: ImportRequest,
   rules: PostedSilenceRules,
   state: Pick<State, 'silences'>,
-): Steps<{ readonly commands: readonly Command[]; readonly response: ImportAnswer }> {
+): Interruptible<{ readonly commands: readonly Command[]; readonly response: ImportAnswer }> {
   const commands: Command[] = [];
   const refusals: { id: string; reason: string }[] = [];
   let ended = 0;

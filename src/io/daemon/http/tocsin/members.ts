@@ -8,7 +8,7 @@ import {
   type DoneAnswer,
   type FinalizedAnswer,
 } from '../../../service/api/administration.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 

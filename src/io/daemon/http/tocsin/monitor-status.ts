@@ -3,10 +3,10 @@
 import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
 import { failingRuleNames } from '../../../../projections/views/census/rules.ts';
 import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
-import { deliveriesInSteps } from '../../../../projections/alerting/notifications/deliveries.ts';
+import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { NodeStatusAnswer } from '../../../service/api/status.ts';
@@ -59,7 +59,7 @@ export function* attention(
   state: State,
   modules: HttpModules,
   unknownKeys: Pick<UnknownKeys, 'recent'>,
-): Steps<NonNullable<NodeStatusAnswer['attention']>> {
+): Interruptible<NonNullable<NodeStatusAnswer['attention']>> {
   const unmatched = yield* unmatchedChecks(state);
   const { names: unknown } = yield* unknownChecks(state, logTimeNow(modules.node));
   const statusOf = monitorStatuses(state, modules);
@@ -70,7 +70,7 @@ export function* attention(
   }
   const rules = yield* failingRuleNames(state);
   const first = (all: readonly string[]) => ({ count: all.length, names: all.slice(0, NAMES_MAX) });
-  const deliveries = state.failures.size === 0 ? [] : yield* deliveriesInSteps(state);
+  const deliveries = state.failures.size === 0 ? [] : yield* deliveriesInterruptibly(state);
   const undelivered = deliveries.filter(({ failures }) => failures > 0);
   const isObstructed = ({ integration }: { readonly integration: string }): boolean =>
     hasObstacle(state, integration, (key) => get(state.obstacles, key));

@@ -9,7 +9,7 @@
 import { hash } from 'node:crypto';
 import { causeText } from '../../../../commands/notifications/causes.ts';
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
@@ -79,7 +79,7 @@ export class MutingWatch {
     this.#cancelPause = clock.after(Math.min(pauseMs, mutingPauseMsMax), next);
   }
 
-  *#compare(before: Statuses | null, moment: StateAtTime): Steps<Statuses> {
+  *#compare(before: Statuses | null, moment: StateAtTime): Interruptible<Statuses> {
     const after = yield* statusesAt(moment);
     if (before === null) return after;
     const alerts = yield* differingKeys(before.alerts, after.alerts);
@@ -89,7 +89,7 @@ export class MutingWatch {
   }
 }
 
-function* statusesAt(moment: StateAtTime): Steps<Statuses> {
+function* statusesAt(moment: StateAtTime): Interruptible<Statuses> {
   const { now, state } = moment;
   const [alerts, silences] = [new Map<string, string>(), new Map<string, string>()];
   for (const [id, silence] of entries(state.silences)) {
@@ -112,7 +112,7 @@ function* statusesAt(moment: StateAtTime): Steps<Statuses> {
 function* differingKeys(
   before: ReadonlyMap<string, string>,
   after: ReadonlyMap<string, string>,
-): Steps<readonly string[] | null> {
+): Interruptible<readonly string[] | null> {
   const keys = new Set<string>();
   for (const statuses of [before, after]) {
     for (const key of statuses.keys()) {

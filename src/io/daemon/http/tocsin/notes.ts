@@ -3,8 +3,8 @@
 import type { Context } from 'hono';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
 import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { SelectedAlerts } from '../../../service/actions/action.ts';
 import { note, withdrawNotes } from '../../../service/actions/note.ts';
@@ -30,7 +30,7 @@ import {
 } from '../../../base/ports/noted-incidents.ts';
 import { hasScope } from '../../../base/ports/principal.ts';
 import { ackRefusal } from '../../../service/queries/shards/shard-writes.ts';
-import { badRequest, problem, refusalResponse, refusedAction } from '../body/answers.ts';
+import { badRequest, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
@@ -122,7 +122,7 @@ function* titlesOf(
   { now, state }: SelectedAlerts,
   alerts: readonly string[],
   incidents: readonly NotedIncident[],
-): Steps<NoteTitles> {
+): Interruptible<NoteTitles> {
   const byAlert = new Map(incidents.map((each) => [each.fingerprint, each]));
   const titles: NoteTitles = [];
   for (const fingerprint of alerts) {

@@ -18,7 +18,7 @@ import { shiftWhileAwayWarnings } from '../../../service/queries/on-call/absence
 import { deferNewPeople } from '../../../service/queries/on-call/deferred-people.ts';
 import { movedShifts } from '../../../service/queries/on-call/moved-shifts.ts';
 import { newOwnBackups } from '../../../service/queries/on-call/own-backups.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import { validatedDraft } from './definition-changes.ts';

@@ -7,7 +7,7 @@ import type { Context } from 'hono';
 import { fingerprint, labelsFrom } from '../../../../commands/labels.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../../commands/on-call/pages.ts';
 import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 import { close } from '../../../service/actions/close.ts';
 import { API } from '../../../service/api/operations.ts';
@@ -30,7 +30,7 @@ import {
   targetProblem,
 } from '../../../service/queries/on-call/pages.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { badRequest, problem, refusalResponse, refusedAction } from '../body/answers.ts';
+import { badRequest, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';

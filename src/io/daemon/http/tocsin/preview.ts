@@ -7,7 +7,7 @@ import type { Context } from 'hono';
 import { TOCSIN_API } from '../../../service/api/operation.ts';
 import { PREVIEW_PATH, previewRequestSchema } from '../../../service/api/preview.ts';
 import { previewQueryOf } from '../../../service/queries/checks/preview-query.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';

@@ -2,7 +2,7 @@
 
 import type { Context } from 'hono';
 import { receiverTestSchema, type ReceiverTestAnswer } from '../../../service/api/receivers.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { validatedDraft } from './definition-changes.ts';

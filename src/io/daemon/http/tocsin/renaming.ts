@@ -15,7 +15,7 @@ import { hasItem } from '../../../../projections/state/config/lists.ts';
 import { keysOfUse, titleOf } from '../../../../projections/admin/definitions/references.ts';
 import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { Declined, WantedChange } from '../../../base/ports/definitions.ts';
 import { Findings } from '../../../service/queries/renames/findings.ts';
@@ -54,7 +54,7 @@ export function* planRename(
   kind: DefinitionKind,
   from: string,
   to: string,
-): Steps<PlannedRename | Declined<string>> {
+): Interruptible<PlannedRename | Declined<string>> {
   const { state } = situation;
   const key = definitionKey(kind, from);
   const row = get(state.definitions, key);
@@ -109,7 +109,7 @@ export function* planSuccession(
   state: State,
   leaver: string,
   successor: string,
-): Steps<readonly WantedChange[] | Declined<string>> {
+): Interruptible<readonly WantedChange[] | Declined<string>> {
   const key = definitionKey('people', leaver);
   const changes: WantedChange[] = [{ kind: 'people', name: leaver, value: null, successor }];
   for (const [, { attachment, kind, name, text, uses }] of entries(state.definitions)) {

@@ -13,8 +13,8 @@ import {
   onlyMethods,
   problem,
   type RefusedProposal,
-} from '../body/answers.ts';
-import { deliveriesInSteps } from '../../../../projections/alerting/notifications/deliveries.ts';
+} from '../body/responses.ts';
+import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { refusedInput } from '../catch-up.ts';
 import type { LastBodies } from '../intakes/last-bodies.ts';
@@ -100,7 +100,7 @@ export function tocsinRoutes(
   const dropsForeign = foreignDropper(modules);
   serve(API.administration.observe, (c) => postObservations(c, modules, dropsForeign));
   serve(API.status.get, async (c) => {
-    const views = await c.get('work').steps(deliveriesInSteps(modules.node.view().state));
+    const views = await c.get('work').steps(deliveriesInterruptibly(modules.node.view().state));
     const mayReload = c.get('scopes').includes('admin');
     const failedReloads = modules.failedReloads().map((each) => failedReloadJson(each, mayReload));
     const reloads = { failedReload: failedReloads[0] ?? null, failedReloads };
@@ -330,10 +330,10 @@ async function getExplanation(
   const now = logTimeNow(modules.node);
   const { index, term, state } = view;
   const localTimeIn = localTimeOf(modules);
-  const steps = explain({ state, now, localTimeIn }, asked.value, dataDirectory, (series) =>
+  const task = explain({ state, now, localTimeIn }, asked.value, dataDirectory, (series) =>
     modules.node.seriesId(series),
   );
-  const explanation = await c.get('work').steps(steps);
+  const explanation = await c.get('work').steps(task);
   const answer: ExplanationAnswer = { index, term, now: timeOrNull(now), ...explanation };
   return jsonText(c, explanationText(answer));
 }

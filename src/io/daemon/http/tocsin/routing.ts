@@ -7,7 +7,7 @@ import { API } from '../../../service/api/operations.ts';
 import { listRouting, takenRoutes } from '../../../service/queries/notifications/routing.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonList, problem } from '../body/answers.ts';
+import { jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
@@ -34,6 +34,6 @@ async function getMatch(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
       return problem(c, 400, `the label ${JSON.stringify(name)} is given twice: remove one`);
     values.set(name, text.slice(end + 1));
   }
-  const steps = takenRoutes(stateAtTime(modules), labelsFrom(values));
-  return jsonList(c, await c.get('work').steps(steps));
+  const task = takenRoutes(stateAtTime(modules), labelsFrom(values));
+  return jsonList(c, await c.get('work').steps(task));
 }

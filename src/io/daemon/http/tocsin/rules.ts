@@ -4,7 +4,7 @@ import type { Context } from 'hono';
 import { ruleMetricsText } from '../../../service/queries/sources/rule-metrics.ts';
 import { rulesText } from '../../../service/queries/sources/rules.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
-import { jsonText, problem, textStream } from '../body/answers.ts';
+import { jsonText, problem, textStream } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 

@@ -17,9 +17,9 @@ import {
   rosterOf,
   type Roster,
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { API } from '../../../service/api/operations.ts';
 import { good } from '../../../base/lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
@@ -48,7 +48,7 @@ import {
   refusalResponse,
   textStream,
   type TextParts,
-} from '../body/answers.ts';
+} from '../body/responses.ts';
 import type { Unreachable } from '../../../service/api/unreachable.ts';
 import { unreachableOnCall } from '../../../service/queries/notifications/unreachable.ts';
 import type { HttpEnv } from '../env.ts';
@@ -103,14 +103,14 @@ export function peopleOf({ config }: State): readonly string[] {
 }
 
 /** Returns the people and receivers that cannot be reached, with the schedules that have them on call now or next. */
-export function unreachableOf(modules: HttpModules): Steps<readonly Unreachable[]> {
+export function unreachableOf(modules: HttpModules): Interruptible<readonly Unreachable[]> {
   return unreachableOnCall(modules.node.view().state, rostersOf(modules), clientTime(modules.node));
 }
 
 function* scheduleRows(
   modules: HttpModules,
   rosters: readonly Roster[],
-  rowOf: (roster: Roster) => Steps<object>,
+  rowOf: (roster: Roster) => Interruptible<object>,
 ): Generator<object | void> {
   const all = yield* unreachableOf(modules);
   for (const roster of rosters) {

@@ -4,7 +4,7 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../../commands/input/senders.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/rules.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { API } from '../../../service/api/operations.ts';
 import {
@@ -15,7 +15,7 @@ import {
 import { runInSlices } from '../../../base/lib/long-work.ts';
 import { movedSeries, shouldAsk } from '../../../service/queries/shards/moved-series.ts';
 import { senderRows } from '../../../service/queries/shards/senders.ts';
-import { problem, refusalResponse } from '../body/answers.ts';
+import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';

@@ -8,7 +8,7 @@ import type { Roster, Shift } from '../../../../projections/alerting/on-call/sch
 import { HISTORY_PATHS } from '../../../service/api/history.ts';
 import type { ServedShiftsAnswer } from '../../../service/api/schedules.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
-import { badRequest, problem } from '../body/answers.ts';
+import { badRequest, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { askHistory } from '../history.ts';
 import { clientTime, type HttpModules } from '../modules.ts';

@@ -7,12 +7,12 @@
 import type { Context } from 'hono';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import { matchesOfSilences } from '../../../../projections/views/silence-matches.ts';
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import type { Alert, Silence, State } from '../../../../projections/state/state.ts';
-import { firstOf, type Steps } from '../../../../projections/state/store/steps.ts';
+import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
@@ -29,7 +29,7 @@ import { isMetByNothing } from '../alertmanager/posted-silence.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { matcherJson, silenceJson, silencesInOrder } from '../alertmanager/silence-rows.ts';
-import { jsonList, problem } from '../body/answers.ts';
+import { jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
@@ -43,8 +43,8 @@ export function silenceRoutes(serve: Serve, modules: HttpModules): void {
   serve(API.silences.preview, getPreview);
   serve(API.silences.get, async (c) => {
     const id = c.req.param('id') ?? '';
-    const steps = silenceDetails(node.view().state, logTimeNow(node), id);
-    const details = await c.get('work').steps(steps);
+    const task = silenceDetails(node.view().state, logTimeNow(node), id);
+    const details = await c.get('work').steps(task);
     return details === null ? problem(c, 404, `silence not found: ${id}`) : c.json(details);
   });
 }
@@ -75,7 +75,7 @@ export function* silenceDetails(
   state: State,
   now: number,
   id: string,
-): Steps<SilenceDetails | null> {
+): Interruptible<SilenceDetails | null> {
   const silence = get(state.silences, id);
   if (silence === undefined) return null;
   const isOver = silenceStatus(silence, now) === 'expired';
@@ -97,7 +97,7 @@ export function* silencePreview(
   state: State,
   now: number,
   matchers: readonly Matcher[],
-): Steps<Omit<SilencePreview, 'index'>> {
+): Interruptible<Omit<SilencePreview, 'index'>> {
   const found = yield* matchedAlerts(state, now, matchers);
   return {
     matchers: matchers.map(matcherJson),
@@ -140,7 +140,11 @@ type Matched = Pick<
 const NONE: Matched = { firing: 0, matching: 0, silenced: 0, receivers: [], alerts: [] };
 
 /** Returns the firing alerts that satisfy all matchers, and the receivers to which they are routed. */
-function* matchedAlerts(state: State, now: number, matchers: readonly Matcher[]): Steps<Matched> {
+function* matchedAlerts(
+  state: State,
+  now: number,
+  matchers: readonly Matcher[],
+): Interruptible<Matched> {
   const silencesOf = yield* matchingSilences(state.silences, now);
   const activeSilences = (alert: Alert): readonly string[] =>
     silencesOf

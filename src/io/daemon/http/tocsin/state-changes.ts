@@ -9,7 +9,7 @@ import { fingerprint } from '../../../../commands/labels.ts';
 import { hasWaitingChanged } from '../../../../projections/views/sources/registry.ts';
 import { alertLabels, checksOf } from '../../../../projections/state/match/checks.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
-import { comparedRows, rowAt } from '../../../../projections/state/store/pages.ts';
+import { comparedRows, rowAt } from '../../../../projections/state/store/paged-table.ts';
 import {
   changedDirectories,
   changesIn,

@@ -6,7 +6,7 @@ import { labelsFrom } from '../../../../commands/labels.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import { fileConfigOf, isInFile } from '../../../../projections/state/config/lists.ts';
 import { routingWithDrafts } from '../../../../projections/state/match/draft-subscriptions.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { subscriptionDraftSchema, type SubscriptionPreview } from '../../../service/api/routing.ts';
 import {
   firstOfferedLabels,
@@ -14,7 +14,7 @@ import {
   type Firing,
 } from '../../../service/queries/notifications/subscription-preview.ts';
 import { overlapsOf } from '../../../service/queries/notifications/subscription-overlaps.ts';
-import { problem } from '../body/answers.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { localTimeOf, type HttpModules } from '../modules.ts';
 import { askTimeline, type Timeline } from '../timeline-lines.ts';
@@ -102,7 +102,7 @@ interface FiringLine {
   readonly isPage?: true;
 }
 
-function* firingsIn(lines: readonly string[]): Steps<readonly Firing[]> {
+function* firingsIn(lines: readonly string[]): Interruptible<readonly Firing[]> {
   const firings: Firing[] = [];
   for (const line of lines) {
     yield;

@@ -16,8 +16,8 @@ import {
 } from '../../../../projections/state/match/glob.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
-import type { First, Steps } from '../../../../projections/state/store/steps.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import { ALERTS_ASKED_MAX } from '../../../service/api/alertmanager.ts';
@@ -46,7 +46,7 @@ import { firstSeries, nearestSeries } from '../../../service/queries/checks/seri
 import { QueryText } from '../alertmanager/query-text.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonList, problem } from '../body/answers.ts';
+import { jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
@@ -139,7 +139,11 @@ async function getInstances(
   } satisfies InstancesAnswer);
 }
 
-function* statusOf(state: State, check: AnyCheck, now: number): Steps<InstancesAnswer['status']> {
+function* statusOf(
+  state: State,
+  check: AnyCheck,
+  now: number,
+): Interruptible<InstancesAnswer['status']> {
   return yield* (yield* checkStatuses(state, now))(check);
 }
 
@@ -213,7 +217,7 @@ const WATCHERS_MAX = 10;
 function* watchersOf(
   state: State,
   series: readonly string[],
-): Steps<SeriesSearchAnswer['watchedBy']> {
+): Interruptible<SeriesSearchAnswer['watchedBy']> {
   const lists: (readonly string[])[] = [];
   for (const name of series) {
     const names = new Set(checksWatching(state, name).map(({ check }) => check.name));
@@ -232,8 +236,8 @@ async function getPending(c: Context<HttpEnv>, modules: HttpModules): Promise<Re
   if (!matchers.ok) return problem(c, 400, matchers.message);
   const wants = (labels: Labels): boolean => matchesAll(matchers.value, labels);
   const { state } = modules.node.view();
-  const steps = firstPending(state, matchers.value.length === 0 ? null : wants, numbers.limit);
-  const { count, items } = await c.get('work').steps(steps);
+  const task = firstPending(state, matchers.value.length === 0 ? null : wants, numbers.limit);
+  const { count, items } = await c.get('work').steps(task);
   return c.json({ count, pending: items } satisfies PendingListAnswer);
 }
 

@@ -16,7 +16,7 @@ import {
 } from '../../../../projections/views/memory/breach-bytes.ts';
 import { summarizeFullPages } from '../../../../projections/sources/series/name-summaries.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { runInTurns, Turns } from '../../../base/lib/turns.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 
@@ -77,7 +77,7 @@ export class BreachCounter {
     return runInTurns(this.#modules.clock, this.#bytesOf(this.#tables()));
   }
 
-  *#update(tables: Counted, onCounted: () => void): Steps<void> {
+  *#update(tables: Counted, onCounted: () => void): Interruptible<void> {
     this.#last = yield* this.#bytesOf(tables);
     const hasNewNames = this.#counted?.series !== tables.series;
     this.#counted = tables;
@@ -93,7 +93,7 @@ export class BreachCounter {
     return { breaches, config, facts, series };
   }
 
-  #bytesOf(tables: Counted): Steps<BreachBytes> {
+  #bytesOf(tables: Counted): Interruptible<BreachBytes> {
     const checks = checksOf(tables.config, tables.facts);
     return this.#count.of(tables, checks, this.#modules.watchers.bind(null, checks));
   }

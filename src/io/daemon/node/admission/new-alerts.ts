@@ -14,7 +14,7 @@ import {
   routingOf,
   type Routing,
 } from '../../../../projections/state/match/routing.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';

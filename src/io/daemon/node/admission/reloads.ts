@@ -14,10 +14,10 @@ import {
   refusalOfFile,
   withRemaining,
 } from '../../../../projections/admin/definitions/refusals.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../../projections/state/state-limits.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { AdmissionContext } from './context.ts';
@@ -82,7 +82,7 @@ export function* isHarmless(
   command: ApplyConfig,
   state: State,
   refusalOf?: AdmissionContext['refusalOfFile'],
-): Steps<boolean> {
+): Interruptible<boolean> {
   if ((yield* clashOf(command, state, refusalOf)) !== null) return false;
   const growth = yield* growthOf(command, state);
   const change = { subject: 'configuration', limits: command.limits, state, growth } as const;
@@ -94,13 +94,13 @@ function* clashOf(
   command: ApplyConfig,
   state: State,
   refusalOf: AdmissionContext['refusalOfFile'],
-): Steps<string | null> {
+): Interruptible<string | null> {
   const why = yield* refusalOfFile(definitionsIn(state), command.config);
   return why !== null || refusalOf === undefined ? why : yield* refusalOf(command, state);
 }
 
 /** Estimates how a configuration file grows the state. The checks of the API are kept, so they free no memory. */
-function growthOf({ config }: ApplyConfig, state: State): Steps<Growth> {
+function growthOf({ config }: ApplyConfig, state: State): Interruptible<Growth> {
   const applied = state.config?.command.config;
   return growthBy(applied?.defined === undefined ? config : withRemaining(config, applied), state);
 }

@@ -11,8 +11,8 @@
 
 import type { Batch, Command } from '../../../../commands/command.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { listenedSince, RETURN_MS } from '../../../../projections/state/time/gaps.ts';
 import { mayForget } from '../../../../projections/sources/series/series-forgetting.ts';
 import type { State } from '../../../../projections/state/state.ts';

@@ -9,7 +9,7 @@
 import type { Command } from '../../../../commands/command.ts';
 import { IMPORTED_KEEP_MS } from '../../../../projections/alerting/notifications/imported.ts';
 import { newSetCount } from '../../../../projections/views/prometheus/views.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { addsSilence } from '../../../../projections/alerting/suppressors/silences.ts';

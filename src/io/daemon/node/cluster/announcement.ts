@@ -12,7 +12,7 @@ import type { ApplyConfig } from '../../../../commands/config/config.ts';
 import type { SetMember } from '../../../../commands/cluster/membership.ts';
 import type { Build } from '../../../../projections/state/reducers.ts';
 import type { Member, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { NodeId } from '../../../../raft/types.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
@@ -29,7 +29,7 @@ export interface AnnouncementModules {
   /** Whether this node is the only voter of its cluster. */
   readonly isOnlyVoter: () => boolean;
   /** Whether a configuration is so small a change that it can skip admission. */
-  readonly isHarmless: (config: ApplyConfig) => Steps<boolean>;
+  readonly isHarmless: (config: ApplyConfig) => Interruptible<boolean>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
@@ -71,7 +71,7 @@ export class Announcement {
    * Returns the announcement for a leader's first entry. That entry skips admission and must not be refused. So if the
    * configuration needs admission, this leaves the file out, and a later tick announces the file.
    */
-  *firstCommands(): Steps<readonly Command[]> {
+  *firstCommands(): Interruptible<readonly Command[]> {
     const isRestored = this.#isRestored();
     const commands = this.#commands(isRestored);
     const config = commands.find((command) => command.kind === 'config');

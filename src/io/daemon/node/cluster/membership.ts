@@ -12,7 +12,7 @@
 import { actorOf, type Actor } from '../../../../commands/actor.ts';
 import type { Command } from '../../../../commands/command.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { isJoint, members } from '../../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../../raft/types.ts';

@@ -16,7 +16,7 @@ import { seriesIdsOf } from '../../../../projections/sources/series/series-ids.t
 import type { Build } from '../../../../projections/state/reducers.ts';
 import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
 import type { Entry } from '../../../../raft/types.ts';
 import type {
@@ -126,7 +126,7 @@ export class StateMachine {
    * Folds a committed entry, yielding in between. The visible state changes only at the end. Returns the entry's batch,
    * or null for an entry that concerns only Raft.
    */
-  *apply(entry: Entry): Steps<Batch | null> {
+  *apply(entry: Entry): Interruptible<Batch | null> {
     const batch = entry.type === 'command' ? yield* this.#fold(entry) : null;
     if (batch === null) this.#modules.observer.follower?.skipped(entry.index);
     this.#appliedIndex = entry.index;
@@ -134,11 +134,11 @@ export class StateMachine {
     return batch;
   }
 
-  *#fold(entry: Entry): Steps<Batch> {
+  *#fold(entry: Entry): Interruptible<Batch> {
     const decoded = this.#batches.get(entry.data) ?? this.#decodeStored(entry.data);
     this.#batches.delete(entry.data);
     const before = this.#projection.state;
-    const { batch, transitions } = yield* this.#projection.foldInSteps(entry.index, decoded);
+    const { batch, transitions } = yield* this.#projection.foldInterruptibly(entry.index, decoded);
     this.#commandTerm = entry.term;
     this.#appliedAt = batch.at;
     this.#modules.advanceTo(batch.at);
@@ -184,7 +184,7 @@ export class StateMachine {
   }
 
   /** Replaces the state with the state of a snapshot from the leader. */
-  *install(index: number, term: number, { at }: Manifest, state: State): Steps<void> {
+  *install(index: number, term: number, { at }: Manifest, state: State): Interruptible<void> {
     const ids = yield* seriesIdsOf(state);
     // Compile the expression checks now, because compiling them at first use could not yield.
     yield* compileExpressionChecks(state);

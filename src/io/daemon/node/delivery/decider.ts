@@ -20,7 +20,7 @@ import type { NextCronTime } from '../../../../projections/decisions/heartbeat-s
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
 import {
   firstAttempts,
-  nextCommandsInSteps,
+  nextCommandsInterruptibly,
   nextWakeAt,
   owesSignOfLife,
   type FirstAttempts,
@@ -28,7 +28,7 @@ import {
 } from '../../../../projections/decisions/next-commands.ts';
 import { lacksLinkKey } from '../../../../projections/alerting/on-call/acks.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
 import type { Dispatcher } from './dispatcher.ts';
@@ -112,7 +112,7 @@ export class Decider {
   }
 
   /** Finds and proposes the commands that are due, as far as the budget of one run allows. */
-  *#decide(): Steps<void> {
+  *#decide(): Interruptible<void> {
     const { clock, now, random, state } = this.#modules;
     const options = { ...this.#nextOptions(), startBudget: budgetAfterPreparing(clock) };
     const [seen, seenAt] = [state(), now()];
@@ -120,7 +120,7 @@ export class Decider {
     if (lacksLinkKey(seen)) {
       return void this.#propose([{ kind: 'linkKey', key: random.uuid() + random.uuid() }], null);
     }
-    const commands = yield* nextCommandsInSteps(seen, seenAt, options);
+    const commands = yield* nextCommandsInterruptibly(seen, seenAt, options);
     if (commands.length > 0) {
       return void this.#propose(commands, firstAttempts(seen, commands, options));
     }

@@ -20,13 +20,13 @@ import { LIMITS } from '../../../../commands/limits.ts';
 import { messageOfAttempt } from '../../../../projections/alerting/bundles/bundles.ts';
 import { receiptFor } from '../../../../projections/alerting/notifications/notifications.ts';
 import { isDetached } from '../../../../projections/alerting/notifications/superseded.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { keyOf } from '../../../../projections/alerting/notifications/uncertain-deliveries.ts';
 import { routeLabelsOf } from '../../../../projections/state/match/route-labels.ts';
 import type { Notification, State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
-import { openAttemptsInSteps } from '../../../../projections/views/views.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { openAttemptsInterruptibly } from '../../../../projections/views/views.ts';
 import { ackUrlOf, withoutToken } from '../../../base/lib/ack-links.ts';
 import { interactionOf } from '../../../base/lib/buttons.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
@@ -100,8 +100,8 @@ export class Dispatcher {
    * Returns an `unknown` outcome for each open attempt that this process does not know, such as an attempt of a leader
    * that crashed. A new leader records these outcomes first.
    */
-  *interruptedOutcomes(): Steps<readonly Outcome[]> {
-    const open = yield* openAttemptsInSteps(this.#modules.state());
+  *interruptedOutcomes(): Interruptible<readonly Outcome[]> {
+    const open = yield* openAttemptsInterruptibly(this.#modules.state());
     const known = new Set(this.#underWay.keys());
     for (const outcome of this.#outcomes.waiting) {
       known.add(attemptKey(outcome.notification, outcome.try));

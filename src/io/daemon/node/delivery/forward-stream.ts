@@ -17,7 +17,7 @@ import type { Forward } from '../../../../projections/alerting/notifications/for
 import { handOverMs, handOverOf } from '../../../../projections/views/shard-hand-over.ts';
 import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import {
   changedDirectories,
   changesIn,
@@ -157,7 +157,7 @@ export class ForwardStream {
     for (const { settle } of this.#waiting.splice(0)) settle(result);
   }
 
-  *#collect(): Steps<void> {
+  *#collect(): Interruptible<void> {
     const { clock, state } = this.#modules;
     const [seen, now] = [this.#seen, state()];
     this.#seen = { alerts: now.alerts, groups: now.groups };
@@ -181,7 +181,7 @@ export class ForwardStream {
     }
   }
 
-  *#queueChanges(seen: Pick<State, 'alerts' | 'groups'>, now: State): Steps<void> {
+  *#queueChanges(seen: Pick<State, 'alerts' | 'groups'>, now: State): Interruptible<void> {
     for (const position of changedDirectories(seen.alerts, now.alerts)) {
       for (const { after, before, key } of changesIn(seen.alerts, now.alerts, position)) {
         if (after === undefined) {

@@ -15,7 +15,7 @@ import {
   type Rows,
 } from '../../../../projections/alerting/notifications/followed.ts';
 import type { Notification, State } from '../../../../projections/state/state.ts';
-import { runToCompletion } from '../../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { Followed } from '../../../../projections/state/tables/followed.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
@@ -77,7 +77,7 @@ export class StatusPoller {
     for (const id of this.#progress.keys()) {
       if (get(followed, id) === undefined) this.#progress.delete(id);
     }
-    // oxlint-disable-next-line walks/in-steps -- at most FOLLOWED_MAX rows
+    // oxlint-disable-next-line walks/interruptible -- at most FOLLOWED_MAX rows
     for (const [id, { acceptedAt }] of entries(followed)) {
       if (this.#progress.has(id)) continue;
       const nextPollAt = Math.min(acceptedAt, this.#modules.now()) + PAUSE.msMin;

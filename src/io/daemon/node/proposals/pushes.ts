@@ -15,7 +15,7 @@ import type { Command } from '../../../../commands/command.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
 import { isNearEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
 import { isRefreshOf, refreshEndOf } from '../../../../projections/alerting/alerts/refreshes.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { Alert } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';

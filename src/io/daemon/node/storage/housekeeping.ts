@@ -11,7 +11,7 @@ import { LogDamaged } from '../../../../log/damage.ts';
 import type { Log } from '../../../../log/log.ts';
 import { reducerVersionOf } from '../../../../projections/state/reducers.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { pagesIn } from '../../../../projections/state/store/pages.ts';
+import { pagesIn } from '../../../../projections/state/store/paged-table.ts';
 import type { ConfigAt } from '../../../../raft/types.ts';
 import type { NodeObserver, View } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';

@@ -8,7 +8,7 @@ import { labelValue } from '../../../../commands/labels.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
-import { firstOf, type Steps } from '../../../../projections/state/store/steps.ts';
+import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import {
@@ -36,7 +36,7 @@ export function* alertsSection(
   state: State,
   now: number,
   localTimeIn: LocalTimeIn,
-): Steps<Counted> {
+): Interruptible<Counted> {
   const suppressions = yield* Suppressions.at({ state, now, localTimeIn });
   const firing = yield* firstOf(
     firingAlerts(state, now),
@@ -114,7 +114,7 @@ function toneOf(name: string, value: string): string {
   return value === 'critical' || value === 'page' ? 'bad' : 'warn';
 }
 
-export function* pendingSection(state: State, now: number): Steps<Counted> {
+export function* pendingSection(state: State, now: number): Interruptible<Counted> {
   // Keep the order of the state, which lists breaches by series.
   const pending = yield* firstOf<PendingView>(pendingAlerts(state), ROWS_MAX, () => 0);
   const markup = section({

@@ -7,7 +7,7 @@ import type {
   State,
 } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { firstOf, type Steps } from '../../../../projections/state/store/steps.ts';
+import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { positionOf } from '../../../service/queries/notifications/notification-rows.ts';
 import { endingsOf, reasonWithoutRecovery } from '../../../service/queries/wording/endings.ts';
@@ -21,7 +21,7 @@ import { untrusted, timeElement } from './words.ts';
 const ROWS_MAX = 25;
 
 /** Renders the groups, in the order in which their next flush is due. */
-export function* groupsSection(state: State, now: number): Steps<Markup> {
+export function* groupsSection(state: State, now: number): Interruptible<Markup> {
   const groups = yield* firstOf(
     entries(state.groups),
     ROWS_MAX,
@@ -64,7 +64,7 @@ function lastDecision({ last }: Group, now: number): Markup {
 export function* notificationsSection(
   state: State,
   now: number,
-): Steps<Counted & { readonly owedCount: number }> {
+): Interruptible<Counted & { readonly owedCount: number }> {
   let owedCount = 0;
   function* countingPending(): Generator<readonly [string, Notification]> {
     for (const entry of entries(state.notifications)) {

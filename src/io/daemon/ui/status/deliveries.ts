@@ -4,19 +4,19 @@
  */
 
 import {
-  deliveriesInSteps,
+  deliveriesInterruptibly,
   type DeliveryView,
 } from '../../../../projections/alerting/notifications/deliveries.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
 import { section } from './section.ts';
 import { timeElement, untrusted } from './words.ts';
 
 const ROWS_MAX = 25;
 
-export function* deliveriesSection(state: State, now: number): Steps<Markup> {
-  const all = yield* deliveriesInSteps(state);
+export function* deliveriesSection(state: State, now: number): Interruptible<Markup> {
+  const all = yield* deliveriesInterruptibly(state);
   const open = all.filter(({ failures, owed }) => failures > 0 || owed > 0);
   return section({
     id: 'deliveries',

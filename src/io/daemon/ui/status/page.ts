@@ -12,7 +12,7 @@
 import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
 import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { PageFacts, StatusPage } from '../../../base/ports/ui.ts';
 import { expiredAlerts } from '../../../service/queries/alerts/expired-alerts.ts';
 import { alertsReachingNobody } from '../../../service/queries/alerts/reach.ts';
@@ -46,7 +46,7 @@ export function createStatusPage(options: PageOptions): StatusPage {
 
 const REFRESH_SECONDS = 5;
 
-function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Steps<Markup> {
+function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Interruptible<Markup> {
   const { view, status, now } = facts;
   const alerts = yield* alertsSection(view.state, now, localTimeIn);
   const pending = yield* pendingSection(view.state, now);

@@ -17,7 +17,7 @@ import { seriesGenerationOf } from '../../../../projections/sources/series/serie
 import { shardOf, shardText } from '../../../../projections/state/match/ownership.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import { rowsOf } from '../../../../projections/state/store/pages.ts';
+import { rowsOf } from '../../../../projections/state/store/paged-table.ts';
 import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
 import { Fold, type Folded } from '../../recording/fold.ts';

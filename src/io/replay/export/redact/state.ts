@@ -15,7 +15,7 @@ import {
   integrationOfTimer,
 } from '../../../../projections/alerting/on-call/digest-windows.ts';
 import { groupOfTimer, offTickTimer } from '../../../../projections/state/off-ticks.ts';
-import type { Pages } from '../../../../projections/state/store/pages.ts';
+import type { PagedTable } from '../../../../projections/state/store/paged-table.ts';
 import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
 import {
   groupOf,
@@ -449,7 +449,7 @@ function tableOf<Row>(
 ): Redactor<Table<Row>, StateContext> {
   return (table, context) => {
     const rows: (readonly [string, Row])[] = [];
-    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
     for (const [key, row] of entries(table)) {
       rows.push([redactKey(key, context), redact(row, redactors, { ...context, key })]);
     }
@@ -504,7 +504,7 @@ function timersOf(
 }
 
 /** Maps the rows of a table that is stored by number. Each row keeps its number. */
-function mapPages<Row>(pages: Pages<Row>, mapRow: (row: Row) => Row): Pages<Row> {
+function mapPages<Row>(pages: PagedTable<Row>, mapRow: (row: Row) => Row): PagedTable<Row> {
   const mapLevel = <Item>(
     level: Readonly<Record<number, Item>>,
     map: (item: Item) => Item,

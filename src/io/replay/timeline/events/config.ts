@@ -13,12 +13,15 @@ import {
 } from '../../../../commands/config/definitions.ts';
 import type { Renames } from '../../../../projections/alerting/reload/pairing.ts';
 import { pairingSince } from '../../../../projections/alerting/reload/renames.ts';
-import { runToCompletion, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  runToCompletion,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { routeCount } from '../../../../projections/state/tables/config.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { definitionIn } from '../../recording/definitions.ts';
-import { changesInSteps, definitionChanges } from '../configuration-changes.ts';
+import { changesInterruptibly, definitionChanges } from '../configuration-changes.ts';
 import { actorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
@@ -86,11 +89,14 @@ function countsText(counts: ReturnType<typeof countsOf>): string {
 }
 
 /** Returns how an entry has changed the configuration, or null if either configuration is unknown. */
-export function* configChangesIn({ after, before }: EntryContext): Steps<readonly string[] | null> {
+export function* configChangesIn({
+  after,
+  before,
+}: EntryContext): Interruptible<readonly string[] | null> {
   const [previous, next] = [before?.config?.command, after?.config?.command];
   return previous === undefined || next === undefined
     ? null
-    : yield* changesInSteps(previous, next);
+    : yield* changesInterruptibly(previous, next);
 }
 
 /** How many changes the text of an event lists. The JSON has all changes. */

@@ -14,8 +14,8 @@ import {
 } from '../../../../projections/sources/conditions/compiled-checks.ts';
 import { GlobList } from '../../../../projections/state/match/glob-list.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
-import { runToCompletion } from '../../../../projections/state/store/steps.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { Track } from '../../../../projections/state/tables/conditions.ts';
 import { FAILURES_SERIES } from '../../../../projections/state/tables/failures.ts';

@@ -12,7 +12,7 @@ import { MalformedCommand } from '../../../../commands/schema.ts';
 import { decodeBatch } from '../../../../log/codec.ts';
 import { takeEncoded, type TakeColumns } from '../../../../log/encoded-readings.ts';
 import { reducerVersionOf } from '../../../../projections/state/reducers.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { COMMANDS } from '../../recording/fold.ts';
 import type { Recording } from '../../recording/recording.ts';

@@ -4,7 +4,7 @@ import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
 import { labelsOfLevel } from '../../../../projections/sources/conditions/compiled-checks.ts';
 import { instancesOf } from '../../../../projections/views/conditions/views.ts';
 import { checksOf } from '../../../../projections/state/match/checks.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
 import type { Alert, Breach, State } from '../../../../projections/state/state.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
@@ -46,7 +46,7 @@ export class Episodes {
         );
       }
     }
-    // oxlint-disable-next-line walks/in-steps -- once, by a tool
+    // oxlint-disable-next-line walks/interruptible -- once, by a tool
     for (const [key, { alerts }] of entries(state.labelSets)) {
       const firing = alerts.find(({ phase }) => phase === 'firing');
       if (firing !== undefined) this.#carriedSince.set(key, firing.activeAt);

@@ -17,7 +17,7 @@ import { decideGroups, type DecideOptions } from '../../../../projections/decisi
 import { integrationOfTimer } from '../../../../projections/alerting/on-call/digest-windows.ts';
 import { groupOfTimer, offTickAt, offTickTimer } from '../../../../projections/state/off-ticks.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { runToCompletion } from '../../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { sameGroupIn } from './same-group.ts';
 

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ScheduleReview } from '../../../../commands/on-call/schedules.ts';
 import { reviewOf } from '../../../../projections/decisions/on-call/schedule-reviews.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { runToCompletion } from '../../../../projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
 

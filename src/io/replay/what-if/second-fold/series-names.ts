@@ -8,7 +8,7 @@
 
 import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
 import type { ForgetSeries } from '../../../../commands/input/series.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
 import type { Projection } from '../../../../projections/projection.ts';
 import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
 import type { State } from '../../../../projections/state/state.ts';

@@ -4,13 +4,16 @@
  */
 
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 
-export function* activeCounts({ now, state }: StateAtTime): Steps<NodeStatusAnswer['active']> {
+export function* activeCounts({
+  now,
+  state,
+}: StateAtTime): Interruptible<NodeStatusAnswer['active']> {
   const active = { alerts: 0, silences: 0 };
   for (const [, alert] of entries(state.alerts)) {
     if (isFiring(alert, now)) active.alerts++;

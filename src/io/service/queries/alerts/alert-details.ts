@@ -36,7 +36,7 @@ import { isAlertStale } from '../../../../projections/decisions/stale-rule-alert
 import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
@@ -117,7 +117,7 @@ export function* alertDetailRows(
 /** For each policy in which nobody is on call, finds the names of the alerts that the policy should escalate. */
 export function* unstaffedAlertNames(
   at: StateAtTime,
-): Steps<ReadonlyMap<string, ReadonlySet<string>>> {
+): Interruptible<ReadonlyMap<string, ReadonlySet<string>>> {
   const { now, state } = at;
   const names = new Map<string, Set<string>>();
   // Every open web page polls this, so the walks are skipped in the usual cases.
@@ -230,7 +230,7 @@ class DetailsFinder {
   }
 
   /** Returns whether an escalation of the alert pages `name`. Case is ignored, because users type their own names. */
-  *isPaging(name: string, fingerprint: string, alert: Alert): Steps<boolean> {
+  *isPaging(name: string, fingerprint: string, alert: Alert): Interruptible<boolean> {
     const { now, state } = this.#at;
     if (ackInForce(state, now, fingerprint)) return false;
     for (const key of alert.groups) {
@@ -246,7 +246,7 @@ class DetailsFinder {
     return false;
   }
 
-  *of(fingerprint: string, alert: Alert): Steps<AlertDetails> {
+  *of(fingerprint: string, alert: Alert): Interruptible<AlertDetails> {
     const { now, state } = this.#at;
     const failing = new Map<string, FailingIntegration>();
     const escalations: EscalationDetails[] = [];
@@ -310,7 +310,7 @@ class DetailsFinder {
     };
   }
 
-  *#ofGroup(key: string, group: Group): Steps<GroupDetails> {
+  *#ofGroup(key: string, group: Group): Interruptible<GroupDetails> {
     const { state } = this.#at;
     const { config } = configOf(state).command;
     const failing: GroupDetails['failing'][number][] = [];
@@ -375,7 +375,7 @@ function jobProblemOf(state: State, alert: Alert, now: number): string {
   return hasOutput ? `${headline}: ${text}` : headline;
 }
 
-function* rejectionsOf({ notifications }: State): Steps<Rejections> {
+function* rejectionsOf({ notifications }: State): Interruptible<Rejections> {
   const byGroup = new Map<string, Map<string, Notification>>();
   for (const [, row] of entries(notifications)) {
     yield;

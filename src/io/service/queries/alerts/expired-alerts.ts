@@ -6,7 +6,7 @@
 import { labelValue } from '../../../../commands/labels.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { TopN } from '../top-n.ts';
@@ -22,7 +22,7 @@ function isNoLongerReported({ origin, resolved, unrecovered }: Alert): boolean {
 }
 
 /** Counts and names the alerts that are no longer reported. Returns null if there are none. */
-export function* expiredAlerts(state: State): Steps<ExpiredAlerts | null> {
+export function* expiredAlerts(state: State): Interruptible<ExpiredAlerts | null> {
   const names = new Set<string>();
   const first = new TopN<string>(NAMES_MAX, compareStrings);
   let count = 0;

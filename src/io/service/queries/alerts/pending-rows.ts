@@ -2,7 +2,7 @@
 
 import { fingerprint, labelsFrom, type Labels } from '../../../../commands/labels.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { First, Steps } from '../../../../projections/state/store/steps.ts';
+import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { pendingAlerts, type PendingView } from '../../../../projections/views/views.ts';
 import type { PendingAlert } from '../../api/notifications.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
@@ -21,7 +21,7 @@ export function* firstPending(
   state: State,
   wants: ((labels: Labels) => boolean) | null,
   countMax: number,
-): Steps<First<PendingAlert>> {
+): Interruptible<First<PendingAlert>> {
   const first = new TopN<PendingView>(countMax, (a, b) => orderOf(a) - orderOf(b));
   let count = 0;
   for (const view of pendingAlerts(state)) {

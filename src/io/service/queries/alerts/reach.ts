@@ -28,7 +28,7 @@ import { serves } from '../../../../projections/alerting/on-call/urgency.ts';
 import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import type { Alert, AlertingState } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
@@ -77,7 +77,7 @@ export class ReachFinder {
   }
 
   /** Returns null if a firing alert will notify somebody, is muted, or is not routed yet. */
-  *of(fingerprint: string, alert: Alert): Steps<Finding | null> {
+  *of(fingerprint: string, alert: Alert): Interruptible<Finding | null> {
     const { now, state } = this.#at;
     const ends: DeadEnd[] = [];
     for (const key of alert.groups) {
@@ -209,7 +209,7 @@ const NAMES_MAX = 10;
  */
 export function* alertsReachingNobody(
   at: StateAtTime<AlertingState>,
-): Steps<ReachingNobody | null> {
+): Interruptible<ReachingNobody | null> {
   const { now, state } = at;
   const finder = new ReachFinder(at);
   const rankByName = new Map<string, number>();

@@ -26,8 +26,8 @@ import { withoutExclusions } from '../../../../projections/state/match/exclusion
 import type { Glob } from '../../../../projections/state/match/glob.ts';
 import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { CheckStatus, UnmatchedInput } from '../../api/definitions.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { Evaluator, instanceName } from './evaluations.ts';
@@ -59,7 +59,7 @@ export function* checkStatuses(
   state: State,
   at: number,
   searchedMax = Infinity,
-): Steps<(check: AnyCheck) => Steps<CheckStatus>> {
+): Interruptible<(check: AnyCheck) => Interruptible<CheckStatus>> {
   yield;
   const total = seriesTotal(state.facts);
   let searchesLeft = total > searchedMax ? 0 : Math.min(SEARCHES_MAX, COMPARED_NAMES_MAX / total);
@@ -113,7 +113,7 @@ function noteOf(
 function* whyUnmatched(
   state: State,
   glob: Glob,
-): Steps<Pick<UnmatchedInput, 'isExcluded' | 'nearest'>> {
+): Interruptible<Pick<UnmatchedInput, 'isExcluded' | 'nearest'>> {
   if (glob.excluded.length > 0) {
     const selector = { glob: withoutExclusions(glob), text: '' };
     const { count } = yield* firstSeries(state, selector, 1);
@@ -128,7 +128,7 @@ function* unknownStatus(
   series: number,
   { cause, count, example }: UnknownInstances,
   at: number,
-): Steps<NonNullable<CheckStatus['unknown']>> {
+): Interruptible<NonNullable<CheckStatus['unknown']>> {
   const of = instanceCountOf(state, check, series);
   const instance = yield* instanceAt(state, check, example, at);
   // With very many series the count is cached, so its example instance may have received a value in the meantime.
@@ -142,7 +142,7 @@ function* instanceAt(
   check: AnyCheck,
   key: UnknownInstances['example'],
   at: number,
-): Steps<EvaluationAnswer | null> {
+): Interruptible<EvaluationAnswer | null> {
   if ('glob' in check) {
     const id = key as number;
     return plainInstance(state, check, { id, name: rowAt(state.series, id) ?? '' }, at);

@@ -41,8 +41,8 @@ import {
 import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
 import { endOfWait, listeningTime } from '../../../../projections/state/time/gaps.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
-import { firstOf, type Steps } from '../../../../projections/state/store/steps.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import type { EvaluationAnswer, InstanceState } from '../../api/evaluations.ts';
 import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
@@ -91,7 +91,10 @@ export class Evaluator {
    * Evaluates the instance whose alert has these labels. Returns null if no expression check has such an instance.
    * `guess` may return the id of a series, which saves a search.
    */
-  *ofAlert(labels: Labels, guess?: (series: string) => number): Steps<EvaluationAnswer | null> {
+  *ofAlert(
+    labels: Labels,
+    guess?: (series: string) => number,
+  ): Interruptible<EvaluationAnswer | null> {
     for (const compiled of checksByName(this.#state).get(labelValue(labels, 'alertname')) ?? []) {
       if (!('formula' in compiled)) continue;
       const { isNamed, levels } = compiled.check;
@@ -106,7 +109,7 @@ export class Evaluator {
     return null;
   }
 
-  *#idOf(series: string, guess?: (series: string) => number): Steps<number> {
+  *#idOf(series: string, guess?: (series: string) => number): Interruptible<number> {
     const id = guess?.(series) ?? -1;
     return rowAt(this.#state.series, id) === series ? id : yield* seriesIdIn(this.#state, series);
   }
@@ -119,7 +122,7 @@ export class Evaluator {
     return readAt !== NEVER && this.#now < staleAt;
   }
 
-  *of(view: InstanceView): Steps<EvaluationAnswer> {
+  *of(view: InstanceView): Interruptible<EvaluationAnswer> {
     const { compiled, instance } = view;
     const { check, formula } = compiled;
     const evaluation =
@@ -213,7 +216,7 @@ export class Evaluator {
     };
   }
 
-  *#isEvaluated({ compiled, instance, seriesOf }: InstanceView): Steps<boolean> {
+  *#isEvaluated({ compiled, instance, seriesOf }: InstanceView): Interruptible<boolean> {
     if ('captures' in instance)
       return yield* isNamedEvaluated(this.#state, compiled, instance, seriesOf);
     const [[, samples] = [0, []]] = seriesOf(0);
@@ -224,7 +227,7 @@ export class Evaluator {
     { compiled, seriesOf }: InstanceView,
     index: number,
     evaluation: Evaluation,
-  ): Steps<InputAnswer> {
+  ): Interruptible<InputAnswer> {
     const { check, formula } = compiled;
     const input = formula.inputs[index] as (typeof formula.inputs)[number];
     const known = this.#sharedInputs.get(input);
@@ -317,7 +320,7 @@ export function evaluationOfAlert(
   labels: Labels,
   now: number,
   guess?: (series: string) => number,
-): Steps<EvaluationAnswer | null> {
+): Interruptible<EvaluationAnswer | null> {
   return new Evaluator(state, now).ofAlert(labels, guess);
 }
 

@@ -7,8 +7,8 @@ import { readTimeOf } from '../../../../projections/sources/series/read-times.ts
 import { mayForget } from '../../../../projections/sources/series/series-forgetting.ts';
 import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt, rowsOf } from '../../../../projections/state/store/pages.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { rowAt, rowsOf } from '../../../../projections/state/store/paged-table.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { listeningTime } from '../../../../projections/state/time/gaps.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
@@ -17,14 +17,14 @@ import { ENDED_LISTED_MAX, type ForgottenAnswer } from '../../api/forgetting.ts'
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 
-export function* idsMatching({ series }: State, glob: Glob): Steps<readonly number[]> {
+export function* idsMatching({ series }: State, glob: Glob): Interruptible<readonly number[]> {
   const ids: number[] = [];
   yield* forCandidates(series, [glob], (_, id) => void ids.push(id));
   return ids;
 }
 
 /** Returns the series whose path begins with elements that match `glob`. If the glob has no tags, any tags match. */
-export function* idsBelow({ series }: State, glob: Glob): Steps<readonly number[]> {
+export function* idsBelow({ series }: State, glob: Glob): Interruptible<readonly number[]> {
   const ids: number[] = [];
   for (const [id, name] of rowsOf(series)) {
     yield;
@@ -46,7 +46,7 @@ export function* leftWarnings(
   state: State,
   glob: Glob,
   matched: readonly number[],
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const parts = glob.parts.slice(0, glob.parts.findLastIndex(({ text }) => text !== '*') + 1);
   if (parts.length === 0) return [];
   const below = yield* idsBelow(state, { ...glob, parts });
@@ -77,7 +77,7 @@ export function* forgettable(
   state: State,
   candidates: readonly number[],
   at: number,
-): Steps<Forgettable> {
+): Interruptible<Forgettable> {
   const recently = listeningTime(state.facts, at) - STALE_AFTER_MS;
   const ids: number[] = [];
   const kept: number[] = [];
@@ -119,7 +119,7 @@ export function* forgottenBetween(
   after: State,
   ids: readonly number[],
   entryTimes: ReadonlySet<number>,
-): Steps<Omit<ForgottenAnswer, 'warnings'>> {
+): Interruptible<Omit<ForgottenAnswer, 'warnings'>> {
   const generation = seriesGenerationOf(before.facts);
   let [series, endedCount] = [0, 0];
   for (const id of ids) {

@@ -21,14 +21,14 @@ import {
   inBreach,
   type CompiledCheck,
 } from '../../../../projections/state/match/checks.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import { firesAt } from '../../../../projections/state/time/gaps.ts';
 import { valueOfBreach } from '../../../../projections/alerting/alerts/values.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { idAt, pagesIn, rowAt } from '../../../../projections/state/store/pages.ts';
-import type { First, Steps } from '../../../../projections/state/store/steps.ts';
+import { idAt, pagesIn, rowAt } from '../../../../projections/state/store/paged-table.ts';
+import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { breachOf } from '../../../../projections/state/tables/series.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
@@ -74,7 +74,7 @@ export function* instancesOfCheck(
   check: AnyCheck,
   query: InstanceQuery,
   at: number,
-): Steps<First<EvaluationAnswer>> {
+): Interruptible<First<EvaluationAnswer>> {
   if ('formula' in check) return yield* expressionInstances(state, check, query, at);
   const { count, items } = yield* plainSeries(state, check, query, at);
   return { count, items: items.map((series) => plainInstance(state, check, series, at)) };
@@ -89,12 +89,14 @@ export function* plainSeries(
   compiled: CompiledCheck,
   { countMax, offset, quietWith, text }: InstanceQuery,
   at: number,
-): Steps<First<FoundSeries>> {
+): Interruptible<First<FoundSeries>> {
   const end = offset + countMax;
   const verdicts = new InstanceStatuses(state, at);
   const selector = { glob: compiled.glob, text };
-  function* withoutBreach(countMax: number): Steps<First<FoundSeries>> {
-    const first = (wants: (verdict: InstanceStatus) => boolean): Steps<First<FoundSeries>> =>
+  function* withoutBreach(countMax: number): Interruptible<First<FoundSeries>> {
+    const first = (
+      wants: (verdict: InstanceStatus) => boolean,
+    ): Interruptible<First<FoundSeries>> =>
       firstSeries(state, selector, countMax, (id) => wants(verdicts.ofSeries(compiled, id)));
     const { count, items } = yield* first(isUnknown);
     return { count, items: [...items, ...(yield* first((each) => each === 'ok')).items] };
@@ -239,7 +241,7 @@ function* expressionInstances(
   compiled: CompiledExpressionCheck,
   { countMax, offset, quietWith, text }: InstanceQuery,
   at: number,
-): Steps<First<EvaluationAnswer>> {
+): Interruptible<First<EvaluationAnswer>> {
   const evaluator = new Evaluator(state, at);
   const first = new TopN<Candidate>(offset + countMax, byRank);
   const selector = { glob: null, text };

@@ -11,8 +11,8 @@ import {
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/pages.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import {
   patternsOf,
   PREVIEW_LIMITS,
@@ -29,7 +29,7 @@ import { firstSeries } from './series-search.ts';
 export function* previewQueryOf(
   state: State,
   { others, ...asked }: PreviewedCheck & Pick<PreviewQuery, 'from' | 'plot' | 'to'>,
-): Steps<PreviewQuery | string> {
+): Interruptible<PreviewQuery | string> {
   const max = PREVIEW_LIMITS.series;
   const series = new Map<number, PresentSeries>();
   for (const glob of patternsOf(asked.definition)) {

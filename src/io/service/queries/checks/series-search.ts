@@ -8,8 +8,8 @@
 import { globMatches, type Glob } from '../../../../projections/state/match/glob.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { idAt, pagesIn, type Page } from '../../../../projections/state/store/pages.ts';
-import type { First, Steps } from '../../../../projections/state/store/steps.ts';
+import { idAt, pagesIn, type StorePage } from '../../../../projections/state/store/paged-table.ts';
+import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { TopN } from '../top-n.ts';
 import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 
@@ -26,15 +26,15 @@ export interface FoundSeries {
 
 /** A cache of the most recent searches. Each search has one result for each page of names. */
 class SearchCache<Result> {
-  readonly #byKey = new Map<string, WeakMap<Page<string>, Result>>();
+  readonly #byKey = new Map<string, WeakMap<StorePage<string>, Result>>();
   readonly #countMax: number;
 
   constructor(countMax: number) {
     this.#countMax = countMax;
   }
 
-  of(key: string): WeakMap<Page<string>, Result> {
-    const results = this.#byKey.get(key) ?? new WeakMap<Page<string>, Result>();
+  of(key: string): WeakMap<StorePage<string>, Result> {
+    const results = this.#byKey.get(key) ?? new WeakMap<StorePage<string>, Result>();
     this.#byKey.delete(key);
     this.#byKey.set(key, results);
     const [oldest = ''] = this.#byKey.keys();
@@ -72,7 +72,7 @@ export function* firstSeries(
   selector: SeriesSelector,
   countMax: number,
   wants: (id: number) => boolean = () => true,
-): Steps<First<FoundSeries>> {
+): Interruptible<First<FoundSeries>> {
   const known = matching.of(`${selector.glob?.key ?? ''} ${selector.text}`);
   const first = new TopN<FoundSeries>(countMax, (a, b) => compareStrings(a.name, b.name));
   let count = 0;
@@ -90,7 +90,10 @@ export function* firstSeries(
   return { items: first.items(), count };
 }
 
-function* selectedRows({ rows }: Page<string>, selector: SeriesSelector): Steps<Uint16Array> {
+function* selectedRows(
+  { rows }: StorePage<string>,
+  selector: SeriesSelector,
+): Interruptible<Uint16Array> {
   const selected: number[] = [];
   for (const [row, name] of rows.entries()) {
     if (isSelected(selector, name)) selected.push(row);
@@ -119,7 +122,7 @@ function nearest(all: readonly Near[]): readonly Near[] {
  * Returns the series names that the author of a pattern without matches most likely meant. Returns none if no name is
  * similar.
  */
-export function* nearestSeries({ series }: State, glob: Glob): Steps<readonly string[]> {
+export function* nearestSeries({ series }: State, glob: Glob): Interruptible<readonly string[]> {
   const known = similar.of(glob.text);
   const distanceOf = distanceTo(glob);
   let best: readonly Near[] = [];
@@ -146,7 +149,7 @@ export function* nearestSeries({ series }: State, glob: Glob): Steps<readonly st
 }
 
 /** Returns the id of a series, or -1. It scans all names, because only a running node has an index of them. */
-export function* seriesIdIn({ series }: State, name: string): Steps<number> {
+export function* seriesIdIn({ series }: State, name: string): Interruptible<number> {
   for (const [position, page] of pagesIn(series)) {
     const row = page.rows.indexOf(name);
     if (row >= 0) return idAt(position, page, row);

@@ -2,7 +2,7 @@
 
 import { editOf, type UnknownCause } from '../../../../projections/views/census/statuses.ts';
 import type { CompiledCheck } from '../../../../projections/state/match/checks.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import {
   NOT_READ,
   readTimeOf,

@@ -30,9 +30,13 @@ import {
 } from '../../../../projections/alerting/notifications/followed.ts';
 import { limitsOf } from '../checks/formula-text.ts';
 import { notifiedAndTried } from '../on-call/acks.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state/state.ts';
-import { firstOf, type First, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  firstOf,
+  type First,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
@@ -83,7 +87,7 @@ export function* explain(
   selector: AlertSelector,
   dataDirectory: string,
   seriesId?: (name: string) => number,
-): Steps<Explanation> {
+): Interruptible<Explanation> {
   const { state, now } = stateAt;
   const found = yield* selectedAlerts(state, selector);
   const notifications = yield* notificationsOf(
@@ -148,7 +152,7 @@ export function* explain(
 
 type AlertEntry = readonly [fingerprint: string, alert: Alert];
 
-function* selectedAlerts(state: State, selector: AlertSelector): Steps<First<AlertEntry>> {
+function* selectedAlerts(state: State, selector: AlertSelector): Interruptible<First<AlertEntry>> {
   if ('fingerprint' in selector) {
     const alert = get(state.alerts, selector.fingerprint);
     const items: readonly AlertEntry[] = alert === undefined ? [] : [[selector.fingerprint, alert]];
@@ -163,7 +167,10 @@ function* selectedAlerts(state: State, selector: AlertSelector): Steps<First<Ale
   return yield* firstOf(matching, EXPLAINED_ALERTS_MAX, ([a], [b]) => compareStrings(a, b));
 }
 
-function* selectedPending(state: State, selector: AlertSelector): Steps<First<PendingAlert>> {
+function* selectedPending(
+  state: State,
+  selector: AlertSelector,
+): Interruptible<First<PendingAlert>> {
   const isSelected = (labels: Labels): boolean =>
     'fingerprint' in selector
       ? fingerprintOf(labels) === selector.fingerprint
@@ -182,7 +189,7 @@ type NotificationEntry = readonly [id: string, row: Notification];
 function* notificationsOf(
   state: State,
   fingerprints: ReadonlySet<string>,
-): Steps<ReadonlyMap<string, readonly NotificationEntry[]>> {
+): Interruptible<ReadonlyMap<string, readonly NotificationEntry[]>> {
   const found = new Map<string, NotificationEntry[]>();
   for (const entry of entries(state.notifications)) {
     yield;

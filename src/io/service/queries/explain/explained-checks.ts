@@ -15,7 +15,7 @@ import { exclusionOf } from '../../../../projections/state/match/exclusions.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import { ruleIndexOf } from '../../../../projections/sources/prometheus/definitions.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { nearestName } from '../../../base/lib/text/edit-distance.ts';
@@ -50,7 +50,7 @@ export function* explainedChecks(
   state: State,
   matchers: readonly Matcher[],
   now: number,
-): Steps<ExplainedChecks> {
+): Interruptible<ExplainedChecks> {
   const intakes = intakesOf(state).size === 0 ? [] : yield* queriedIntakesTexts(state, matchers);
   if (intakes.length > 0) return { checks: [], hint: intakes.join('\n') };
   const name = exactValue(matchers, 'alertname');
@@ -107,7 +107,7 @@ function excludedText(compiled: AnyCheck, series: string | undefined): string {
 }
 
 /** Returns one line for each check that excludes the queried series. */
-function* excludingChecksText(state: State, matchers: readonly Matcher[]): Steps<string> {
+function* excludingChecksText(state: State, matchers: readonly Matcher[]): Interruptible<string> {
   const series = exactValue(matchers, 'series');
   if (series === undefined) return '';
   const lines: string[] = [];
@@ -130,7 +130,7 @@ function exactValue(matchers: readonly Matcher[], label: string): string | undef
 }
 
 /** Describes the heartbeat, the intake and the Prometheus rules that have this name. */
-function* otherDefinitions(state: State, name: string): Steps<readonly string[]> {
+function* otherDefinitions(state: State, name: string): Interruptible<readonly string[]> {
   const texts = [heartbeatText(state, name) ?? [], intakeText(state, name) ?? []].flat();
   for (const placed of ruleIndexOf(state).rules.values()) {
     if (placed.rule.name === name && texts.length < CHECKS_MAX) texts.push(ruleText(state, placed));
@@ -139,7 +139,7 @@ function* otherDefinitions(state: State, name: string): Steps<readonly string[]>
   return texts;
 }
 
-function* unknownText(state: State, name: string): Steps<string> {
+function* unknownText(state: State, name: string): Interruptible<string> {
   const rules = Array.from(ruleIndexOf(state).rules.values(), ({ rule }) => rule.name);
   const known = [
     ...checksByName(state).keys(),

@@ -5,7 +5,7 @@ import type { Matcher } from '../../../../commands/matchers.ts';
 import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
 import { expiryOf } from '../../../../projections/sources/intakes/open-alerts.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { Origin } from '../../../../projections/state/tables/alerts.ts';
 import type { LastEvent } from '../../../../projections/state/tables/intakes.ts';
@@ -105,7 +105,7 @@ export function intakeText(state: State, name: string): string | undefined {
 export function* queriedIntakesTexts(
   state: State,
   matchers: readonly Matcher[],
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const [name, id] = [INTAKE_LABEL, INTAKE_ID_LABEL].map(
     (label) => matchers.find((each) => each.name === label && each.op === '=')?.value,
   );
@@ -121,7 +121,7 @@ export function* queriedIntakesTexts(
   return shown.flatMap((each) => intakeText(state, each) ?? []);
 }
 
-function* unknownText(name: string, names: readonly string[]): Steps<string> {
+function* unknownText(name: string, names: readonly string[]): Interruptible<string> {
   for (const each of names) {
     yield;
     if (nearestName(name, [each]) !== null)

@@ -1,8 +1,8 @@
 /** Summarizes the deliveries of each integration, from the notifications that are still in the state. */
 
-import { deliveriesInSteps } from '../../../../projections/alerting/notifications/deliveries.ts';
+import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
 import type { Notification, State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import type { IntegrationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
@@ -10,7 +10,7 @@ import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 /** Yields a row for each integration of the applied configuration. Failing integrations come first. */
 export function* integrationRows(state: State): Generator<IntegrationAnswer | void> {
   const finished = yield* finishedByIntegration(state);
-  for (const view of yield* deliveriesInSteps(state)) {
+  for (const view of yield* deliveriesInterruptibly(state)) {
     const { delivered, rejected, tookMs, uncertain, unconfirmed } =
       finished.get(view.integration) ?? new FinishedCounts();
     tookMs.sort((a, b) => a - b);
@@ -53,7 +53,7 @@ class FinishedCounts {
   }
 }
 
-function* finishedByIntegration(state: State): Steps<ReadonlyMap<string, FinishedCounts>> {
+function* finishedByIntegration(state: State): Interruptible<ReadonlyMap<string, FinishedCounts>> {
   const all = new Map<string, FinishedCounts>();
   for (const [, row] of entries(state.notifications)) {
     yield;

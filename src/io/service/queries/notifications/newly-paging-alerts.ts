@@ -13,7 +13,7 @@ import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on
 import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import type { Alert } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
@@ -30,7 +30,7 @@ export function* newlyPagingNames(
   at: StateAtTime,
   after: Routing,
   draft: RouteNode,
-): Steps<string[]> {
+): Interruptible<string[]> {
   const { now, state } = at;
   const before = routingOf(configOf(state).command.config);
   const staff = { state, onCall: new OnCallNow(state, now, at.localTimeIn) };

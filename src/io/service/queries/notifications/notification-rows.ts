@@ -7,7 +7,10 @@ import type {
   NotificationStatus,
   State,
 } from '../../../../projections/state/state.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
@@ -34,7 +37,7 @@ export interface NotificationQuery {
 export function* notificationRows(
   state: State,
   { countMax, integration, receiver, statuses }: NotificationQuery,
-): Steps<readonly NotificationAnswer[]> {
+): Interruptible<readonly NotificationAnswer[]> {
   const isWanted = (row: Notification): boolean =>
     (statuses.length === 0 || statuses.includes(row.status)) &&
     (receiver === undefined || receiver === row.receiver) &&
@@ -44,7 +47,7 @@ export function* notificationRows(
     if (isWanted(entry[1])) wanted.push(entry);
     yield;
   }
-  const latest = yield* sortInSteps(wanted, ([a], [b]) => byDecision(b, a));
+  const latest = yield* sortInterruptibly(wanted, ([a], [b]) => byDecision(b, a));
   const answers: NotificationAnswer[] = [];
   for (const [id, row] of latest.slice(0, countMax)) {
     answers.push(notificationJson(state, id, row));

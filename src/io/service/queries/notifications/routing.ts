@@ -11,17 +11,17 @@ import {
   configOf,
   groupOf,
   routesOf,
-  routingInSteps,
+  routingInterruptibly,
   type RouteNode,
   type Routing,
 } from '../../../../projections/state/match/routing.ts';
 import { yieldsOf } from '../../../../projections/state/match/subscriptions.ts';
-import { deliveriesInSteps } from '../../../../projections/alerting/notifications/deliveries.ts';
+import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
 import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
 import { targetsOf } from '../../../../projections/alerting/on-call/step-targets.ts';
 import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
@@ -36,11 +36,11 @@ import {
 } from '../../api/routing.ts';
 import { failingChannel } from '../alerts/alert-details.ts';
 
-export function* listRouting(at: StateAtTime): Steps<RoutingAnswer> {
+export function* listRouting(at: StateAtTime): Interruptible<RoutingAnswer> {
   const { config } = configOf(at.state).command;
   const routes: ListedRoute[] = [];
   let count = 0;
-  const routing = yield* routingInSteps(config);
+  const routing = yield* routingInterruptibly(config);
   for (const node of nodesInOrder(routing)) {
     yield;
     if (count++ < ROUTES_LISTED_MAX) routes.push(listedRoute(routing, node));
@@ -57,8 +57,11 @@ export function* listRouting(at: StateAtTime): Steps<RoutingAnswer> {
  * Returns the routes that an alert with these labels would take now. If `alertname` names a check or a heartbeat, the
  * alert is assumed to come from that check or heartbeat.
  */
-export function* takenRoutes(at: StateAtTime, labels: Labels): Steps<readonly TakenRoute[]> {
-  const routing = yield* routingInSteps(configOf(at.state).command.config);
+export function* takenRoutes(
+  at: StateAtTime,
+  labels: Labels,
+): Interruptible<readonly TakenRoute[]> {
+  const routing = yield* routingInterruptibly(configOf(at.state).command.config);
   const suppressions = yield* Suppressions.at(at);
   yield* suppressions.lookInto(labels);
   const taken: TakenRoute[] = [];
@@ -123,9 +126,9 @@ function listedRoute({ yielding }: Routing, node: RouteNode): ListedRoute {
   };
 }
 
-function* listRecipients(state: State, config: Config): Steps<readonly ListedRecipient[]> {
+function* listRecipients(state: State, config: Config): Interruptible<readonly ListedRecipient[]> {
   const failing = new Map<string, FailingIntegration[]>();
-  for (const view of state.failures.size === 0 ? [] : yield* deliveriesInSteps(state)) {
+  for (const view of state.failures.size === 0 ? [] : yield* deliveriesInterruptibly(state)) {
     if (view.failures === 0) continue;
     const failure = failingChannel(view);
     yield void failing.set(view.receiver, [...(failing.get(view.receiver) ?? []), failure]);
@@ -148,7 +151,7 @@ function* listRecipients(state: State, config: Config): Steps<readonly ListedRec
 function* listPolicies(
   { localTimeIn, now, state }: StateAtTime,
   config: Config,
-): Steps<readonly ListedPolicy[]> {
+): Interruptible<readonly ListedPolicy[]> {
   const staff = { state, onCall: new OnCallNow(state, now, localTimeIn) };
   const ofFile = new Set(fileConfigOf(config).escalations?.map(({ name }) => name));
   const policies: ListedPolicy[] = [];

@@ -14,7 +14,7 @@ import {
   routesOf,
   type RouteNode,
 } from '../../../../projections/state/match/routing.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import type { SubscriptionPreview } from '../../api/routing.ts';
 import { droppedSeverities, isMereSignal, severityOfLabels } from '../alerts/intended-drops.ts';
@@ -29,7 +29,7 @@ const IS_CRITICAL: Matcher = { name: 'severity', op: '=', value: 'critical' };
 type Overlaps = Pick<SubscriptionPreview, 'alsoPaged' | 'dropped'>;
 
 /** `routing` has the subscription as its only draft. */
-export function* overlapsOf(routing: DraftRouting, draft: WrittenRoute): Steps<Overlaps> {
+export function* overlapsOf(routing: DraftRouting, draft: WrittenRoute): Interruptible<Overlaps> {
   const name = routing.drafts[0]?.route.subscription;
   const nodes = [...new Set([...routing.nodes, ...routing.subscriptions.nodes])].filter(
     (node) => node.route.subscription !== name && sourceOfRoute(node) === undefined,
@@ -45,7 +45,7 @@ function* otherPolicies(
   routing: DraftRouting,
   nodes: readonly RouteNode[],
   draft: WrittenRoute,
-): Steps<Overlaps['alsoPaged']> {
+): Interruptible<Overlaps['alsoPaged']> {
   const found: Overlaps['alsoPaged'] = [];
   if (draft.escalation === undefined) return found;
   const seen = new Set([draft.escalation]);
@@ -67,7 +67,7 @@ function* droppingRoutes(
   routing: DraftRouting,
   nodes: readonly RouteNode[],
   draft: WrittenRoute,
-): Steps<Overlaps['dropped']> {
+): Interruptible<Overlaps['dropped']> {
   const found: Overlaps['dropped'] = [];
   const ofCritical = { ...draft, matchers: [...draft.matchers, IS_CRITICAL] };
   for (const node of nodes) {

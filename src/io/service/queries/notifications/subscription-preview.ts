@@ -21,7 +21,10 @@ import { notifiedBy, stepAfter } from '../../../../projections/alerting/on-call/
 import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { mutingIntervalsOf } from '../../../../projections/alerting/suppressors/muting.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
@@ -63,7 +66,7 @@ export function* previewSubscription(
   draft: Draft,
   past: readonly Firing[],
   offsetMs: number,
-): Steps<Outcome> {
+): Interruptible<Outcome> {
   const { config } = configOf(state).command;
   const { name, route } = draft;
   const routing = routingWithDrafts(config, [draft]);
@@ -95,7 +98,7 @@ export function* previewSubscription(
     else if (at >= (latest.get(fingerprint)?.at ?? 0)) latest.set(fingerprint, firing);
     if (latest.has(fingerprint) && isMereSignal(labels)) signals.add(alertname);
   }
-  const newestFirst = yield* sortInSteps([...latest.values()], (a, b) => b.at - a.at);
+  const newestFirst = yield* sortInterruptibly([...latest.values()], (a, b) => b.at - a.at);
   const [alerts, paged]: [Outcome['alerts'], Map<string, number>] = [[], new Map()];
   for (const { at, fingerprint, labels } of newestFirst) {
     yield;
@@ -128,7 +131,7 @@ export function* previewSubscription(
 }
 
 /** Returns the labels that are offered for the first matcher of a subscription. */
-export function* firstOfferedLabels(state: State, now: number): Steps<OfferedLabel[]> {
+export function* firstOfferedLabels(state: State, now: number): Interruptible<OfferedLabel[]> {
   return yield* offeredLabels(yield* firingNow(state, now, []), []);
 }
 
@@ -137,7 +140,7 @@ function* firingNow(
   state: State,
   now: number,
   matchers: WrittenRoute['matchers'],
-): Steps<ReadonlyMap<string, Firing>> {
+): Interruptible<ReadonlyMap<string, Firing>> {
   const found = new Map<string, Firing>();
   for (const [fingerprint, alert] of entries(state.alerts)) {
     yield;
@@ -155,7 +158,7 @@ function* firingNow(
 function* offeredLabels(
   matching: ReadonlyMap<string, Firing>,
   matchers: WrittenRoute['matchers'],
-): Steps<OfferedLabel[]> {
+): Interruptible<OfferedLabel[]> {
   const counts = new Map<string, Map<string, number>>();
   for (const { labels } of matching.values()) {
     yield;

@@ -7,7 +7,7 @@ import {
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import { configOf, ownRoutesOf, routingOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 
@@ -16,7 +16,7 @@ export function* countTakenOverAlerts(
   state: State,
   draft: DraftSubscription | undefined,
   now: number,
-): Steps<number> {
+): Interruptible<number> {
   if (draft?.route === undefined || draft.isOtherwise === true) return 0;
   const { config } = configOf(state).command;
   const before = routingOf(config);

@@ -5,7 +5,7 @@ import { countsAsFailing } from '../../../../projections/alerting/notifications/
 import { obstaclesOf } from '../../../../projections/alerting/notifications/obstacles.ts';
 import type { Roster } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { Unreachable } from '../../api/unreachable.ts';
 import { obstacleWords } from '../../../base/lib/text/obstacle-text.ts';
@@ -13,7 +13,7 @@ import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { scheduleDetails } from '../on-call/schedules.ts';
 
 /** Returns the list without schedules. Entries that have no other channel come first, and people before receivers. */
-export function* unreachableIn(state: State): Steps<readonly Unreachable[]> {
+export function* unreachableIn(state: State): Interruptible<readonly Unreachable[]> {
   if (state.obstacles.size === 0) return [];
   const found: Unreachable[] = [];
   for (const { integrations, isPerson = false, name } of state.config?.command.config.receivers ??
@@ -43,7 +43,7 @@ export function* unreachableOnCall(
   state: State,
   rosters: readonly Roster[],
   now: number,
-): Steps<readonly Unreachable[]> {
+): Interruptible<readonly Unreachable[]> {
   const found = yield* unreachableIn(state);
   const duties = new Map(found.map(({ name }) => [name, [] as Unreachable['schedules'][number][]]));
   for (const roster of found.some(({ isPerson }) => isPerson) ? rosters : []) {

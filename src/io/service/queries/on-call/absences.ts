@@ -18,7 +18,7 @@ import {
   Moment,
   type Span,
 } from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
 import type { ListedAbsence } from '../../api/schedules.ts';
 import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
@@ -41,7 +41,7 @@ export function* comingAbsences(
   config: Config,
   stored: StoredOverrides,
   now: number,
-): Steps<readonly KnownAbsence[]> {
+): Interruptible<readonly KnownAbsence[]> {
   const found = new Map<string, KnownAbsence>();
   for (const schedule of [ABSENCES, ...directoryOf(config).schedules.keys()]) {
     yield;
@@ -115,7 +115,7 @@ export function* lacksCover(
   stored: StoredOverrides,
   { endsAt, person, startsAt }: Absence,
   now: number,
-): Steps<boolean> {
+): Interruptible<boolean> {
   for (let at = Math.max(now, startsAt); at < endsAt;) {
     const moment = new Moment(at, endsAt);
     const covers = new Covers(config, stored(ABSENCES), ABSENCES, moment);
@@ -130,7 +130,7 @@ export function* lostCoverWarnings(
   config: Config,
   stored: StoredOverrides,
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const warnings: string[] = [];
   for (const absence of yield* comingAbsences(config, stored, now)) {
     if (!absence.isStored || !(yield* lacksCover(config, stored, absence, now))) continue;
@@ -149,7 +149,7 @@ export function* shiftWhileAwayWarnings(
   stored: StoredOverrides,
   schedules: readonly OnCallSchedule[],
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const absences = yield* comingAbsences(after, stored, now);
   const warnings: string[] = [];
   for (const schedule of absences.length === 0 ? [] : schedules) {
@@ -160,7 +160,7 @@ export function* shiftWhileAwayWarnings(
       const { endsAt, isStored, person, startsAt } = absence;
       const coverIn = ({ away }: Shift): string | undefined =>
         away?.find((each) => each.person === person)?.cover;
-      function* shiftsIn(config: Config, version: OnCallSchedule): Steps<readonly Shift[]> {
+      function* shiftsIn(config: Config, version: OnCallSchedule): Interruptible<readonly Shift[]> {
         const roster = rosterOf(config, version, stored, localTimeIn);
         const all = (yield* listShifts(roster, Math.max(now, startsAt), endsAt)) ?? [];
         return all.filter((each) => (isStored ? coverIn(each) : each.people.includes(person)));

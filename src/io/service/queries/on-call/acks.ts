@@ -12,7 +12,10 @@ import {
 } from '../../../../projections/alerting/on-call/directory.ts';
 import type { Alert, AlertingState, Group, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
@@ -76,7 +79,10 @@ export function* ackRows(
     if (ack !== undefined) all.push([fingerprint, ack]);
     yield;
   }
-  const ordered = yield* sortInSteps(all, ([a, x], [b, y]) => y.at - x.at || compareStrings(a, b));
+  const ordered = yield* sortInterruptibly(
+    all,
+    ([a, x], [b, y]) => y.at - x.at || compareStrings(a, b),
+  );
   for (const [fingerprint] of ordered)
     yield ackRow(state, now, fingerprint) ?? suspendedAckRow(state, now, fingerprint);
 }
@@ -92,7 +98,7 @@ export function* matchingAlerts(
   now: number,
   matchers: readonly Matcher[],
   isEligible: (alert: Alert, now: number) => boolean,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const found: string[] = [];
   for (const [fingerprint, alert] of entries(state.alerts)) {
     if (isEligible(alert, now) && matchesAll(matchers, alert.labels)) found.push(fingerprint);
@@ -110,7 +116,7 @@ export function* firingAmong(
   now: number,
   fingerprints: readonly string[],
   before = Infinity,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const found = new Set<string>();
   for (const fingerprint of fingerprints) {
     const alert = get(state.alerts, fingerprint);
@@ -151,7 +157,7 @@ export function* escalationRows(
     const open = yield* openAlerts(at, suppressions, group.route, escalation, countMax);
     if (open.length > 0) running.push([group, escalation, open]);
   }
-  const ordered = yield* sortInSteps(
+  const ordered = yield* sortInterruptibly(
     running,
     ([a, x], [b, y]) => x.nextAt - y.nextAt || (a.text < b.text ? -1 : 1),
   );
@@ -204,7 +210,7 @@ function* openAlerts(
   route: number,
   { alerts, index }: Escalation,
   countMax: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const open: string[] = [];
   for (const fingerprint of alerts) {
     yield;

@@ -15,7 +15,7 @@ import {
   type Roster,
   type Shift,
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 
 /** How far a feed reaches into the past. */
@@ -140,13 +140,13 @@ function isShown({ people }: Shift, person: string | null): boolean {
  * Returns the start of a feed: four weeks before `now`, or later if those weeks have more than {@link PAST_SHIFTS_MAX}
  * shifts.
  */
-function* feedStart(roster: Roster, now: number): Steps<number> {
+function* feedStart(roster: Roster, now: number): Interruptible<number> {
   let spanMs = FEED_PAST_MS;
   while (yield* hasTooManyShifts(roster, now - spanMs, now)) spanMs = Math.floor(spanMs / 4);
   return now - spanMs;
 }
 
-function* hasTooManyShifts(roster: Roster, from: number, to: number): Steps<boolean> {
+function* hasTooManyShifts(roster: Roster, from: number, to: number): Interruptible<boolean> {
   let [count, parts] = [0, 0];
   let last: Shift | undefined;
   for (const part of partsOf(roster, from, to)) {
@@ -162,7 +162,7 @@ function* hasTooManyShifts(roster: Roster, from: number, to: number): Steps<bool
  * Returns the real start of a shift. If the shift is older than the search looks back, returns the start of its
  * override or rotation.
  */
-function* wholeStart(roster: Roster, shift: Shift, person: string | null): Steps<number> {
+function* wholeStart(roster: Roster, shift: Shift, person: string | null): Interruptible<number> {
   const found = yield* uncutStart(roster, shift, (a, b) => isSameEvent(a, b, person));
   if (found > 0) return found;
   const { localTimeIn, overrides, schedule } = roster;

@@ -12,7 +12,7 @@ import {
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import type { Span } from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { Period } from './replacement.ts';
@@ -28,7 +28,7 @@ export interface CoveredPeriod extends Period {
 export function* coveredPeriods(
   rosters: readonly Roster[],
   absence: Absence,
-): Steps<Parsed<readonly CoveredPeriod[]>> {
+): Interruptible<Parsed<readonly CoveredPeriod[]>> {
   const periods: CoveredPeriod[] = [];
   for (const roster of rosters) {
     const { name: schedule } = roster.schedule;
@@ -59,7 +59,7 @@ export function* keptParts(
   { endsAt, person, startsAt }: Absence,
   covered: Span,
   now: number,
-): Steps<readonly Span[]> {
+): Interruptible<readonly Span[]> {
   const kept: Span[] = [];
   const hasPerson = ({ people }: Pick<Shift, 'people'>): boolean => people.includes(person);
   const isCut = covered.startsAt === startsAt && startsAt > now;

@@ -15,7 +15,7 @@ import {
   peopleOfShift,
   shiftNumber,
 } from '../../../../projections/alerting/on-call/schedules/schedules.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { endOfShift, isInChain, localTimeText } from './moved-shifts.ts';
 
 export interface Deferral {
@@ -34,7 +34,7 @@ export function* deferNewPeople(
   draft: readonly Rotation[],
   written: readonly object[],
   shown: number,
-): Steps<Deferral | null> {
+): Interruptible<Deferral | null> {
   const formers = yield* pairRotations(stored, draft);
   const rewritten = written.map((each) => [each]);
   let from = Infinity;
@@ -76,7 +76,7 @@ export function* deferNewPeople(
 function* pairRotations(
   stored: readonly Rotation[],
   draft: readonly Rotation[],
-): Steps<ReadonlyMap<Rotation, Rotation>> {
+): Interruptible<ReadonlyMap<Rotation, Rotation>> {
   const pairs = new Map<Rotation, Rotation>();
   const unpaired = new Set(stored);
   const wholeKey = (each: Rotation): string => intervalsKey(each) + peopleKey(each);

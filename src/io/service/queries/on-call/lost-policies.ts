@@ -10,7 +10,7 @@ import {
   policiesOfCriticalAlert,
 } from '../../../../projections/alerting/on-call/directory.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { NAMED_MAX } from './moved-shifts.ts';
 
@@ -18,7 +18,7 @@ import { NAMED_MAX } from './moved-shifts.ts';
  * Warns if the edit keeps a policy but removes its last route, and if a critical alert no longer gets a policy of high
  * urgency. A policy that no route used before, such as a policy for pages by hand, causes no warning.
  */
-export function* lostPolicyWarnings(before: State, after: State): Steps<readonly string[]> {
+export function* lostPolicyWarnings(before: State, after: State): Interruptible<readonly string[]> {
   const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
   if (former.escalations === undefined) return [];
   const [usedBefore, usedNow] = [yield* usedPolicies(former), yield* usedPolicies(edited)];
@@ -53,7 +53,7 @@ export function* lostPolicyWarnings(before: State, after: State): Steps<readonly
 export function* unusedScheduleWarnings(
   config: Config,
   schedule: string,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const used = yield* usedPolicies(config);
   const policies = (config.escalations ?? []).filter(({ name }) => used.has(name));
   const isNamed = policies.some(({ steps }) =>
@@ -67,7 +67,7 @@ export function* unusedScheduleWarnings(
 }
 
 /** Returns the names of the policies that a route or a subscription uses. */
-function* usedPolicies(config: Config): Steps<ReadonlySet<string>> {
+function* usedPolicies(config: Config): Interruptible<ReadonlySet<string>> {
   const names = new Set<string>();
   for (const { route } of allRoutes(routingOf(config))) {
     yield;

@@ -23,7 +23,7 @@ import {
   type Pairing,
 } from '../../../../projections/alerting/reload/pairing.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { MovedShift } from '../../api/forms.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
 
@@ -38,7 +38,7 @@ export function* movedShifts(
   before: Config,
   after: Config,
   now: number,
-): Steps<readonly MovedShift[]> {
+): Interruptible<readonly MovedShift[]> {
   if (before.schedules === after.schedules && before.timeIntervals === after.timeIntervals)
     return [];
   // Recognizing renames is expensive, so first look whether any name on call differs.
@@ -52,7 +52,7 @@ export function* movedShiftWarnings(
   before: Config,
   after: Config,
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const moved = yield* movedShifts(before, after, now);
   const warnings = moved.slice(0, NAMED_MAX).map(({ warning }) => warning);
   if (moved.length <= NAMED_MAX) return warnings;
@@ -64,7 +64,7 @@ function* compareSchedules(
   after: Config,
   renames: Pairing,
   now: number,
-): Steps<readonly MovedShift[]> {
+): Interruptible<readonly MovedShift[]> {
   const schedules = new Map(after.schedules?.map((each) => [each.name, each]));
   const receivers = new Set(after.receivers.map(({ name }) => name));
   const notified = new Set<string>();

@@ -8,7 +8,7 @@ import { targetsOf } from '../../../../projections/alerting/on-call/step-targets
 import { newName, pairingOf } from '../../../../projections/alerting/reload/pairing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
 import { NAMED_MAX, peopleText } from './moved-shifts.ts';
 
@@ -23,7 +23,7 @@ export function* movedStepWarnings(
   before: State,
   after: State,
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
   const { policies } = directoryOf(edited);
   const isKept = (policy: EscalationPolicy): boolean =>

@@ -16,9 +16,9 @@ import {
   notifiedBy,
   stepAfter,
 } from '../../../../projections/alerting/on-call/step-targets.ts';
-import { ruleRefusal } from '../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { Alert } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
@@ -81,7 +81,7 @@ export function* nextSteps(
   fingerprints: readonly string[],
   before = Infinity,
   when: 'now' | 'later' = 'now',
-): Steps<NextSteps> {
+): Interruptible<NextSteps> {
   const { now, state } = at;
   const firing = yield* firingAmong(state, now, fingerprints, before);
   const inDip = new Map<string, Alert>();

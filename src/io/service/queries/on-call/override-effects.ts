@@ -9,7 +9,7 @@ import {
   SEARCHED_PARTS_MAX,
   type Roster,
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { AddedOverride } from '../../api/schedules.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { absencesDuring, awayText, comingAbsences } from './absences.ts';
@@ -35,7 +35,7 @@ interface NewOverride {
 export function* overrideEffects(
   { before, planned, stored, wanted }: NewOverride,
   now: number,
-): Steps<Pick<AddedOverride, 'backupOffers' | 'backups' | 'warnings'>> {
+): Interruptible<Pick<AddedOverride, 'backupOffers' | 'backups' | 'warnings'>> {
   const { config, schedule } = before;
   const rosterOf = rostersIn(config, stored);
   const [roster = before, from] = [rosterOf(schedule.name), Math.max(wanted.startsAt, now)];
@@ -89,7 +89,7 @@ function* relievedPeopleWarnings(
   before: Roster,
   override: Period,
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const takers = override.people;
   const relieved = new Set<string>();
   let parts = 0;

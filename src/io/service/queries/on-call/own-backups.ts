@@ -11,7 +11,7 @@ import {
   RANGE_DAYS_MAX,
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { newName, pairingOf } from '../../../../projections/alerting/reload/pairing.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { BackupOffer } from '../../api/schedules.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { timeTextIn } from '../../../base/lib/time/time-text.ts';
@@ -49,7 +49,7 @@ export function* ownBackupsIn(
   rosterOf: RosterOf,
   schedule: string,
   periods: readonly Period[],
-): Steps<readonly OwnBackup[]> {
+): Interruptible<readonly OwnBackup[]> {
   const [own, from] = [rosterOf(schedule), periods[0]?.startsAt];
   if (own === undefined || from === undefined) return [];
   const to = Math.min(periods.at(-1)?.endsAt ?? from, from + RANGE_DAYS_MAX * DAY_MS);
@@ -102,7 +102,7 @@ function hintText({ hasNobodyLeft, offer }: OwnBackup, otherwise: string): strin
  * Returns the names that the other steps of the schedule's policies notify, each with its policy. A person counts only
  * if the step names nobody else, because a last step that wakes the whole team is meant to page people again.
  */
-function* backupsOf(config: Config, schedule: string): Steps<ReadonlyMap<string, string>> {
+function* backupsOf(config: Config, schedule: string): Interruptible<ReadonlyMap<string, string>> {
   const { schedules } = directoryOf(config);
   const policyByName = new Map<string, string>();
   for (const { name, steps } of config.escalations ?? []) {
@@ -120,7 +120,7 @@ function* backupsOf(config: Config, schedule: string): Steps<ReadonlyMap<string,
 function* firstOverlaps(
   these: readonly Period[],
   those: readonly Period[],
-): Steps<ReadonlyMap<string, number>> {
+): Interruptible<ReadonlyMap<string, number>> {
   const first = new Map<string, number>();
   let [i, k] = [0, 0];
   for (let [a, b] = [these[0], those[0]]; a && b; [a, b] = [these[i], those[k]]) {
@@ -177,7 +177,7 @@ export function* newOwnBackups(
   before: Config,
   after: Config,
   now: number,
-): Steps<readonly OwnBackup[]> {
+): Interruptible<readonly OwnBackup[]> {
   const formerSchedules = directoryOf(before).schedules;
   const found: OwnBackup[] = [];
   let examined = 0;
@@ -202,7 +202,7 @@ export function* newOwnBackupWarnings(
   before: Config,
   after: Config,
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const hint =
     'change the order of the people, so that different people are on call in the two steps';
   return ownBackupTexts(yield* newOwnBackups(before, after, now), hint);
@@ -212,7 +212,7 @@ function* ownBackupsOfRotations(
   config: Config,
   name: string,
   now: number,
-): Steps<readonly OwnBackup[]> {
+): Interruptible<readonly OwnBackup[]> {
   const rosterOf = rostersIn(config, () => []);
   const roster = rosterOf(name);
   if (roster === undefined || (yield* backupsOf(config, name)).size === 0) return [];

@@ -7,7 +7,10 @@ import { directoryOf } from '../../../../projections/alerting/on-call/directory.
 import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
@@ -34,7 +37,7 @@ export function openPageRow(state: State, now: number, fingerprint: string): Pag
 }
 
 /** Returns the fingerprints of all pages that the state holds, including recently closed pages. */
-export function* storedPages(state: State): Steps<readonly string[]> {
+export function* storedPages(state: State): Interruptible<readonly string[]> {
   const found: string[] = [];
   for (const [fingerprint, { page }] of entries(state.alerts)) {
     if (page !== undefined) found.push(fingerprint);
@@ -46,9 +49,9 @@ export function* storedPages(state: State): Steps<readonly string[]> {
 export function* pageList(
   { localTimeIn, now, state }: StateAtTime,
   listsCourses: boolean,
-): Steps<PageList> {
+): Interruptible<PageList> {
   const open = (yield* storedPages(state)).flatMap((each) => openPageRow(state, now, each) ?? []);
-  const pages = yield* sortInSteps(
+  const pages = yield* sortInterruptibly(
     open,
     (a, b) => compareStrings(b.at, a.at) || compareStrings(a.fingerprint, b.fingerprint),
   );
@@ -90,7 +93,10 @@ export function targetProblem(state: State, name: string): string | null {
 }
 
 /** Returns a warning if a new page notifies nobody now. */
-export function* pageWarnings(at: StateAtTime, fingerprint: string): Steps<readonly string[]> {
+export function* pageWarnings(
+  at: StateAtTime,
+  fingerprint: string,
+): Interruptible<readonly string[]> {
   const next = yield* nextSteps(at, [fingerprint]);
   if (next.canEscalate) return [];
   if (next.obstacle === 'muted')

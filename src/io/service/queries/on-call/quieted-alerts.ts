@@ -9,7 +9,7 @@ import {
   policyOfGroup,
 } from '../../../../projections/alerting/on-call/directory.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { alertsText } from '../wording/names.ts';
@@ -18,7 +18,10 @@ import { alertsText } from '../wording/names.ts';
 type AlertsByName = Map<string, Set<string>>;
 
 /** Returns one warning for each policy and each person that such alerts had before the edit. */
-export function* quietedAlertWarnings(before: State, after: State): Steps<readonly string[]> {
+export function* quietedAlertWarnings(
+  before: State,
+  after: State,
+): Interruptible<readonly string[]> {
   if (before.config === after.config || !canEscalate(before)) return [];
   const { ended, lowered, withoutPolicy } = yield* alertsThatLostPolicy(before, after);
   const warnings: string[] = [];
@@ -26,7 +29,7 @@ export function* quietedAlertWarnings(before: State, after: State): Steps<readon
     byName: AlertsByName,
     problem: (name: string, alerts: string) => string,
     hint: string,
-  ): Steps<void> {
+  ): Interruptible<void> {
     for (const [name, alerts] of byName) {
       yield;
       const text = problem(JSON.stringify(name), counted(alerts.size, 'firing alert'));
@@ -63,7 +66,7 @@ export function* quietedAlertWarnings(before: State, after: State): Steps<readon
 function* alertsThatLostPolicy(
   before: State,
   after: State,
-): Steps<Readonly<Record<'ended' | 'lowered' | 'withoutPolicy', AlertsByName>>> {
+): Interruptible<Readonly<Record<'ended' | 'lowered' | 'withoutPolicy', AlertsByName>>> {
   const ended: AlertsByName = new Map();
   const lowered: AlertsByName = new Map();
   const withoutPolicy: AlertsByName = new Map();
@@ -93,7 +96,7 @@ function* alertsThatLostPolicy(
 }
 
 /** The acknowledgements of a renamed person already have the new name, so a rename is no removal. */
-function* alertsOfRemovedAuthors(before: State, after: State): Steps<AlertsByName> {
+function* alertsOfRemovedAuthors(before: State, after: State): Interruptible<AlertsByName> {
   const byAuthor: AlertsByName = new Map();
   for (const [fingerprint, { author }] of entries(after.acks)) {
     yield;

@@ -7,7 +7,7 @@
 
 import type { Shift } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 
 export type Period = Pick<Shift, 'people' | 'startsAt' | 'endsAt'>;
 
@@ -19,7 +19,7 @@ export function* replacing(
   shifts: readonly Period[],
   replaced: string,
   takers: readonly string[],
-): Steps<readonly Period[]> {
+): Interruptible<readonly Period[]> {
   const periods: Period[] = [];
   for (const { endsAt, people: before, startsAt } of shifts) {
     yield;

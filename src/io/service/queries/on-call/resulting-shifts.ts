@@ -9,7 +9,7 @@ import {
   rosterOf as rosterIn,
   type Roster,
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
 import type { ResultingCalendar } from '../../api/people/absences.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
@@ -66,7 +66,7 @@ export function* resultingCalendars(
   schedules: readonly string[],
   from: number,
   to: number,
-): Steps<readonly ResultingCalendar[]> {
+): Interruptible<readonly ResultingCalendar[]> {
   const calendars: ResultingCalendar[] = [];
   for (const name of schedules.slice(0, CALENDARS_MAX)) {
     const roster = rosterOf(name);

@@ -17,7 +17,7 @@ import {
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { absentPerson } from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
 import type {
   ListedOverride,
@@ -50,7 +50,7 @@ export function* shiftsBetween(
   roster: Roster,
   from: number,
   to?: number,
-): Steps<Parsed<readonly Shift[]>> {
+): Interruptible<Parsed<readonly Shift[]>> {
   const range = shiftRange(from, to);
   if (!range.ok) return range;
   const shifts = yield* listShifts(roster, from, range.value.to);
@@ -68,7 +68,7 @@ export function shiftJson(shift: Shift): ListedShift {
   };
 }
 
-export function* onCallNow(roster: Roster, now: number): Steps<OnCallNow> {
+export function* onCallNow(roster: Roster, now: number): Interruptible<OnCallNow> {
   const { people, until } = yield* dutyFrom(roster, now, now + RANGE_MS_MAX);
   return {
     name: roster.schedule.name,
@@ -78,7 +78,7 @@ export function* onCallNow(roster: Roster, now: number): Steps<OnCallNow> {
   };
 }
 
-export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDetails> {
+export function* scheduleDetails(roster: Roster, now: number): Interruptible<ScheduleDetails> {
   const { config, overrides, schedule } = roster;
   const covered = yield* coveredOverridesInEffect(roster);
   const horizon = now + RANGE_MS_MAX;
@@ -109,7 +109,7 @@ export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDet
 }
 
 /** Returns the covered shifts of the schedule that no edit has taken from the absent person, each with its present people. */
-function* coveredOverridesInEffect(roster: Roster): Steps<readonly ShownOverride[]> {
+function* coveredOverridesInEffect(roster: Roster): Interruptible<readonly ShownOverride[]> {
   const found: ShownOverride[] = [];
   for (const absence of roster.absences ?? []) {
     for (const each of coveredOverridesOf(absence, roster.schedule.name)) {
@@ -163,7 +163,7 @@ interface Duty {
  * Returns who is on call at `from`, and until when. Adjacent shifts of the same people count as one duty, whether they come
  * from a rotation or an override. After {@link SEARCHED_PARTS_MAX} parts, the duty counts as ended.
  */
-function* dutyFrom(roster: Roster, from: number, to: number): Steps<Duty> {
+function* dutyFrom(roster: Roster, from: number, to: number): Interruptible<Duty> {
   let first: Shift | undefined;
   let until: number | null = null;
   let parts = 0;

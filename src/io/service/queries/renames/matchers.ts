@@ -19,7 +19,7 @@ import { matches } from '../../../../projections/state/match/matching.ts';
 import { configOf, ownerOf } from '../../../../projections/state/match/routing.ts';
 import { gapLabels } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
@@ -87,7 +87,11 @@ export function labelsWithName(
 }
 
 /** Returns the other sources whose alerts keep the old value of the label. `key` is the key of the renamed definition. */
-function* namesakesOf(state: State, key: string, change: LabelChange): Steps<readonly Source[]> {
+function* namesakesOf(
+  state: State,
+  key: string,
+  change: LabelChange,
+): Interruptible<readonly Source[]> {
   const [{ config }, { from, label }] = [configOf(state).command, change];
   const found: Source[] = [];
   for (const check of allChecks(config)) {
@@ -183,7 +187,7 @@ export function* followMatchers(
   renamed: DefinitionRow,
   changes: readonly LabelChange[],
   { refusals, warnings }: Findings,
-): Steps<ReadonlyMap<DefinitionRow, ReadonlySet<LabelChange>>> {
+): Interruptible<ReadonlyMap<DefinitionRow, ReadonlySet<LabelChange>>> {
   const followed = new Map<DefinitionRow, Set<LabelChange>>();
   for (const change of changes) {
     const { from, label, source, to } = change;

@@ -11,8 +11,8 @@ import { titleOf } from '../../../../projections/admin/definitions/references.ts
 import { globMatches, type Glob } from '../../../../projections/state/match/glob.ts';
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowsOf } from '../../../../projections/state/store/pages.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import { rowsOf } from '../../../../projections/state/store/paged-table.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import type { Findings } from './findings.ts';
@@ -46,7 +46,7 @@ export function* followPatterns(
   row: DefinitionRow,
   to: string,
   { refusals, warnings }: Findings,
-): Steps<FollowedPatterns> {
+): Interruptible<FollowedPatterns> {
   const [{ config }, from] = [configOf(state).command, row.name];
   const own = suffixesOf(config, row).map((each) => ({
     label: 'series',
@@ -128,7 +128,7 @@ function withName(pattern: string, from: string, to: string): string | null {
   return `{${names.map((name) => (name === from ? to : name)).join(',')}}${rest}`;
 }
 
-function* firstMatch(glob: Glob, names: readonly string[]): Steps<string | undefined> {
+function* firstMatch(glob: Glob, names: readonly string[]): Interruptible<string | undefined> {
   for (const name of names) {
     yield;
     if (globMatches(glob, name)) return name;

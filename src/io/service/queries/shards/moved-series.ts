@@ -11,11 +11,11 @@ import {
   type MovedSeries,
 } from '../../../../commands/input/senders.ts';
 import { owns } from '../../../../projections/state/match/ownership.ts';
-import { isHeld } from '../../../../projections/alerting/alerts/holds.ts';
+import { isHeld } from '../../../../projections/alerting/alerts/forward-holds.ts';
 import { settledMs } from '../../../../projections/alerting/alerts/shard-moves.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { Announcement, MovedAnswer } from '../../../base/ports/announcement.ts';
 import type { View } from '../../../base/ports/node.ts';
@@ -47,7 +47,7 @@ export function* movedSeries(
   { at, state }: Pick<View, 'at' | 'state'>,
   asker: Announcement,
   after: string,
-): Steps<MovedAnswer> {
+): Interruptible<MovedAnswer> {
   let found: Found = new Map();
   let last: string | null = null;
   if (asker.shards.length === 0) return { series: [], next: null };

@@ -2,7 +2,7 @@
 
 import { byCodePoint } from '../../../../commands/labels.ts';
 import { senderOf } from '../../../../commands/input/senders.ts';
-import { isHeld } from '../../../../projections/alerting/alerts/holds.ts';
+import { isHeld } from '../../../../projections/alerting/alerts/forward-holds.ts';
 import { isMoving } from '../../../../projections/alerting/alerts/shard-moves.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
@@ -10,7 +10,7 @@ import type { SendersAnswer } from '../../api/senders.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 
 export function senderRows({ senders }: State): SendersAnswer {
-  // oxlint-disable-next-line walks/in-steps -- at most SENDERS_MAX rows
+  // oxlint-disable-next-line walks/interruptible -- at most SENDERS_MAX rows
   return [...entries(senders)]
     .map(([name, { heardAt, state, terms }]) => ({
       name,

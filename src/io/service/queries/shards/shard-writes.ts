@@ -16,7 +16,7 @@ import {
   onlyForwards,
 } from '../../../../projections/alerting/notifications/forwards.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 
 export interface ForwardingShard {
@@ -48,7 +48,10 @@ export function shardSentence({ name, notifyingUrl }: ForwardingShard): string {
 }
 
 /** Returns why a silence with these matchers is rejected, or null if the silence might stop a notification. */
-export function* silenceRefusal(state: State, matchers: readonly Matcher[]): Steps<string | null> {
+export function* silenceRefusal(
+  state: State,
+  matchers: readonly Matcher[],
+): Interruptible<string | null> {
   const [shard, config] = [forwardingShardOf(state), state.config?.command.config];
   if (shard === undefined || config === undefined) return null;
   for (const node of allRoutes(routingOf(config))) {
@@ -71,7 +74,7 @@ export function silenceWarnings(state: State): readonly string[] {
  * Returns why an acknowledgement of these firing alerts is rejected: this shard only forwards one of the alerts, and
  * notifies nobody of it. Returns null otherwise.
  */
-export function* ackRefusal(state: State, alerts: readonly string[]): Steps<string | null> {
+export function* ackRefusal(state: State, alerts: readonly string[]): Interruptible<string | null> {
   const [shard, config] = [forwardingShardOf(state), state.config?.command.config];
   if (shard === undefined || config === undefined) return null;
   for (const fingerprint of alerts) {
@@ -89,7 +92,10 @@ export function* ackRefusal(state: State, alerts: readonly string[]): Steps<stri
 /**
  * Returns the warnings for a definition that a shard, or the notifying cluster of shards, has accepted through the API.
  */
-export function* definitionWarnings(state: State, kind: DefinitionKind): Steps<readonly string[]> {
+export function* definitionWarnings(
+  state: State,
+  kind: DefinitionKind,
+): Interruptible<readonly string[]> {
   const shard = state.config?.command.config.shard;
   const forwarding = forwardingShardOf(state);
   if (kind === 'checks' && shard !== undefined) {

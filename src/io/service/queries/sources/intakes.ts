@@ -2,7 +2,7 @@
 
 import { intakesOf } from '../../../../projections/state/config/intakes.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { IntakeStatus } from '../../api/definitions.ts';
 import { HOUR_MS } from '../../../base/lib/time/durations.ts';
@@ -19,7 +19,7 @@ const REFUSAL_SHOWN_MS = 24 * HOUR_MS;
 export function* intakesInTrouble(
   state: State,
   now: number,
-): Steps<Readonly<Record<'full' | 'refusing', readonly string[]>>> {
+): Interruptible<Readonly<Record<'full' | 'refusing', readonly string[]>>> {
   const [full, refusing]: [string[], string[]] = [[], []];
   for (const [name, { maxOpen }] of intakesOf(state)) {
     yield;

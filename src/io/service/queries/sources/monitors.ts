@@ -3,7 +3,7 @@
 import type { Monitor } from '../../../../commands/config/config.ts';
 import { membersOf } from '../../../../projections/state/config/placement.ts';
 import { lacksRules } from '../../../../projections/sources/prometheus/definitions.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { PollFailure } from '../../../../projections/state/tables/polls.ts';

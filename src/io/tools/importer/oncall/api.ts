@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { groupBy } from '../../../../projections/state/store/collections.ts';
 import type { Member } from '../account.ts';
 import { audited } from '../fields.ts';
-import { listReaders } from '../pages.ts';
+import { listReaders } from '../pagination.ts';
 
 const text = z.string().nullish();
 const number = z.number().nullish();

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { Period } from '../account.ts';
 import { instantText } from '../calendar.ts';
-import { listReaders, type Page } from '../pages.ts';
+import { listReaders, type ListPage } from '../pagination.ts';
 import type { Query, Source } from '../vendor.ts';
 import * as shapes from './shapes.ts';
 
@@ -180,7 +180,7 @@ async function itemIfAllowed<T>(
   return (await source.getIfAllowed(z.object({ data: item }), path, query))?.data ?? null;
 }
 
-function pageSchema(): z.ZodType<Page> {
+function pageSchema(): z.ZodType<ListPage> {
   // Only the list of heartbeats is wrapped in a further object.
   const unwrapped = (data: unknown): unknown =>
     typeof data === 'object' && data !== null && 'heartbeats' in data ? data.heartbeats : data;

@@ -6,7 +6,7 @@ import { isZoneName } from '../../../base/lib/time/zone-database.ts';
 import type { Member } from '../account.ts';
 import { audited, type Audited } from '../fields.ts';
 import type { Note } from '../notes.ts';
-import { itemsThatFit } from '../pages.ts';
+import { itemsThatFit } from '../pagination.ts';
 import type { Teams } from '../teams.ts';
 import type { Query, Source } from '../vendor.ts';
 

@@ -16,7 +16,7 @@ import {
 import path from 'node:path';
 import { z } from 'zod';
 import { ImportFailure, type Vendor } from '../vendor.ts';
-import { ANSWER_FOLDERS, indexFile } from './answer-folders.ts';
+import { ANSWER_FOLDERS, indexFile } from './response-folders.ts';
 import {
   makePrivateFolder,
   readIfThere,

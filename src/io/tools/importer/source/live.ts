@@ -10,14 +10,14 @@ import {
   FORMAT,
   indexFile,
   indexSchema,
-  removeAnswers,
-  replaceAnswers,
-  unfinishedAnswers,
+  removeResponses,
+  replaceResponses,
+  unfinishedResponses,
   type Index,
-} from './answer-folders.ts';
-import { answerSchema, isSuccess, parseBody, type Answer } from './answer.ts';
+} from './response-folders.ts';
+import { responseSchema, isSuccess, parseBody, type VendorResponse } from './response.ts';
 import { makePrivateFolder, readJsonIfIntact, sha256, writeJsonFile } from './files.ts';
-import { sourceOver, type Answers } from './source.ts';
+import { sourceOver, type VendorResponses } from './source.ts';
 import {
   ServerFailure,
   statusText,
@@ -32,14 +32,14 @@ const CONTINUE_MS_MAX = HOUR_MS;
 const SERVER_ERRORS_MAX = 8;
 
 /** Fetches all answers that the vendor's reader needs into `folder`. Rejects with {@link ImportFailure}. */
-export async function fetchAnswers(access: VendorAccess, folder: string): Promise<void> {
+export async function fetchResponses(access: VendorAccess, folder: string): Promise<void> {
   const { apiUrl, progress, vendor } = access;
   if (!isHttpsOrLoopback(new URL(apiUrl))) {
     progress.say(
       `warning: ${apiUrl} is plain HTTP, so others on the network can read the token and the answers; use https:// if you can`,
     );
   }
-  const answers = new LiveAnswers(access, folder);
+  const answers = new LiveResponses(access, folder);
   try {
     await vendor.read(sourceOver(answers, progress));
     answers.complete();
@@ -48,7 +48,7 @@ export async function fetchAnswers(access: VendorAccess, folder: string): Promis
   }
 }
 
-class LiveAnswers implements Answers {
+class LiveResponses implements VendorResponses {
   readonly apiUrl: string;
   readonly fetchedAt: number;
   readonly #access: VendorAccess;
@@ -56,7 +56,7 @@ class LiveAnswers implements Answers {
   readonly #unfinished: string;
   readonly #client: VendorClient;
   /** The requests of this run. Each is sent once, so that the reader gets the answer that is saved. */
-  readonly #fetched = new Map<string, Promise<Answer>>();
+  readonly #fetched = new Map<string, Promise<VendorResponse>>();
   /** Whether the folder of unfinished answers belongs to this fetch. */
   #hasBegun: boolean;
   /** Whether an answer has fitted its schema, which shows that the address and the token are right. */
@@ -68,7 +68,7 @@ class LiveAnswers implements Answers {
     this.apiUrl = access.apiUrl;
     this.#access = access;
     this.#folder = folder;
-    this.#unfinished = unfinishedAnswers(folder);
+    this.#unfinished = unfinishedResponses(folder);
     this.#client = new VendorClient(access);
     const now = access.clock.now();
     const earlier = readJsonIfIntact(indexSchema, indexFile(this.#unfinished));
@@ -86,7 +86,7 @@ class LiveAnswers implements Answers {
 
   async parsed<T>(schema: z.ZodType<T>, request: string, mayBeRefused: boolean): Promise<T | null> {
     const file = answerFile(this.#unfinished, request);
-    const saved = this.#hasBegun ? readJsonIfIntact(answerSchema, file) : null;
+    const saved = this.#hasBegun ? readJsonIfIntact(responseSchema, file) : null;
     let parsed = saved !== null && isSuccess(saved) ? parseBody(schema, saved) : null;
     // A refusal or a misfit of an earlier run is asked again, because the user may have removed its cause.
     if (parsed?.ok !== true) {
@@ -119,7 +119,7 @@ class LiveAnswers implements Answers {
   complete(): void {
     this.#begin();
     writeJsonFile(indexFile(this.#unfinished), this.#index());
-    replaceAnswers(this.#folder);
+    replaceResponses(this.#folder);
   }
 
   close(): void {
@@ -127,7 +127,7 @@ class LiveAnswers implements Answers {
     this.#client.close();
   }
 
-  #fetchOnce(request: string): Promise<Answer> {
+  #fetchOnce(request: string): Promise<VendorResponse> {
     const fetched =
       this.#fetched.get(request) ??
       this.#client.get(request).then((answer) => {
@@ -141,7 +141,7 @@ class LiveAnswers implements Answers {
     return fetched;
   }
 
-  #save(answer: Answer): void {
+  #save(answer: VendorResponse): void {
     if (this.#isClosed) return;
     this.#begin();
     writeJsonFile(answerFile(this.#unfinished, answer.request), answer);
@@ -150,7 +150,7 @@ class LiveAnswers implements Answers {
   /** Replaces an older unfinished fetch. This waits for the first answer, so that a wrong token destroys nothing. */
   #begin(): void {
     if (this.#hasBegun) return;
-    removeAnswers(this.#unfinished);
+    removeResponses(this.#unfinished);
     makePrivateFolder(this.#unfinished);
     const accessHash = this.#accessHash(this.fetchedAt);
     writeJsonFile(indexFile(this.#unfinished), { ...this.#index(), accessHash });
@@ -167,7 +167,7 @@ class LiveAnswers implements Answers {
     return sha256([FORMAT, fetchedAt, this.apiUrl, this.#access.token].join(' ')).slice(0, 16);
   }
 
-  #failureOf(answer: Answer): ImportFailure {
+  #failureOf(answer: VendorResponse): ImportFailure {
     const { vendor } = this.#access;
     const { request, status } = answer;
     const answered = statusText(answer);
@@ -186,7 +186,7 @@ class LiveAnswers implements Answers {
     if (status !== 404) return failure(`${vendor.title} refuses a request that the import needs.`);
     // The saved lists still name the missing item, so a run that continued with them would fail in the same way.
     this.close();
-    removeAnswers(this.#unfinished);
+    removeResponses(this.#unfinished);
     return failure('Somebody may have deleted the item during the fetch.', true);
   }
 }

@@ -5,8 +5,14 @@ import { shellQuoted } from '../../../base/lib/text/text.ts';
 import type { Account } from '../account.ts';
 import { distinctNotes } from '../notes.ts';
 import { ImportFailure, type Vendor } from '../vendor.ts';
-import { answerFile, completeAnswers, FORMAT, indexFile, indexSchema } from './answer-folders.ts';
-import { ABSENT, answerSchema, isSuccess, NOT_ALLOWED, parseBody } from './answer.ts';
+import {
+  answerFile,
+  completeResponses,
+  FORMAT,
+  indexFile,
+  indexSchema,
+} from './response-folders.ts';
+import { ABSENT, responseSchema, isSuccess, NOT_ALLOWED, parseBody } from './response.ts';
 import { readJsonFile } from './files.ts';
 import { Gaps } from './gaps.ts';
 import { sourceOver } from './source.ts';
@@ -28,7 +34,7 @@ interface CompleteFetch {
 
 /** Finds the latest complete fetch in `folder`. Throws {@link ImportFailure} if there is none that this build can read. */
 export function completeFetch(vendor: Vendor, folder: string): CompleteFetch {
-  const answers = completeAnswers(folder);
+  const answers = completeResponses(folder);
   const index = answers === null ? null : readJsonFile(indexSchema, indexFile(answers));
   if (answers === null || index === null) {
     throw new ImportFailure(
@@ -54,7 +60,7 @@ export async function readSaved(vendor: Vendor, folder: string): Promise<SavedAc
     mayBeRefused: boolean,
   ): Promise<T | null> => {
     const file = answerFile(answers, request);
-    const answer = readJsonFile(answerSchema, file);
+    const answer = readJsonFile(responseSchema, file);
     for (const id of answer?.tokenRemovedFrom ?? []) tokenRemovedFrom.add(id);
     const body = answer !== null && isSuccess(answer) ? parseBody(schema, answer) : null;
     if (body?.ok) return body.value;

@@ -24,7 +24,7 @@ export interface Progress {
 }
 
 /** Where the answers come from. A request is a path below the address of the API, with its query. */
-export interface Answers {
+export interface VendorResponses {
   readonly apiUrl: string;
   readonly fetchedAt: number;
   readonly gaps?: Gaps;
@@ -38,7 +38,7 @@ export function apiUrlOf(vendor: Pick<Vendor, 'name'>, url: URL): string {
   return url.origin + withoutFinalSlash(url.pathname).replace(version, '');
 }
 
-export function sourceOver(answers: Answers, progress?: Progress): Source {
+export function sourceOver(answers: VendorResponses, progress?: Progress): Source {
   const requests = new Requests(answers.apiUrl);
   const from = answers.fetchedAt - (answers.fetchedAt % MINUTE_MS);
   return {

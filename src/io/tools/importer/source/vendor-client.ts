@@ -21,7 +21,7 @@ import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { spanText } from '../../../base/lib/time/time-text.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import { ImportFailure, type Vendor } from '../vendor.ts';
-import { isSuccess, type Answer } from './answer.ts';
+import { isSuccess, type VendorResponse } from './response.ts';
 import { Pace, type Timer } from './pace.ts';
 import { CONCURRENT_MAX, type Progress } from './source.ts';
 import { TokenFilter } from './token.ts';
@@ -58,14 +58,14 @@ interface Setback {
   /** The pause that the vendor asks for, if any. */
   readonly pauseMs?: number | undefined;
   /** The answer, if its status is 500. */
-  readonly serverError?: Answer;
+  readonly serverError?: VendorResponse;
 }
 
 /** The vendor has answered the last attempt with 500, as it does for good if one of its items is broken. */
 export class ServerFailure extends ImportFailure {
-  readonly answer: Answer;
+  readonly answer: VendorResponse;
 
-  constructor(message: string, answer: Answer) {
+  constructor(message: string, answer: VendorResponse) {
     super(message, true);
     this.answer = answer;
   }
@@ -95,7 +95,7 @@ export class VendorClient {
   }
 
   /** Returns the vendor's final answer, which may be a refusal. Rejects with {@link ImportFailure} if there is none. */
-  get(request: string): Promise<Answer> {
+  get(request: string): Promise<VendorResponse> {
     return this.#slots.execute(() => this.#getWithRetries(request));
   }
 
@@ -105,7 +105,7 @@ export class VendorClient {
     this.#connections.close();
   }
 
-  async #getWithRetries(request: string): Promise<Answer> {
+  async #getWithRetries(request: string): Promise<VendorResponse> {
     const { apiUrl, progress, timer, vendor } = this.#access;
     const { signal } = this.#closed;
     const asked = `GET ${apiUrl}${request}`;
@@ -182,7 +182,7 @@ export class VendorClient {
   }
 
   /** Returns the answer, or the reason to try again. Throws if no further attempt can succeed. */
-  #outcomeOf(request: string, result: ExchangeResult): Answer | Setback {
+  #outcomeOf(request: string, result: ExchangeResult): VendorResponse | Setback {
     if (result.kind === 'not-sent') {
       const proxy = proxyFor(new URL(this.#access.apiUrl), this.#route.proxy);
       const way = proxy === null ? '' : ` through the proxy ${proxy.host}`;
@@ -228,7 +228,7 @@ export class VendorClient {
   }
 
   /** Returns null if the body is not JSON. */
-  #answerOf(request: string, { body, status }: HttpResponse): Answer | null {
+  #answerOf(request: string, { body, status }: HttpResponse): VendorResponse | null {
     try {
       const { removedFrom, value } = this.#filter.parse(new TextDecoder().decode(body));
       const removed = removedFrom.length > 0 && { tokenRemovedFrom: removedFrom };
@@ -251,7 +251,7 @@ export function wrongAddressText({ title, urlHint }: Vendor): string {
 }
 
 /** Returns a text such as `answered 403 (Access Denied)`, with the vendor's own message if the body has one. */
-export function statusText({ body, status }: Pick<Answer, 'body' | 'status'>): string {
+export function statusText({ body, status }: Pick<VendorResponse, 'body' | 'status'>): string {
   // Opsgenie sends `message`, Grafana OnCall `detail`, and PagerDuty `error.message` with a list of `errors`.
   const { detail, error, message } = (body ?? {}) as {
     readonly detail?: unknown;

@@ -11,7 +11,7 @@ import { localTimeIn } from '../../../base/lib/time/zone.ts';
 import type { ModelledAttempt, ModelledOutcome } from '../../../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../../../replay/what-if/virtual-leader.ts';
 import { isQuiet } from '../../../../projections/alerting/on-call/urgency.ts';
-import { hasRule } from '../../../../projections/state/rules.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
 import { foundingTeams, type Job, type Team } from './company.ts';

@@ -3,7 +3,7 @@
 import { useEffect, useLayoutEffect, useMemo } from 'preact/hooks';
 import { manualLink } from '../../components/help.tsx';
 import { linkTo } from '../../core/router.ts';
-import type { Block, Page } from './data.ts';
+import type { Block, ManualPage } from './data.ts';
 import { useFile } from './files.ts';
 import { NotThere } from './not-there.tsx';
 import { contentOf, elementsOf, headingId, textOf } from './pieces.tsx';
@@ -15,7 +15,7 @@ interface ArticleProps {
 }
 
 export function Article({ name, section }: ArticleProps) {
-  const file = useFile<Page>(`page-${name.replaceAll('/', '--')}`);
+  const file = useFile<ManualPage>(`page-${name.replaceAll('/', '--')}`);
   const page = file.value;
   const body = useMemo(() => page && elementsOf(page.body, name), [page]);
   useLayoutEffect(() => {
@@ -68,7 +68,7 @@ function scrollToSection(section: string | null): void {
   heading.focus({ preventScroll: true });
 }
 
-function Headings({ name, page, section }: ArticleProps & { readonly page: Page }) {
+function Headings({ name, page, section }: ArticleProps & { readonly page: ManualPage }) {
   const headings = page.body.filter(
     (piece): piece is Block => typeof piece !== 'string' && /^h[23]$/.test(piece[0]),
   );

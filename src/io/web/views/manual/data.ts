@@ -21,7 +21,7 @@ export interface Attributes {
 }
 
 /** The file `page-NAME.json`. The first row of a table in `body` is the table's head. */
-export interface Page {
+export interface ManualPage {
   readonly title: string;
   readonly body: readonly Piece[];
 }

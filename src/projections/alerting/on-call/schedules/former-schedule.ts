@@ -3,7 +3,7 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { renamedTurn, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';
-import type { Steps } from '../../../state/store/steps.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { FormerSchedule } from '../../../state/tables/on-call/schedule-watches.ts';
 import { directoryOf } from '../directory.ts';
 import { isSameData } from '../../../state/store/collections.ts';
@@ -13,7 +13,7 @@ export function* formerSchedules(
   before: Config,
   after: Config,
   { receivers, schedules }: Pairing,
-): Steps<ReadonlyMap<string, FormerSchedule>> {
+): Interruptible<ReadonlyMap<string, FormerSchedule>> {
   const changed = new Map<string, FormerSchedule>();
   const newNames = new Set(schedules.values());
   for (const schedule of before.schedules ?? []) {

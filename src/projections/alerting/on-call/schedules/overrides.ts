@@ -20,9 +20,9 @@ import {
 import { audit, verifiedUser } from '../../../state/audit.ts';
 import { configOf } from '../../../state/match/routing.ts';
 import { newName, type Renames } from '../../reload/pairing.ts';
-import { hasRule } from '../../../state/rules.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
 import type { State } from '../../../state/state.ts';
-import type { Steps } from '../../../state/store/steps.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
 import { get } from '../../../state/store/table.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
 import type { Transaction } from '../../../state/transaction.ts';
@@ -198,7 +198,7 @@ export function overridesDue(tx: Transaction, schedule: string): void {
  * Delays the removal of all overrides after log time has jumped forward. Otherwise a wrong clock could make the fold
  * delete overrides that are still needed.
  */
-export function* postponeOverrides(tx: Transaction, jumpMs: number): Steps<void> {
+export function* postponeOverrides(tx: Transaction, jumpMs: number): Interruptible<void> {
   for (const [schedule, { list }] of tx.entries('overrides')) {
     yield;
     const moved = list.map((each) => ({ ...each, forgetAt: each.forgetAt + jumpMs }));
@@ -214,7 +214,7 @@ export function* renameOverrides(
   tx: Transaction,
   schedules: Renames,
   people: Renames,
-): Steps<void> {
+): Interruptible<void> {
   const moved: (readonly [schedule: string, list: readonly Override[]])[] = [];
   for (const [schedule, { list }] of tx.entries('overrides')) {
     yield;
@@ -269,7 +269,7 @@ export function* handOverOverrides(
   tx: Transaction,
   schedule: string,
   { actor, isTaken, leaver, successor }: HandOver,
-): Steps<void> {
+): Interruptible<void> {
   const list = [...listOf(tx, schedule)];
   for (const [i, former] of list.entries()) {
     yield;

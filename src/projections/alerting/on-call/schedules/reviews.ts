@@ -15,8 +15,8 @@ import {
 import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
 import { configOf, routingOf } from '../../../state/match/routing.ts';
 import { oweNotice, quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
-import { hasRule } from '../../../state/rules.ts';
-import type { Steps } from '../../../state/store/steps.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { ShiftNotice } from '../../../state/tables/notifications.ts';
 import type {
   AnnouncedShift,
@@ -36,7 +36,7 @@ const NOTICES_MAX = 4_096;
 /** How long the notice of a moved or started shift is retried if the shift has no end in sight. */
 const ENDLESS_SHIFT_NOTICE_MS = 86_400_000;
 
-export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Steps<void> {
+export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Interruptible<void> {
   const { basedOn, change, decidedAt, duty, outlook, schedule } = review;
   const row = tx.get('scheduleWatches', schedule);
   if (row?.version !== basedOn) {
@@ -107,7 +107,7 @@ class Announcer {
   }
 
   /** Announces each upcoming shift of which its person does not know yet. */
-  *announceShifts(upcoming: Upcoming): Steps<void> {
+  *announceShifts(upcoming: Upcoming): Interruptible<void> {
     const current = new Set(upcoming.map(({ period, person }) => keyOf(person, period.start.at)));
     yield* this.#withdraw((person, { kind, period }) => {
       const key = keyOf(person, period.start.at);
@@ -128,7 +128,7 @@ class Announcer {
   }
 
   /** Tells the people who have gained or lost the running shift, and withdraws their notices of earlier edits. */
-  *announceMovedShifts(moved: NonNullable<ScheduleReview['movedShifts']>): Steps<void> {
+  *announceMovedShifts(moved: NonNullable<ScheduleReview['movedShifts']>): Interruptible<void> {
     for (const { isGained, period, person } of moved) {
       yield* this.#withdraw(
         (receiver, { kind }) => receiver === person && (kind === 'gained' || kind === 'lost'),
@@ -143,7 +143,7 @@ class Announcer {
    * Tells the receiver of `announce` that a shift has started. The incoming people are told only if they inherit
    * acknowledged alerts, because these alerts will not page them.
    */
-  *announceStart({ people, started }: NonNullable<ScheduleReview['duty']>): Steps<void> {
+  *announceStart({ people, started }: NonNullable<ScheduleReview['duty']>): Interruptible<void> {
     yield* this.#withdraw(
       (_, shift) => shift.people?.some((each) => !people.includes(each)) === true,
     );
@@ -158,7 +158,7 @@ class Announcer {
     for (const person of started.people) yield this.#sendTo(person, notice, validUntil);
   }
 
-  *#hasAcknowledgedAlerts(): Steps<boolean> {
+  *#hasAcknowledgedAlerts(): Interruptible<boolean> {
     for (const [fingerprint] of this.#tx.entries('acks')) {
       yield;
       const alert = this.#tx.get('alerts', fingerprint);
@@ -174,7 +174,7 @@ class Announcer {
   *announceChange({
     others,
     period,
-  }: NonNullable<ScheduleReview['change']>): Steps<readonly string[]> {
+  }: NonNullable<ScheduleReview['change']>): Interruptible<readonly string[]> {
     const [change] = this.#row.changes;
     if (change === undefined) return [];
     const { endsAt, id, isCancelled, startsAt } = change;
@@ -204,7 +204,7 @@ class Announcer {
   }
 
   /** Withdraws the waiting notices that `isOutdated` selects. */
-  *#withdraw(isOutdated: (person: string, shift: ShiftNotice) => boolean): Steps<void> {
+  *#withdraw(isOutdated: (person: string, shift: ShiftNotice) => boolean): Interruptible<void> {
     for (const id of this.#notices) {
       yield;
       const row = this.#tx.get('notifications', id);

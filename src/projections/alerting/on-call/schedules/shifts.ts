@@ -11,7 +11,7 @@ import type { Config, IntervalPart } from '../../../../commands/config/config.ts
 import { ABSENCES } from '../../../../commands/on-call/overrides.ts';
 import type { OnCallSchedule, Rotation } from '../../../../commands/on-call/schedules.ts';
 import { isSameList } from '../../../state/store/collections.ts';
-import type { Steps } from '../../../state/store/steps.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { LocalTimeIn } from '../../suppressors/muting.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
 import { directoryOf } from '../directory.ts';
@@ -101,7 +101,7 @@ export function* listShifts(
   roster: Roster,
   from: number,
   to: number,
-): Steps<readonly Shift[] | null> {
+): Interruptible<readonly Shift[] | null> {
   const shifts: Shift[] = [];
   let parts = 0;
   for (const part of partsOf(roster, from, to)) {
@@ -119,7 +119,11 @@ export function* listShifts(
  * Returns the real start of a shift that was cut off at the start of a range, or 0 if the shift began more than
  * {@link LOOK_BACK_MS} or {@link SEARCHED_PARTS_MAX} parts earlier. `isSame` says whether a part belongs to the shift.
  */
-export function* uncutStart(roster: Roster, shift: Shift, isSame = isSameShift): Steps<number> {
+export function* uncutStart(
+  roster: Roster,
+  shift: Shift,
+  isSame = isSameShift,
+): Interruptible<number> {
   let parts = 0;
   const earliest = Math.max(0, shift.startsAt - LOOK_BACK_MS);
   let [low, high] = [earliest - 1, shift.startsAt];

@@ -17,8 +17,8 @@ import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
 import { configOf } from '../../../state/match/routing.ts';
 import { withdrawNotice } from '../../notifications/notices.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';
-import { hasRule } from '../../../state/rules.ts';
-import type { Steps } from '../../../state/store/steps.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
 import type { ScheduleWatch } from '../../../state/tables/on-call/schedule-watches.ts';
 import type { Transaction } from '../../../state/transaction.ts';
@@ -56,7 +56,7 @@ export function* reloadWatches(
   tx: Transaction,
   before: Config | undefined,
   pairing: Pairing,
-): Steps<void> {
+): Interruptible<void> {
   const { config } = configOf(tx).command;
   const watched = watchedSchedules(config);
   const announcesEdits = hasRule(tx, 'movedShiftNotices') && config.receivers.some(wantsNotices);
@@ -85,7 +85,7 @@ function* noteChangedPeople(
   before: Config,
   { receivers }: Pairing,
   schedules: ReadonlySet<string>,
-): Steps<void> {
+): Interruptible<void> {
   const people = before.receivers.filter(({ isPerson }) => isPerson === true);
   const formerPeople = new Set(people.map(({ name }) => newName(receivers, name)));
   for (const schedule of schedules) {
@@ -150,7 +150,10 @@ export function noteIndirectChanges(tx: Transaction, schedules: readonly OnCallS
  * Updates the rows after a reload has renamed schedules or people. All affected rows are removed before any is stored
  * again, because two schedules may have swapped their names.
  */
-export function* renameWatches(tx: Transaction, { receivers, schedules }: Pairing): Steps<void> {
+export function* renameWatches(
+  tx: Transaction,
+  { receivers, schedules }: Pairing,
+): Interruptible<void> {
   const rename = (person: string): string => newName(receivers, person);
   const moved: (readonly [names: readonly [string, string], row: ScheduleWatch])[] = [];
   const newNames = new Set(schedules.values());

@@ -3,7 +3,7 @@
 import { fingerprint, labelsText } from '../../../../commands/labels.ts';
 import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/amendments.ts';
 import { audit } from '../../../state/audit.ts';
-import type { Steps } from '../../../state/store/steps.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { Transaction } from '../../../state/transaction.ts';
 import { notesIn, putNotes } from './notes.ts';
 
@@ -14,7 +14,7 @@ export function addLateNote(tx: Transaction, command: AddLateNote): void {
 }
 
 /** Removes the note from the alert and its successors, and from each acknowledgement and hold that has it as a comment. */
-export function* withdrawNote(tx: Transaction, command: WithdrawNote): Steps<void> {
+export function* withdrawNote(tx: Transaction, command: WithdrawNote): Interruptible<void> {
   const { actor, author: createdBy, incidentEndedAt, labels, text, writtenBy } = command;
   tx.note(command);
   const detail = `written by ${writtenBy}`;

@@ -19,10 +19,10 @@ import {
   type Routing,
 } from '../../../state/match/routing.ts';
 import { catchAllsOf } from '../../../state/match/subscriptions.ts';
-import { hasRule } from '../../../state/rules.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
 import type { Alert, Group } from '../../../state/state.ts';
 import { compareStrings } from '../../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
 import { get } from '../../../state/store/table.ts';
 import type { Transaction } from '../../../state/transaction.ts';
 import { escalatesIn, policyOf } from '../directory.ts';
@@ -63,7 +63,11 @@ export class CatchAlls {
   }
 
   /** Returns the alerts among `firing` that a decision about a team's group gives to their catch-alls. */
-  *joining(group: Group, node: RouteNode, firing: readonly string[]): Steps<readonly string[]> {
+  *joining(
+    group: Group,
+    node: RouteNode,
+    firing: readonly string[],
+  ): Interruptible<readonly string[]> {
     if (!this.#isUnreachableTaker(node)) return [];
     const { acks, alerts } = this.#staff.state;
     // A held alert counts as answered only once somebody has been told of it.
@@ -86,7 +90,7 @@ export class CatchAlls {
    * out, the catch-all has not paged for them since, and their team can wake somebody. A reassigned alert stays, because
    * neither its team nor its catch-all escalates it.
    */
-  *leaving(group: Group, node: RouteNode): Steps<readonly string[]> {
+  *leaving(group: Group, node: RouteNode): Interruptible<readonly string[]> {
     if (!this.#routing.yielding.isOtherwise(node)) return [];
     let escalated: ReadonlySet<string> | undefined;
     const leaving: string[] = [];
@@ -126,7 +130,7 @@ function withoutCatchAll({ isWithCatchAll: _ended, ...alert }: Alert): Alert {
 }
 
 /** Folds the fields `toCatchAll` and `fromCatchAll` of a decision. The alerts change their groups at the end of the entry. */
-export function* markCatchAllAlerts(tx: Transaction, command: Flush): Steps<void> {
+export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interruptible<void> {
   const { fromCatchAll = [], group: key, toCatchAll = [] } = command;
   const routing = routingOf(configOf(tx).command.config);
   for (const [i, fingerprint] of toCatchAll.concat(fromCatchAll).entries()) {
@@ -152,9 +156,9 @@ export function* markCatchAllAlerts(tx: Transaction, command: Flush): Steps<void
  * Gives a tick to each group that an alert has joined through its new mark. The alert has waited in the team's group
  * already. This runs at the end of the entry, so that no decision that was made without the alert consumes the tick.
  */
-export function* tickCatchAlls(tx: Transaction): Steps<void> {
+export function* tickCatchAlls(tx: Transaction): Interruptible<void> {
   const marked: string[] = [];
-  for (const fingerprint of yield* sortInSteps([...tx.alertsToMove], compareStrings)) {
+  for (const fingerprint of yield* sortInterruptibly([...tx.alertsToMove], compareStrings)) {
     yield;
     const [before, alert] = [get(tx.base.alerts, fingerprint), tx.get('alerts', fingerprint)];
     if (!alert?.isWithCatchAll || before?.isWithCatchAll) continue;

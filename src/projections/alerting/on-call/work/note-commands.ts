@@ -2,9 +2,9 @@
 
 import type { Acknowledge, AddNote } from '../../../../commands/on-call/acks.ts';
 import { audit } from '../../../state/audit.ts';
-import { hasRule } from '../../../state/rules.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
 import type { Alert } from '../../../state/state.ts';
-import type { Steps } from '../../../state/store/steps.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
 import { logTimeOf } from '../../../state/time/client-time.ts';
 import type { Transaction } from '../../../state/transaction.ts';
 import { subjectOf } from '../acks.ts';
@@ -16,7 +16,7 @@ export function canGetNote(alert: Alert | undefined, before: number): alert is A
   return alert !== undefined && (alert.firedIndex ?? 0) < before;
 }
 
-export function* addNote(tx: Transaction, command: AddNote): Steps<void> {
+export function* addNote(tx: Transaction, command: AddNote): Interruptible<void> {
   const { actor, alerts, author, text } = command;
   const noted = yield* writeNotes(tx, command, new Map());
   if (noted.length > 0)
@@ -41,7 +41,7 @@ export function* noteComment(
   tx: Transaction,
   { actor, alerts, author, before, comment }: Acknowledge,
   acknowledged: ReadonlyMap<string, unknown>,
-): Steps<void> {
+): Interruptible<void> {
   if (comment === '' || !hasRule(tx, 'notes')) return;
   yield* writeNotes(tx, { actor, alerts, author, before, text: comment }, acknowledged);
 }
@@ -51,7 +51,7 @@ function* writeNotes(
   tx: Transaction,
   { actor, alerts, author, before, text }: Omit<AddNote, 'kind'>,
   reported: ReadonlyMap<string, unknown>,
-): Steps<readonly Alert[]> {
+): Interruptible<readonly Alert[]> {
   const note = { at: tx.at, author, text, copies: alerts.length };
   const noted: Alert[] = [];
   for (const fingerprint of alerts) {

@@ -2,7 +2,7 @@
 
 import type { State } from '../../../state/state.ts';
 import { compareStrings } from '../../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
 import { get } from '../../../state/store/table.ts';
 import type { Note } from '../../../state/tables/on-call/notes.ts';
 import type { Transaction } from '../../../state/transaction.ts';
@@ -46,14 +46,14 @@ export function passNotes(tx: Transaction, from: string, to: string): void {
  * If the notes exceed their budget, drops notes until a quarter of the budget is free. The notes that were written on
  * the most alerts at once go first, and then the oldest. So one comment on a storm cannot displace all other notes.
  */
-export function* trimNotes(tx: Transaction): Steps<void> {
+export function* trimNotes(tx: Transaction): Interruptible<void> {
   if ((tx.facts.notesSize ?? 0) <= NOTES_SIZE_MAX) return;
   const all: { readonly fingerprint: string; readonly note: Note }[] = [];
   for (const row of tx.walk('notes')) {
     yield;
     if (row !== undefined) for (const note of row[1].notes) all.push({ fingerprint: row[0], note });
   }
-  const sorted = yield* sortInSteps(
+  const sorted = yield* sortInterruptibly(
     all,
     (a, b) =>
       b.note.copies - a.note.copies ||

@@ -19,11 +19,11 @@ import {
   routingOf,
   type RouteNode,
 } from '../../../state/match/routing.ts';
-import { hasRule } from '../../../state/rules.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
 import type { Alert, State } from '../../../state/state.ts';
 import { addToList } from '../../../state/store/collections.ts';
 import { compareStrings } from '../../../state/store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../../../state/store/steps.ts';
+import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
 import type { Transaction } from '../../../state/transaction.ts';
 import type { ReassignmentEndCause } from '../../../state/transitions.ts';
 import { endHoldsBegunBy } from '../ack-holds.ts';
@@ -52,7 +52,7 @@ function hasUrgentPolicy(config: Config, routes: readonly RouteNode[]): boolean 
 }
 
 /** Folds a `reassign` command. A request that is sent again changes nothing, unless somebody has acknowledged the alert since. */
-export function* reassign(tx: Transaction, command: Reassign): Steps<void> {
+export function* reassign(tx: Transaction, command: Reassign): Interruptible<void> {
   const { actor, author, before, to } = command;
   const policy = tx.config && directoryOf(tx.config.command.config).policies.get(to);
   const [taken, freed] = [new Map<string, Alert>(), new Map<string, Alert>()];
@@ -94,7 +94,7 @@ function* unusedTime(
   tx: Transaction,
   to: string,
   alerts: ReadonlyMap<string, Alert>,
-): Steps<number> {
+): Interruptible<number> {
   const { pages } = routingOf(configOf(tx).command.config);
   for (let at = tx.at; ; at++) {
     const node = pages.reassignment(to, at);
@@ -109,7 +109,7 @@ function* unusedTime(
  * Takes alerts out of all their escalations, which go on for their other alerts. The alerts also leave the groups of
  * earlier reassignments, which then only owe the resolution.
  */
-function* leaveEscalations(tx: Transaction, alerts: readonly string[]): Steps<void> {
+function* leaveEscalations(tx: Transaction, alerts: readonly string[]): Interruptible<void> {
   const byGroup = new Map<string, string[]>();
   for (const fingerprint of alerts) {
     yield;
@@ -141,7 +141,7 @@ function endEscalation(tx: Transaction, key: string): void {
 }
 
 /** Ends the reassignments whose policy an edit has deleted, or has left less urgent than it was or than the alert's routes. */
-export function* reviewReassignments(tx: Transaction): Steps<void> {
+export function* reviewReassignments(tx: Transaction): Interruptible<void> {
   const [before, { config }] = [tx.base.config?.command.config, configOf(tx).command];
   const isUnchanged =
     before?.escalations === config.escalations &&
@@ -151,7 +151,7 @@ export function* reviewReassignments(tx: Transaction): Steps<void> {
   const alerts = yield* tx.selected('alerts', ({ reassigned }) => reassigned !== undefined);
   const [deleted, lowered]: [string[], string[]] = [[], []];
   // Sort the keys, because members iterate over a table in different orders.
-  for (const fingerprint of yield* sortInSteps([...alerts.keys()], compareStrings)) {
+  for (const fingerprint of yield* sortInterruptibly([...alerts.keys()], compareStrings)) {
     yield;
     const alert = alerts.get(fingerprint) as Alert;
     const policy = directoryOf(config).policies.get(alert.reassigned?.to ?? '');
@@ -166,7 +166,10 @@ export function* reviewReassignments(tx: Transaction): Steps<void> {
 }
 
 /** Folds a decision that has found that the policy of a reassignment can wake nobody. An acknowledged alert needs nobody yet. */
-export function* endUnstaffedReassignments(tx: Transaction, { firing, group }: Flush): Steps<void> {
+export function* endUnstaffedReassignments(
+  tx: Transaction,
+  { firing, group }: Flush,
+): Interruptible<void> {
   const open: string[] = [];
   for (const fingerprint of firing) {
     yield;
@@ -182,7 +185,7 @@ function* endReassignments(
   tx: Transaction,
   alerts: readonly string[],
   cause: ReassignmentEndCause,
-): Steps<void> {
+): Interruptible<void> {
   yield* leaveEscalations(tx, alerts);
   const restarted = new Set<string>();
   for (const fingerprint of alerts) {

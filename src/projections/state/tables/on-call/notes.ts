@@ -30,7 +30,7 @@ export const NOTES = {
 function allNotes(state: {
   readonly notes: Table<AlertNotes>;
 }): readonly (readonly [string, Note])[] {
-  // oxlint-disable-next-line walks/in-steps -- only the snapshot tool prints a table
+  // oxlint-disable-next-line walks/interruptible -- only the snapshot tool prints a table
   return [...entries(state.notes)].flatMap(([fingerprint, { notes }]) =>
     notes.map((note) => [fingerprint, note] as const),
   );

@@ -4,19 +4,19 @@ import { describe, expect, test } from 'vitest';
 import { labelValue } from '../../../../../src/commands/labels.ts';
 import { entries, get } from '../../../../../src/projections/state/store/table.ts';
 import { NOON } from '../../http/harness.ts';
-import { ANA, EXTERNAL, PhoneDesk } from './phone-desk.ts';
+import { ANA, EXTERNAL, PhoneHarness } from './phone-harness.ts';
 
 /** Five single pages have used up ana's allowance. Then these alerts fire, and a minute passes. */
 async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z', reducers?: number) {
-  const phone = await PhoneDesk.open(keys, reducers);
+  const phone = await PhoneHarness.open(keys, reducers);
   for (const name of 'VWXYZ') await phone.fire(name);
-  const acked = await phone.desk.post('/tocsin/v1/acks', {
+  const acked = await phone.harness.post('/tocsin/v1/acks', {
     filter: `{alertname=~"[${answered}]"}`,
     author: 'x',
   });
   expect(acked.status).toBe(200);
   const endsAt = new Date(NOON + 100 * 3_600_000).toISOString();
-  await phone.desk.post(
+  await phone.harness.post(
     '/api/v2/alerts',
     alerts.map(({ summary = 'no answer to <ping>', ...labels }) => ({
       labels,
@@ -25,7 +25,7 @@ async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z', r
     })),
   );
   await phone.notify();
-  phone.desk.clock.advance(60_000);
+  phone.harness.clock.advance(60_000);
   await phone.notify();
   const text = phone.twilio.textsTo(ANA).at(-1) ?? '';
   const acknowledged = async () => (await phone.acks()).filter((each) => !/^[V-Z]/.test(each));
@@ -43,8 +43,8 @@ const SEVEN_SETS = [
   ...['Slow', 'Late'].map((alertname) => ({ alertname, severity: 'warning' })),
 ];
 
-const post = (phone: PhoneDesk, path: string, form: Record<string, string> = {}) =>
-  phone.desk.request(path, { method: 'POST', body: new URLSearchParams(form) });
+const post = (phone: PhoneHarness, path: string, form: Record<string, string> = {}) =>
+  phone.harness.request(path, { method: 'POST', body: new URLSearchParams(form) });
 
 describe('the text of a bundle', () => {
   test('gives the number of alerts, and names and counts each set', async () => {
@@ -122,7 +122,7 @@ const ofIntake = (summaries: readonly string[], more = {}) =>
   }));
 
 /** Returns the summaries of the alerts that the latest bundle's code, key or button answers. */
-function covered({ state }: PhoneDesk): readonly string[] {
+function covered({ state }: PhoneHarness): readonly string[] {
   const [, bundle] = [...entries(state.notifications)].find(([, row]) => row.carries) ?? [];
   return bundle.firing.map((each) => labelValue(get(state.alerts, each).annotations, 'summary'));
 }
@@ -149,7 +149,7 @@ describe('a bundle answers only the problems that its lines name', () => {
 
   test('and so does the button of a set on its page', async () => {
     const { acknowledged, path, phone } = await bundled(STORM);
-    const part = /part=([\w-]+)">8 alerts/.exec((await phone.desk.get(path)).text)?.[1] ?? '';
+    const part = /part=([\w-]+)">8 alerts/.exec((await phone.harness.get(path)).text)?.[1] ?? '';
     await post(phone, path, { part });
     expect(await acknowledged()).toHaveLength(8);
   });
@@ -197,7 +197,7 @@ describe('a pictograph does not change the alphabet of an SMS', () => {
     ['⚠️ Disk ❗ is full', 'FIRING A: Disk is full'],
     ['call👩‍🚒now 🇩🇪 OK → CRIT', 'call now OK -> CRIT'],
   ])('in a page: %s', async ([summary, sent]) => {
-    const phone = await PhoneDesk.open();
+    const phone = await PhoneHarness.open();
     await phone.fire('A', summary);
     expect(phone.twilio.textsTo(ANA)[0]).toContain(sent);
   });
@@ -235,7 +235,7 @@ describe('an answer to a bundle', () => {
 
   test('on its page covers one alert, one set, or all alerts', async () => {
     const { acknowledged, path, phone } = await bundled(SEVEN_SETS);
-    const { text } = await phone.desk.get(path);
+    const { text } = await phone.harness.get(path);
     expect(text).toContain('10 alerts to acknowledge');
     expect(text).toContain('no answer to &#60;ping&#62;');
     const partOf = (label: string) => new RegExp(`part=([\\w-]+)">${label}`).exec(text)?.[1] ?? '';
@@ -255,22 +255,22 @@ describe('an answer to a bundle', () => {
     expect(await phone.text(ANA, phone.twilio.codeOf(ANA))).toContain(
       '3 other alerts keep escalating.',
     );
-    expect((await phone.desk.get(path)).text).toContain('3 alerts to acknowledge');
+    expect((await phone.harness.get(path)).text).toContain('3 alerts to acknowledge');
     await post(phone, path, { part: 'all' });
     expect(await phone.acks()).toHaveLength(10);
     // The single pages stay on the page after their answer, so that a duration can follow.
-    expect((await phone.desk.get(path)).text.match(/>[V-Z]: it is down/g)).toHaveLength(3);
+    expect((await phone.harness.get(path)).text.match(/>[V-Z]: it is down/g)).toHaveLength(3);
   });
 
   test('without a duration keeps the end that the person has chosen for one alert', async () => {
     const { path, phone } = await bundled([...HOSTS, { alertname: 'B' }]);
-    const [{ fingerprint }] = (await phone.desk.get('/api/v2/alerts?filter=alertname=B')).json();
+    const [{ fingerprint }] = (await phone.harness.get('/api/v2/alerts?filter=alertname=B')).json();
     await post(phone, path, { part: fingerprint, duration: '8h' });
-    const chosen = get(phone.desk.node.view().state.acks, fingerprint);
+    const chosen = get(phone.harness.node.view().state.acks, fingerprint);
     expect(chosen?.outlastsDips).toBe(true);
-    expect((await phone.desk.get(`${path}?part=all`)).text).not.toContain('(unchanged)');
+    expect((await phone.harness.get(`${path}?part=all`)).text).not.toContain('(unchanged)');
     await post(phone, path);
-    expect(get(phone.desk.node.view().state.acks, fingerprint)).toEqual(chosen);
+    expect(get(phone.harness.node.view().state.acks, fingerprint)).toEqual(chosen);
     expect(await phone.acks()).toHaveLength(10);
   });
 
@@ -282,7 +282,7 @@ describe('an answer to a bundle', () => {
 
   test('on its page warns of a newer alert in one of its groups', async () => {
     const { path, phone } = await bundled(SEVEN_SETS);
-    await phone.desk.post('/api/v2/alerts', [{ labels: { ...HOSTS[0], host: 'newer' } }]);
+    await phone.harness.post('/api/v2/alerts', [{ labels: { ...HOSTS[0], host: 'newer' } }]);
     const { text } = await post(phone, path, { part: 'all' });
     expect(text).toContain('1 newer alert not acknowledged');
   });
@@ -290,7 +290,7 @@ describe('an answer to a bundle', () => {
   test('cannot choose an alert that the bundle did not have', async () => {
     const { acknowledged, path, phone } = await bundled(HOSTS.slice(1).concat({ alertname: 'B' }));
     await phone.fire('Later');
-    const all = (await phone.desk.get('/api/v2/alerts?filter=alertname=Later')).json();
+    const all = (await phone.harness.get('/api/v2/alerts?filter=alertname=Later')).json();
     await post(phone, path, { part: all[0].fingerprint });
     expect(await acknowledged()).toEqual([]);
   });

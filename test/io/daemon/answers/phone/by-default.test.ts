@@ -6,7 +6,7 @@ import { startDefinitions } from '../../../../../src/io/daemon/app/config/follow
 import { realClock, realRandom } from '../../../../../src/io/daemon/app/process/system-ports.ts';
 import { interactiveIntegrations } from '../../../../../src/projections/alerting/answers/interactive.ts';
 import { twilioProvider } from '../../http/me/rig.ts';
-import { ANA, BEN, EXTERNAL, PhoneDesk, settled } from './phone-desk.ts';
+import { ANA, BEN, EXTERNAL, PhoneHarness, settled } from './phone-harness.ts';
 import { OUR_NUMBER, type Call } from './twilio-mock.ts';
 
 const OFFICE = 'http://10.0.0.7:9093';
@@ -14,8 +14,8 @@ const [SMS, CALL] = ['ana/twilio[0]', 'ana/twilio[1]'];
 
 /** ana is a person of the API, and ben is a person of the file. Each has an SMS and a call, and both are paged. */
 async function open(keys: object = {}, reducers?: number) {
-  const phone = await PhoneDesk.open('', reducers);
-  const { desk, logger, twilio } = phone;
+  const phone = await PhoneHarness.open('', reducers);
+  const { harness, logger, twilio } = phone;
   const apply = (externalUrl: string, from = OUR_NUMBER): void => {
     const source = `global: {${twilioProvider(twilio).replace(OUR_NUMBER, from)}}
 route: {receiver: team, group_wait: 0s}
@@ -23,7 +23,7 @@ receivers: [{name: team}]
 people: [{name: ben, twilio_configs: [{to: '${BEN}'}, {to: '${BEN}', type: call, from: '${OUR_NUMBER}'}]}]`;
     const read = readConfig(source, { file: 'c.yml', externalUrl });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    desk.node.fold([{ kind: 'config', ...read.command }]);
+    harness.node.fold([{ kind: 'config', ...read.command }]);
   };
   apply(OFFICE, 'Tocsin');
   const channels = [{}, { type: 'call', from: OUR_NUMBER }].map((each) => ({
@@ -38,11 +38,11 @@ people: [{name: ben, twilio_configs: [{to: '${BEN}'}, {to: '${BEN}', type: call,
   };
   for (const [path, value] of Object.entries(definitions)) {
     const request = { method: 'PUT', body: JSON.stringify(value) };
-    const { status, text } = await desk.request(`/tocsin/v1/definitions/${path}`, request);
+    const { status, text } = await harness.request(`/tocsin/v1/definitions/${path}`, request);
     if (status !== 201) throw new Error(text);
   }
   const file = { globalOf: (source: string) => Promise.resolve(globalIn(source, null)) };
-  const modules = { node: desk.node, logger, clock: realClock, random: realRandom };
+  const modules = { node: harness.node, logger, clock: realClock, random: realRandom };
   onTestFinished(startDefinitions(file, false, modules).stop);
   const answering = (): readonly string[] => [
     ...interactiveIntegrations(phone.state.config?.command.config ?? { receivers: [] }).keys(),
@@ -63,9 +63,11 @@ test('the default follows the sender and the external URL, and leaves a person o
   await until(SMS, CALL);
   await phone.fire('A');
 
-  const { desk, twilio } = phone;
+  const { harness, twilio } = phone;
   expect(twilio.textsTo(ANA)).toEqual([expect.stringMatching(/Reply \d{6} to acknowledge$/)]);
-  expect(await twilio.press(twilio.calls[0] as Call, '1', desk.url)).toBe('Acknowledged by ana.');
+  expect(await twilio.press(twilio.calls[0] as Call, '1', harness.url)).toBe(
+    'Acknowledged by ana.',
+  );
   apply(OFFICE);
   await until(SMS);
 });
@@ -83,10 +85,10 @@ test('a person whom 0.5.0 has stored takes answers once the upgrade is finalized
   apply(EXTERNAL);
   await settled(() => !JSON.stringify(phone.state.config?.command.config).includes('Tocsin\\"'));
   expect(answering()).toEqual([]);
-  await phone.desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
-  phone.desk.node.decide(['twilio']);
+  await phone.harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
+  phone.harness.node.decide(['twilio']);
 
-  phone.desk.node.fold([{ kind: 'reducers', version: 12 }]);
+  phone.harness.node.fold([{ kind: 'reducers', version: 12 }]);
   await until(SMS, CALL);
   await phone.notify();
 

@@ -4,17 +4,23 @@ import { describe, expect, test } from 'vitest';
 import { StatusPoller } from '../../../../../src/io/daemon/node/delivery/status-poller.ts';
 import { notifiedAndTried } from '../../../../../src/io/service/queries/on-call/acks.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
-import { ANA, BEN, EXTERNAL, PhoneDesk, settled } from './phone-desk.ts';
+import { ANA, BEN, EXTERNAL, PhoneHarness, settled } from './phone-harness.ts';
 import type { Call } from './twilio-mock.ts';
 
 /** The alert A fires, and ana has picked up the call. */
 async function called(edit?: (source: string) => string, summary?: string) {
-  const phone = await PhoneDesk.open('type: call, voice: Polly.Amy');
+  const phone = await PhoneHarness.open('type: call, voice: Polly.Amy');
   if (edit !== undefined) phone.configure('type: call', edit);
   await phone.fire('A', summary);
-  const { desk, twilio } = phone;
+  const { harness, twilio } = phone;
   const call = twilio.calls[0] as Call;
-  return { phone, twilio, call, desk, press: (key: string) => twilio.press(call, key, desk.url) };
+  return {
+    phone,
+    twilio,
+    call,
+    harness,
+    press: (key: string) => twilio.press(call, key, harness.url),
+  };
 }
 
 const withoutPolicy = (source: string): string =>
@@ -24,8 +30,8 @@ const withoutPolicy = (source: string): string =>
     .replace('receivers: [{name: team}]\npeople', 'receivers');
 
 /** Runs the leader's polls of the status until `isDone`, and returns what the views say about the call. */
-async function follow(phone: PhoneDesk, isDone = () => phone.state.followed.size === 0) {
-  const { clock, node } = phone.desk;
+async function follow(phone: PhoneHarness, isDone = () => phone.state.followed.size === 0) {
+  const { clock, node } = phone.harness;
   const poller = new StatusPoller({
     logger: phone.logger,
     notifiers: phone.notifiers,
@@ -57,9 +63,9 @@ describe('a call', () => {
   });
 
   test('has no token in its preview', async () => {
-    const { call, desk, phone } = await called();
+    const { call, harness, phone } = await called();
     const [[id] = []] = entries(phone.state.notifications);
-    const { text } = await desk.get(`/tocsin/v1/notifications/${id}/message`);
+    const { text } = await harness.get(`/tocsin/v1/notifications/${id}/message`);
     expect(text).toContain('Press 2 to escalate.');
     expect(text).not.toContain(/\/ack\/(\w+)/.exec(call.twiml)?.[1]);
   });
@@ -67,42 +73,42 @@ describe('a call', () => {
 
 describe('a key', () => {
   test('1 acknowledges, and its replay does nothing after unack', async () => {
-    const { call, desk, phone, twilio } = await called();
+    const { call, harness, phone, twilio } = await called();
     const post = twilio.keyPost(call, '1');
-    expect(await twilio.post(call, post, desk.url)).toBe('Acknowledged by ana.');
+    expect(await twilio.post(call, post, harness.url)).toBe('Acknowledged by ana.');
     expect(call).toMatchObject({
       status: 'completed',
       twiml: expect.stringContaining('Polly.Amy') as string,
     });
     expect(await phone.acks()).toEqual(['A by ana']);
-    expect((await desk.get('/tocsin/v1/audit')).text).toContain('{"kind":"call","name":"ana"}');
+    expect((await harness.get('/tocsin/v1/audit')).text).toContain('{"kind":"call","name":"ana"}');
     phone.unacknowledge();
-    expect(await twilio.post(call, post, desk.url)).toBe('This answer was already taken.');
+    expect(await twilio.post(call, post, harness.url)).toBe('This answer was already taken.');
     expect(await phone.acks()).toEqual([]);
   });
 
   test('2 calls the next person once, although the request comes twice', async () => {
-    const { call, desk, phone, twilio } = await called();
+    const { call, harness, phone, twilio } = await called();
     const post = twilio.keyPost(call, '2');
-    expect(await twilio.post(call, post, desk.url)).toBe('Escalated to ben.');
+    expect(await twilio.post(call, post, harness.url)).toBe('Escalated to ben.');
     await phone.notify();
-    await twilio.post(call, post, desk.url);
+    await twilio.post(call, post, harness.url);
     await phone.notify();
     expect(twilio.calls.map(({ to }) => to)).toEqual([ANA, BEN]);
   });
 
   test('says a hostile name as text', async () => {
-    const { call, desk, press } = await called();
-    await desk.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: '</Say><Dial>1' });
+    const { call, harness, press } = await called();
+    await harness.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: '</Say><Dial>1' });
     expect(await press('1')).toMatch(/^Already acknowledged by /);
     expect(call.twiml).not.toContain('<Dial>');
   });
 
   test("changes nothing without Twilio's signature of this very request", async () => {
-    const { call, desk, phone, twilio } = await called();
+    const { call, harness, phone, twilio } = await called();
     await phone.fire('B');
     const [good, other] = [twilio.keyPost(call, '1'), twilio.keyPost(twilio.calls[1] as Call, '1')];
-    const { index } = desk.node.view();
+    const { index } = harness.node.view();
     for (const post of [
       twilio.keyPost(call, '1', { token: 'another token' }),
       twilio.keyPost(call, '1', { signedUrl: (url) => url.replace('tocsin.', 'other.') }),
@@ -110,26 +116,26 @@ describe('a key', () => {
       { ...good, init: { ...good.init, body: twilio.keyPost(call, '2').init.body ?? '' } },
       { ...good, url: other.url },
     ])
-      expect(await twilio.post(call, post, desk.url)).toBe(403);
+      expect(await twilio.post(call, post, harness.url)).toBe(403);
     const foreign = { ...good, url: `${EXTERNAL}/ack/${'a'.repeat(54)}/call` };
-    expect(await twilio.post(call, foreign, desk.url)).toBe(404);
-    expect(desk.node.view().index).toBe(index);
+    expect(await twilio.post(call, foreign, harness.url)).toBe(404);
+    expect(harness.node.view().index).toBe(index);
   });
 
   test('is accepted if Twilio has signed the URL with its port', async () => {
-    const { call, desk, twilio } = await called();
+    const { call, harness, twilio } = await called();
     const post = twilio.keyPost(call, '1', { signedUrl: (url) => url.replace('.com', '.com:443') });
-    expect(await twilio.post(call, post, desk.url)).toBe('Acknowledged by ana.');
+    expect(await twilio.post(call, post, harness.url)).toBe('Acknowledged by ana.');
   });
 
   test('can be pressed again if the cluster had no leader for too long', async () => {
-    const { desk, press } = await called();
-    desk.node.isReady = false;
+    const { harness, press } = await called();
+    harness.node.isReady = false;
     let speech: string | number | undefined;
     void press('1').then((heard) => (speech = heard));
-    await settled(() => (desk.clock.advance(250), speech !== undefined));
+    await settled(() => (harness.clock.advance(250), speech !== undefined));
     expect(speech).toMatch(/no leader.* Press 1 to acknowledge\.$/);
-    desk.node.isReady = true;
+    harness.node.isReady = true;
     expect(await press('1')).toBe('Acknowledged by ana.');
   });
 });
@@ -174,7 +180,7 @@ test.each([
   ['http://db1:9093', true],
   ['https://tocsin.monitoring.svc.cluster.local', true],
 ])('the check of the way back for %s finds a problem: %s', async (url, hasProblem) => {
-  const { interactive, settings, twilio } = await PhoneDesk.open('type: call');
+  const { interactive, settings, twilio } = await PhoneHarness.open('type: call');
   // For a call, the check only compares names, so nothing is sent to any of these hosts.
   const check = (text: string) => interactive.check(text, url, AbortSignal.abort());
   const problem = await check(settings.replace(twilio.origin, 'https://twilio.example.com'));
@@ -188,12 +194,12 @@ test.each([
   ['completed', 0],
   ['failed', 1],
 ])('a call that ends as %s without a key makes %i integrations fail', async (status, count) => {
-  const { call, desk, phone } = await called();
+  const { call, harness, phone } = await called();
   call.status = status;
   expect(await follow(phone)).toMatchObject({ status: 'rejected' });
   expect(phone.state.failures.size).toBe(count);
   for (const path of ['status', 'integrations', 'alerts/details']) {
-    const answer = await desk.request(`/tocsin/v1/${path}`);
+    const answer = await harness.request(`/tocsin/v1/${path}`);
     expect([path, answer.status]).toEqual([path, 200]);
     expect([path, answer.text.includes('"failingSince":"')]).toEqual([path, count > 0]);
   }
@@ -205,7 +211,7 @@ test.each([
 ])(
   'reducer version %i counts a failed, an unanswered and a failed call as %j',
   async (reducers, expected) => {
-    const phone = await PhoneDesk.open('type: call', reducers);
+    const phone = await PhoneHarness.open('type: call', reducers);
     phone.configure('type: call', withoutPolicy);
     const counts: number[] = [];
     for (const [i, status] of ['failed', 'no-answer', 'failed'].entries()) {

@@ -7,10 +7,10 @@ import { redactSecrets } from '../../../../../src/io/config/redact.ts';
 import { otherServerWarningsOfApi } from '../../../../../src/io/daemon/app/config/other-servers.ts';
 import { heldBackBy } from '../../../../../src/io/daemon/app/config/versioned-settings.ts';
 import type { FormField } from '../../../../../src/io/base/ports/forms.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../../config/reading.ts';
-import { openDesk } from '../../http/harness.ts';
-import { ANA } from './phone-desk.ts';
+import { openHarness } from '../../http/harness.ts';
+import { ANA } from './phone-harness.ts';
 import { ACCOUNT, OUR_NUMBER } from './twilio-mock.ts';
 
 /** These tests send nothing. */
@@ -39,10 +39,10 @@ function commandOf(source: string) {
   return { kind: 'config', ...read.command } as const;
 }
 
-async function deskWith(global: string) {
-  const desk = await openDesk();
-  desk.node.fold([commandOf(sourceOf(global))]);
-  return desk;
+async function harnessWith(global: string) {
+  const harness = await openHarness();
+  harness.node.fold([commandOf(sourceOf(global))]);
+  return harness;
 }
 
 describe('a channel', () => {
@@ -132,7 +132,7 @@ describe('global', () => {
   });
 
   test('can have a provider only when the upgrade is finalized', async () => {
-    const { state } = (await openDesk({}, {}, 10)).node.view();
+    const { state } = (await openHarness({}, {}, 10)).node.view();
     const heldBack = (source: string) => heldBackBy(commandOf(source), state).join();
     for (const global of [`{${NTFY}}`, '\n  pushover_token_file: f', '\n  twilio_from: Ops'])
       expect(heldBack(`global: ${global}\n${BASE}`)).toContain('tocsin members finalize');
@@ -157,7 +157,7 @@ describe('the browser', () => {
     [TWILIO.replace('twilio_auth_token:', withApiKey), { sms: answers, call: noAnswers }],
     ["ntfy_api_url: 'http://u:planted@127.0.0.1:1/?auth=planted'", { ntfy: { url: PROVIDER_URL } }],
   ])('learns which providers global has: %s', async (global, providers) => {
-    const answer = await (await deskWith(global)).get('/tocsin/v1/setup');
+    const answer = await (await harnessWith(global)).get('/tocsin/v1/setup');
     const none = { sms: null, call: null, pushover: null, ntfy: null };
     expect(answer.json()).toHaveProperty('providers', { ...none, ...providers });
     expect(answer.text).not.toContain('planted');
@@ -165,7 +165,7 @@ describe('the browser', () => {
 
   test("gets a person's form that asks for no key of a provider", async () => {
     const askedWith = async (global: string) => {
-      const form = (await (await deskWith(global)).get('/tocsin/v1/forms/people')).json();
+      const form = (await (await harnessWith(global)).get('/tocsin/v1/forms/people')).json();
       return ((form as FormField).fields ?? [])
         .filter(({ key = '' }) => /^(?:ntfy|twilio|pushover)_/.test(key))
         .flatMap(({ item }) => item?.fields ?? [])
@@ -195,14 +195,17 @@ describe('a channel with its own credentials and no URL', () => {
   });
 
   test('of the API gets that warning when it is saved, and under a later file', async () => {
-    const desk = await deskWith(NTFY);
+    const harness = await harnessWith(NTFY);
     const body = JSON.stringify({ ntfy_configs: [{ topic: 'a' }, { topic: 'b', token: 'own' }] });
 
-    const saved = await desk.request('/tocsin/v1/definitions/people/ben', { method: 'PUT', body });
+    const saved = await harness.request('/tocsin/v1/definitions/people/ben', {
+      method: 'PUT',
+      body,
+    });
 
     expect(saved.json()).toMatchObject({ warnings: [both('ntfy.sh')] });
     const later = { ntfy_api_url: 'http://user:planted-4@127.0.0.1:1/' };
-    const found = runToCompletion(otherServerWarningsOfApi(desk.node.view().state, later));
+    const found = runToCompletion(otherServerWarningsOfApi(harness.node.view().state, later));
     expect(found).toEqual([both('ntfy.sh')]);
     expect(found[0]).toMatch(/^ntfy_configs\[1] of the person "ben" of the API: /);
   });
@@ -219,19 +222,19 @@ describe('a pasted number', () => {
   });
 
   test('of the API is stored in that form too, and a short number is saved with a warning', async () => {
-    const desk = await deskWith(TWILIO);
+    const harness = await harnessWith(TWILIO);
     const path = '/tocsin/v1/definitions/people/ben';
     const body = JSON.stringify({
       twilio_configs: [{ to: pasted('+1 500 555 0010') }, { to: '+49' }],
     });
 
-    const saved = await desk.request(path, { method: 'PUT', body });
+    const saved = await harness.request(path, { method: 'PUT', body });
 
     expect([saved.status, saved.json()]).toMatchObject([
       201,
       { warnings: [expect.stringContaining('twilio_configs[1].to: has too few digits')] },
     ]);
-    expect(JSON.stringify(desk.node.view().state)).not.toContain('\u202d');
-    expect((await desk.get(path)).text).toContain('+15005550010');
+    expect(JSON.stringify(harness.node.view().state)).not.toContain('\u202d');
+    expect((await harness.get(path)).text).toContain('+15005550010');
   });
 });

@@ -15,12 +15,12 @@ import { messageOfAttempt } from '../../../../../src/projections/alerting/bundle
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import { entries, existing } from '../../../../../src/projections/state/store/table.ts';
-import { openDesk, type Desk } from '../../http/harness.ts';
+import { openHarness, type ApiHarness } from '../../http/harness.ts';
 import { checkTimers } from '../../../../support/invariants/state.ts';
 import { PushoverMock } from './pushover-mock.ts';
 
 export class PushoverRig {
-  readonly desk: Desk;
+  readonly harness: ApiHarness;
   readonly pushover: PushoverMock;
   readonly warnings: string[] = [];
   /** While this is true, the leader never learns the outcome of an attempt, as if it had died during the attempt. */
@@ -32,10 +32,10 @@ export class PushoverRig {
   #stopLeader: (() => Promise<void>) | undefined;
 
   static async open({ isShadow = false, reducers = REDUCERS_MAX } = {}): Promise<PushoverRig> {
-    const desk = await openDesk({}, {}, reducers);
+    const harness = await openHarness({}, {}, reducers);
     const rig = new PushoverRig(
-      desk,
-      await new PushoverMock(() => desk.clock.now()).start(),
+      harness,
+      await new PushoverMock(() => harness.clock.now()).start(),
       isShadow,
     );
     onTestFinished(async () => {
@@ -48,11 +48,11 @@ export class PushoverRig {
     return rig;
   }
 
-  private constructor(desk: Desk, pushover: PushoverMock, isShadow: boolean) {
-    [this.desk, this.pushover] = [desk, pushover];
+  private constructor(harness: ApiHarness, pushover: PushoverMock, isShadow: boolean) {
+    [this.harness, this.pushover] = [harness, pushover];
     const { byType } = createNotifiers(
       { version: '1', isShadow },
-      { clock: desk.clock, zones: timeZones },
+      { clock: harness.clock, zones: timeZones },
     );
     const real = byType.get('pushover') as Notifier;
     const siren = real.siren?.bind(real);
@@ -60,7 +60,7 @@ export class PushoverRig {
   }
 
   get state(): State {
-    return this.desk.node.view().state;
+    return this.harness.node.view().state;
   }
 
   /** Step 1 pages ana through a schedule, and step 2 pages ben. `keys` are further keys of their integrations. */
@@ -84,8 +84,8 @@ escalations: [{name: ops, steps: [{notify: [primary], wait: 15m}, {notify: [ben]
     await this.#stopLeader?.();
     const ignore = (): void => undefined;
     this.#stopLeader = runAnswers({
-      node: this.desk.node,
-      clock: this.desk.clock,
+      node: this.harness.node,
+      clock: this.harness.clock,
       notifiers: new Map([['pushover', this.#notifier]]),
       logger: {
         debug: ignore,
@@ -95,7 +95,7 @@ escalations: [{name: ops, steps: [{notify: [primary], wait: 15m}, {notify: [ben]
       },
       random: { uuid: () => 'fresh' },
       localTimeIn,
-      externalUrl: () => this.desk.url,
+      externalUrl: () => this.harness.url,
     });
     // The work starts with the first entry that the leader applies.
     this.#fold({ kind: 'linkKey', key: 'the key' });
@@ -104,21 +104,21 @@ escalations: [{name: ops, steps: [{notify: [primary], wait: 15m}, {notify: [ben]
   /** Lets `ms` pass in twelve steps. After each step the leader decides, sends, and looks after the sirens. */
   async pass(ms = 3_000): Promise<void> {
     for (let step = 0; step < 12; step++) {
-      this.desk.clock.advance(ms / 12);
-      this.desk.node.decide(['pushover']);
+      this.harness.clock.advance(ms / 12);
+      this.harness.node.decide(['pushover']);
       await this.#sendOwed();
       for (let turn = 0; turn < 20; turn++) await Promise.all([this.#request, nextTurn()]);
     }
   }
 
   #fold(command: Command): void {
-    expect(this.desk.node.fold([command])).toMatchObject({ ok: true });
+    expect(this.harness.node.fold([command])).toMatchObject({ ok: true });
   }
 
   async #sendOwed(): Promise<void> {
     for (const [owed] of entries(this.state.notifications)) {
       const row = existing(this.state.notifications, owed);
-      if (row.status !== 'owed' || row.wakeAt > this.desk.clock.now()) continue;
+      if (row.status !== 'owed' || row.wakeAt > this.harness.clock.now()) continue;
       const begun = {
         kind: 'attempt',
         notification: owed,
@@ -136,7 +136,7 @@ escalations: [{name: ops, steps: [{notify: [primary], wait: 15m}, {notify: [ben]
         try: 1,
         idempotencyKey: id,
         settings: integrationAt(this.state, row.integration)?.settings ?? '',
-        externalUrl: this.desk.url,
+        externalUrl: this.harness.url,
         interaction: interactionOf(this.state, id, notification),
         confirm: () => Promise.resolve({ isFresh: () => true }),
       };

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS, MINUTE_MS } from '../../../../../src/io/base/lib/time/durations.ts';
 import { NOON } from '../../http/harness.ts';
-import { settled } from './phone-desk.ts';
+import { settled } from './phone-harness.ts';
 import { APP_TOKEN } from './pushover-mock.ts';
 import { PushoverRig } from './pushover-rig.ts';
 
@@ -12,9 +12,9 @@ const [startsAt, endsAt] = [NOON, NOON + HOUR_MS].map((at) => new Date(at).toISO
 
 async function post(rig: PushoverRig, path: string, body: object): Promise<void> {
   let status = 0;
-  void rig.desk.post(path, body).then((response) => (status = response.status));
+  void rig.harness.post(path, body).then((response) => (status = response.status));
   // The response to Escalate waits until the leader has taken the step.
-  await settled(() => (rig.desk.node.decide(['pushover']), status !== 0));
+  await settled(() => (rig.harness.node.decide(['pushover']), status !== 0));
   expect(status).toBe(200);
   await rig.pass();
 }
@@ -147,7 +147,7 @@ describe('with interactive: true', () => {
     await rig.changeLeader();
     await rig.pass(12_000);
     expect([rig.state.acks.size, rig.pushover.ringing()]).toEqual([2, []]);
-    expect((await rig.desk.get('/tocsin/v1/audit?limit=1')).json()).toMatchObject({
+    expect((await rig.harness.get('/tocsin/v1/audit?limit=1')).json()).toMatchObject({
       events: [{ action: 'acknowledge', actor: { kind: 'pushover', name: 'ana' } }],
     });
   });

@@ -5,17 +5,22 @@ import { readConfig } from '../../../../../src/io/config/read.ts';
 import { smsCodeOf } from '../../../../../src/io/base/lib/ack-links.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { NOON } from '../../http/harness.ts';
-import { ANA, BEN, PhoneDesk, settled, STRANGER } from './phone-desk.ts';
+import { ANA, BEN, PhoneHarness, settled, STRANGER } from './phone-harness.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock } from './twilio-mock.ts';
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 
 /** The alert A fires, ana has got its code, and the leader polls. */
 async function paged() {
-  const phone = await PhoneDesk.open();
+  const phone = await PhoneHarness.open();
   await phone.fire('A');
   await phone.lead();
-  return { phone, twilio: phone.twilio, clock: phone.desk.clock, code: phone.twilio.codeOf(ANA) };
+  return {
+    phone,
+    twilio: phone.twilio,
+    clock: phone.harness.clock,
+    code: phone.twilio.codeOf(ANA),
+  };
 }
 
 describe('the SMS', () => {
@@ -29,7 +34,7 @@ describe('the SMS', () => {
       1_600,
     ],
   ])('keeps its link and ends with its code when %s is cut', async (_, keys, word, max) => {
-    const phone = await PhoneDesk.open(keys);
+    const phone = await PhoneHarness.open(keys);
     await phone.fire('A', word.repeat(2_000));
     const [text = ''] = phone.twilio.textsTo(ANA);
     expect(text).toMatch(/\/ack\/\w{54}\n(?:.*\n)*Reply [1-9]\d{5} to acknowledge$/);
@@ -37,7 +42,7 @@ describe('the SMS', () => {
   });
 
   test('of a page expires in the queue after a quarter of an hour', async () => {
-    const phone = await PhoneDesk.open();
+    const phone = await PhoneHarness.open();
     let seconds: string | null = null;
     phone.twilio.intercept = (_, form) => void (seconds = form.get('ValidityPeriod'));
     await phone.fire('A');
@@ -45,7 +50,7 @@ describe('the SMS', () => {
   });
 
   test('has no code without the key, and the stored settings do not mention the key', async () => {
-    const phone = await PhoneDesk.open();
+    const phone = await PhoneHarness.open();
     phone.configure('', (source) => source.replaceAll(', interactive: true', ''));
     await phone.fire('A');
     expect(phone.twilio.textsTo(ANA)).toEqual([expect.stringMatching(/\/ack\/\w{54}$/)]);
@@ -53,13 +58,13 @@ describe('the SMS', () => {
   });
 
   test('has its code neither in a preview nor in an error that quotes the request', async () => {
-    const phone = await PhoneDesk.open();
+    const phone = await PhoneHarness.open();
     let body = '';
     phone.twilio.intercept = (_, form) => [400, { message: (body = form.get('Body') ?? '') }];
     const [result] = await phone.fire('A');
     const [code = ''] = /\d{6}(?= to acknowledge)/.exec(body) ?? [];
     const [[id] = []] = entries(phone.state.notifications);
-    const preview = await phone.desk.get(`/tocsin/v1/notifications/${id}/message`);
+    const preview = await phone.harness.get(`/tocsin/v1/notifications/${id}/message`);
     for (const text of [result?.detail, preview.text]) {
       expect(text).toContain('Reply ****** to acknowledge');
       expect(text).not.toContain(code);
@@ -75,7 +80,7 @@ describe('a reply', () => {
       await phone.fire('B');
       expect(await phone.text(ANA, form.replace('CODE', code))).toBe('Acknowledged by ana.');
       expect(await phone.acks()).toEqual(['A by ana']);
-      expect((await phone.desk.get('/tocsin/v1/audit')).text).toContain(
+      expect((await phone.harness.get('/tocsin/v1/audit')).text).toContain(
         '{"kind":"sms","name":"ana"}',
       );
     },
@@ -108,7 +113,7 @@ describe('a reply', () => {
 
   test('says who has the alert already', async () => {
     const { code, phone } = await paged();
-    await phone.desk.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'cem' });
+    await phone.harness.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'cem' });
     expect(await phone.text(ANA, code)).toBe(
       'Already acknowledged by cem. To take over, use the link or the web interface.',
     );
@@ -127,16 +132,16 @@ describe('a reply', () => {
   });
 
   test('from an outage across midnight is found behind many messages of a stranger', async () => {
-    const phone = await PhoneDesk.open();
-    const { desk, twilio } = phone;
+    const phone = await PhoneHarness.open();
+    const { harness, twilio } = phone;
     await phone.fire('A');
     twilio.reply(ANA, twilio.codeOf(ANA));
-    desk.clock.advance(13 * HOUR);
+    harness.clock.advance(13 * HOUR);
     for (let i = 0; i < 120; i++) twilio.reply(STRANGER, twilio.codeOf(ANA));
-    const { index } = desk.node.view();
+    const { index } = harness.node.view();
     await phone.lead();
     expect(await phone.acks()).toEqual(['A by ana']);
-    expect([desk.node.view().index, twilio.textsTo(STRANGER), phone.logged]).toEqual([
+    expect([harness.node.view().index, twilio.textsTo(STRANGER), phone.logged]).toEqual([
       index + 1,
       [],
       [],
@@ -169,8 +174,8 @@ describe('a reply', () => {
   });
 
   test('from before the first message gets no answer', async () => {
-    const phone = await PhoneDesk.open();
-    phone.twilio.reply(ANA, 'thanks', phone.desk.clock.now() - HOUR);
+    const phone = await PhoneHarness.open();
+    phone.twilio.reply(ANA, 'thanks', phone.harness.clock.now() - HOUR);
     await phone.fire('A');
     await phone.lead();
     expect(phone.state.answers.size).toBe(0);
@@ -178,10 +183,10 @@ describe('a reply', () => {
 
   test('whose code fits two messages acknowledges neither', async () => {
     const pagedAt = async (firstAt: number, secondAt: number) => {
-      const phone = await PhoneDesk.open();
-      phone.desk.clock.advance(firstAt - NOON);
+      const phone = await PhoneHarness.open();
+      phone.harness.clock.advance(firstAt - NOON);
       await phone.fire('A');
-      phone.desk.clock.advance(secondAt - firstAt);
+      phone.harness.clock.advance(secondAt - firstAt);
       await phone.fire('B');
       return phone;
     };
@@ -202,11 +207,11 @@ describe('a reply', () => {
 
   test('waits while the cluster cannot commit, and is confirmed although Twilio fails once', async () => {
     const { clock, code, phone, twilio } = await paged();
-    phone.desk.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
+    phone.harness.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
     twilio.reply(ANA, code);
     await settled(() => (clock.advance(100), phone.problem !== undefined));
     expect(phone.problem).toMatch(/^a reply by SMS cannot be taken/);
-    phone.desk.node.refusal = null;
+    phone.harness.node.refusal = null;
     let failures = 0;
     twilio.intercept = (method) => (method === 'POST' && failures++ === 0 ? [503, {}] : undefined);
     await phone.lead();
@@ -287,7 +292,7 @@ describe('the way back', () => {
     [{ sms_url: '', sms_application_sid: 'AP1' }, /^null$/],
     [undefined, /^null$/],
   ])('of a number with the settings %j has the warning %s', async (number, warning) => {
-    const { interactive, settings, twilio } = await PhoneDesk.open();
+    const { interactive, settings, twilio } = await PhoneHarness.open();
     const listed = { incoming_phone_numbers: [{ phone_number: OUR_NUMBER, ...number }] };
     twilio.intercept = () => (number === undefined ? [401, {}] : [200, listed]);
     const found = await interactive.warning?.(settings, new AbortController().signal);

@@ -12,7 +12,7 @@ import { SlackMock } from '../chat/slack-mock.ts';
 import { TelegramMock } from '../chat/telegram-mock.ts';
 import { NOON } from '../../http/harness.ts';
 import { sendThrough } from '../../../connectors/notify/send-through.ts';
-import { ANA, BEN, EXTERNAL, PhoneDesk, settled, STRANGER } from './phone-desk.ts';
+import { ANA, BEN, EXTERNAL, PhoneHarness, settled, STRANGER } from './phone-harness.ts';
 import { AUTH_TOKEN, OUR_NUMBER } from './twilio-mock.ts';
 
 const SCHEDULE = `
@@ -20,8 +20,8 @@ schedules: [{name: primary, rotations: [{people: [ben, ana], start: '${new Date(
 
 /** Runs a leader's real work for answers. `edit` changes the file, in which ben is on call now and ana next. */
 async function open(edit = (source: string) => source, reducers?: number) {
-  const phone = await PhoneDesk.open('', reducers);
-  const { clock, node } = phone.desk;
+  const phone = await PhoneHarness.open('', reducers);
+  const { clock, node } = phone.harness;
   const { logger, notifiers, twilio } = phone;
   const lead = () =>
     runAnswers({
@@ -54,7 +54,7 @@ async function open(edit = (source: string) => source, reducers?: number) {
       node.fold([{ kind: 'clock' }]);
     },
     listed: async () => {
-      const answer = (await phone.desk.get('/tocsin/v1/attention')).json();
+      const answer = (await phone.harness.get('/tocsin/v1/attention')).json();
       return (answer as { unreachable?: { first: Unreachable[] } }).unreachable?.first ?? [];
     },
   };
@@ -82,7 +82,7 @@ describe('STOP', () => {
       schedules: [{ name: 'primary', when: 'next' }],
     };
     expect(await listed()).toMatchObject([ana]);
-    const get = async (path: string) => (await phone.desk.get(`/tocsin/v1/${path}`)).json();
+    const get = async (path: string) => (await phone.harness.get(`/tocsin/v1/${path}`)).json();
     expect(await get('schedules')).toMatchObject([{ person: 'ben', unreachable: [ana] }]);
     expect(await get('definitions/people/ana')).toMatchObject({ status: { unreachable: ana } });
     expect(phone.logged.join()).toMatch(/channel cannot be reached.*"person":"ana"/);
@@ -108,7 +108,7 @@ describe('STOP', () => {
     await obstacles(1);
     const [[notification = ''] = []] = entries(phone.state.followed);
     const receipt = { result: 'delivered', status: 201, detail: '', tookMs: 60_000 } as const;
-    phone.desk.node.fold([{ kind: 'outcome', notification, try: 1, ...receipt }]);
+    phone.harness.node.fold([{ kind: 'outcome', notification, try: 1, ...receipt }]);
     reload((source) => source.replaceAll(/\bana\b/g, 'anna').replace(AUTH_TOKEN, 'another'));
     expect(summary(await listed())).toEqual(['anna/twilio[0] unsubscribed']);
     reload((source) => source.replace(ANA, STRANGER));
@@ -119,7 +119,7 @@ describe('STOP', () => {
     const { listed, phone, twilio, until } = await open((source) =>
       source.replaceAll(', interactive: true', ''),
     );
-    const { clock, node } = phone.desk;
+    const { clock, node } = phone.harness;
     const refuse = async (alertname: string) => {
       twilio.intercept = () => [400, { code: 21_610 }];
       expect(await phone.fire(alertname)).toMatchObject([{ result: 'rejected' }]);
@@ -161,7 +161,7 @@ describe('the report of a carrier', () => {
     { phone, twilio, until }: Awaited<ReturnType<typeof open>>,
     status: object,
   ) {
-    const { clock, node } = phone.desk;
+    const { clock, node } = phone.harness;
     twilio.intercept = () =>
       /^GET .*Messages\/SM/.test(twilio.requests.at(-1) ?? '') ? [200, status] : undefined;
     let isDone = false;
@@ -192,7 +192,7 @@ describe('the report of a carrier', () => {
     await phone.fire('A');
     const [[notification = ''] = []] = entries(phone.state.followed);
     const off = { result: 'rejected', status: 0, detail: 'not delivered: off', tookMs: 0 } as const;
-    phone.desk.node.fold([{ kind: 'outcome', notification, try: 1, ...off }]);
+    phone.harness.node.fold([{ kind: 'outcome', notification, try: 1, ...off }]);
     await tested(opened, { status: 'sent' });
     expect(phone.state.failures.size).toBe(1);
     await tested(opened, { status: 'delivered' });

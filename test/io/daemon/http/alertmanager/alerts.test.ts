@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import { check, matchers, receiver, route } from '../../../../support/scenario-config.ts';
-import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 interface GettableAlert {
   readonly labels: Record<string, string>;
@@ -18,14 +18,14 @@ interface GettableAlert {
   readonly status: Record<string, unknown>;
 }
 
-async function alertsOf(desk: Desk, query = ''): Promise<readonly GettableAlert[]> {
-  const answer = await desk.get(`/api/v2/alerts${query}`);
+async function alertsOf(harness: ApiHarness, query = ''): Promise<readonly GettableAlert[]> {
+  const answer = await harness.get(`/api/v2/alerts${query}`);
   expect(answer).toMatchObject({ status: 200 });
   return answer.json() as readonly GettableAlert[];
 }
 
-async function namesOf(desk: Desk, query: string): Promise<readonly string[]> {
-  const alerts = await alertsOf(desk, query);
+async function namesOf(harness: ApiHarness, query: string): Promise<readonly string[]> {
+  const alerts = await alertsOf(harness, query);
   return alerts.map(({ labels }) => labels['alertname'] ?? '?').sort();
 }
 
@@ -35,10 +35,10 @@ function at(ms: number): string {
 
 describe('POST /api/v2/alerts: valid and invalid alerts', () => {
   it('an alert with nothing but labels fires from now on, until resolve_timeout', async () => {
-    const desk = await openDesk();
-    const posted = await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
+    const harness = await openHarness();
+    const posted = await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
     expect(posted).toMatchObject({ status: 200, text: '' });
-    expect(await alertsOf(desk)).toEqual([
+    expect(await alertsOf(harness)).toEqual([
       {
         labels: { alertname: 'Down' },
         annotations: {},
@@ -59,9 +59,9 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     ['the zero time of Go', { startsAt: '0001-01-01T00:00:00Z', endsAt: '0001-01-01T00:00:00Z' }],
     ['the zero time of amtool', { startsAt: '0001-01-01T00:00:00.000Z' }],
   ])('times that are %s are not set', async (_, times) => {
-    const desk = await openDesk();
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' }, ...times }]);
-    expect(await alertsOf(desk)).toMatchObject([{ startsAt: at(0), endsAt: at(300_000) }]);
+    const harness = await openHarness();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' }, ...times }]);
+    expect(await alertsOf(harness)).toMatchObject([{ startsAt: at(0), endsAt: at(300_000) }]);
   });
 
   it.each([
@@ -69,9 +69,9 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     ['another zone', '2024-03-05T13:00:00+02:00', '2024-03-05T11:00:00.000Z'],
     ['a moment before 1970', '1969-07-20T20:17:40Z', '1970-01-01T00:00:00.001Z'],
   ])('a time with %s is read', async (_, startsAt, shown) => {
-    const desk = await openDesk();
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' }, startsAt }]);
-    expect(await alertsOf(desk)).toMatchObject([{ startsAt: shown }]);
+    const harness = await openHarness();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' }, startsAt }]);
+    expect(await alertsOf(harness)).toMatchObject([{ startsAt: shown }]);
   });
 
   // Vectors of prometheus/common's LabelSet.Fingerprint.
@@ -80,30 +80,30 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     [{ severity: 'critical', alertname: 'alert1' }, '0223b772b51c29e1'],
     [{ foo: 'bar', empty: '' }, '3fff2c2d7595e046'],
   ])('the fingerprint of %o is %s', async (labels, fingerprint) => {
-    const desk = await openDesk();
-    await desk.post('/api/v2/alerts', [{ labels }]);
-    expect(await alertsOf(desk)).toMatchObject([{ fingerprint }]);
+    const harness = await openHarness();
+    await harness.post('/api/v2/alerts', [{ labels }]);
+    expect(await alertsOf(harness)).toMatchObject([{ fingerprint }]);
   });
 
   it('an empty label is dropped whatever its name, an empty annotation is kept', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const alert = { labels: { a: '1', b: '', '': '' }, annotations: { d: '2', c: '', b: null } };
-    expect(await desk.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
-    const [shown] = await alertsOf(desk);
+    expect(await harness.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
+    const [shown] = await alertsOf(harness);
     expect(shown?.labels).toEqual({ a: '1' });
     expect(shown?.annotations).toEqual({ b: '', c: '', d: '2' });
   });
 
   it('an empty annotation is dropped while a member of the cluster cannot read it', async () => {
-    const desk = await openDesk({}, {}, 1);
+    const harness = await openHarness({}, {}, 1);
     const alert = { labels: { a: '1' }, annotations: { c: '', d: '2' } };
-    expect(await desk.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
-    expect((await alertsOf(desk))[0]?.annotations).toEqual({ d: '2' });
+    expect(await harness.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
+    expect((await alertsOf(harness))[0]?.annotations).toEqual({ d: '2' });
   });
 
   it('null and the names of fields are read as Go reads them', async () => {
-    const desk = await openDesk();
-    expect(await desk.post('/api/v2/alerts', 'null')).toMatchObject({ status: 200 });
+    const harness = await openHarness();
+    expect(await harness.post('/api/v2/alerts', 'null')).toMatchObject({ status: 200 });
     const alert = {
       Labels: { a: '1', b: null },
       ANNOTATIONS: null,
@@ -111,18 +111,18 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
       endsat: null,
       generatorURL: null,
     };
-    expect(await desk.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
-    expect((await alertsOf(desk))[0]?.labels).toEqual({ a: '1' });
+    expect(await harness.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
+    expect((await alertsOf(harness))[0]?.labels).toEqual({ a: '1' });
   });
 
   it('text that has no UTF-8 form is read with U+FFFD in its place', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const half = '[{"labels":{"a\\udc00":"x\\ud800y"}}]';
-    expect(await desk.post('/api/v2/alerts', half)).toMatchObject({ status: 200 });
-    expect((await alertsOf(desk))[0]?.labels).toEqual({ 'a\ufffd': 'x\ufffdy' });
+    expect(await harness.post('/api/v2/alerts', half)).toMatchObject({ status: 200 });
+    expect((await alertsOf(harness))[0]?.labels).toEqual({ 'a\ufffd': 'x\ufffdy' });
     const bytes = Buffer.concat([Buffer.from('[{"labels":{"b":"'), Buffer.from([0xff, 0x22])]);
     const body = Buffer.concat([bytes, Buffer.from('}}]')]);
-    expect(await desk.post('/api/v2/alerts', body)).toMatchObject({ status: 200 });
+    expect(await harness.post('/api/v2/alerts', body)).toMatchObject({ status: 200 });
   });
 
   it.each([
@@ -140,10 +140,10 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     ['0001-01-01T00:00:00', at(0)],
     ['0000-12-31T23:00:00-01:00', at(0)],
   ])('the start %s is read as %s', async (startsAt, shown) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/alerts', [{ labels: { a: '1' }, startsAt }]);
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/alerts', [{ labels: { a: '1' }, startsAt }]);
     expect(answer).toMatchObject({ status: 200 });
-    expect(await alertsOf(desk)).toMatchObject([{ startsAt: shown }]);
+    expect(await alertsOf(harness)).toMatchObject([{ startsAt: shown }]);
   });
 
   it.each([
@@ -158,22 +158,22 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     '2023-02-29T12:00:00Z',
     '1709640000',
   ])('the start %s is no time', async (startsAt) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/alerts', [{ labels: { a: '1' }, startsAt }]);
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/alerts', [{ labels: { a: '1' }, startsAt }]);
     expect(answer).toMatchObject({ status: 400 });
   });
 
   it('an end of before 1970 without a start is taken, since no start is no time', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const alert = { labels: { alertname: 'Old' }, endsAt: '1969-12-31T00:00:00Z' };
-    expect(await desk.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
+    expect(await harness.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
     const inverted = { ...alert, startsAt: '1970-01-01T00:00:00Z' };
-    expect(await desk.post('/api/v2/alerts', [inverted])).toMatchObject({ status: 400 });
+    expect(await harness.post('/api/v2/alerts', [inverted])).toMatchObject({ status: 400 });
   });
 
   it('the valid alerts of a batch are stored, and the answer names the invalid ones', async () => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/alerts', [
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'Good' } },
       { labels: { empty: '' } },
       { labels: { alertname: 'Late' }, startsAt: at(10), endsAt: at(5) },
@@ -195,12 +195,12 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
         'startsAt is not a time such as 2024-01-31T12:00:00.000Z (alerts[7])',
       ].join('; '),
     );
-    expect(await namesOf(desk, '')).toEqual(['Good']);
+    expect(await namesOf(harness, '')).toEqual(['Good']);
   });
 
   it('a thousand invalid alerts give a short answer', async () => {
-    const desk = await openDesk();
-    const answer = await desk.post(
+    const harness = await openHarness();
+    const answer = await harness.post(
       '/api/v2/alerts',
       Array.from({ length: 1000 }, () => ({})),
     );
@@ -216,17 +216,17 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     ['not UTF-8', Uint8Array.of(0x5b, 0xff, 0x5d)],
     ['a million brackets', '['.repeat(1_000_000)],
   ])('a body that is %s is a 400 with a JSON string', async (_, body) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/alerts', body);
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/alerts', body);
     expect(answer.status).toBe(400);
     expect(answer.json()).toEqual(expect.any(String));
   });
 
   it('a name outside of ASCII is accepted, but not in classic mode', async () => {
     const labels = { 'service.name': 'größe', alertname: 'Down' };
-    const modern = await openDesk();
+    const modern = await openHarness();
     expect(await modern.post('/api/v2/alerts', [{ labels }])).toMatchObject({ status: 200 });
-    const classic = await openDesk({ classicNames: true });
+    const classic = await openHarness({ classicNames: true });
     const refused = await classic.post('/api/v2/alerts', [{ labels }]);
     expect(refused.json()).toContain(
       'invalid name "service.name": it has characters other than ASCII letters',
@@ -234,45 +234,45 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
   });
 
   it('a label called __proto__ is only a label', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const body = '[{"labels":{"__proto__":"a","constructor":"b"},"annotations":{"__proto__":"c"}}]';
-    expect(await desk.post('/api/v2/alerts', body)).toMatchObject({ status: 200 });
-    const { text } = await desk.get('/api/v2/alerts');
+    expect(await harness.post('/api/v2/alerts', body)).toMatchObject({ status: 200 });
+    const { text } = await harness.get('/api/v2/alerts');
     expect(text).toContain('"labels":{"__proto__":"a","constructor":"b"}');
   });
 
   it('gzip is accepted, other encodings are not', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const body = gzipSync('[{"labels":{"alertname":"Packed"}}]');
-    const post = (packing: string): Promise<Answer> =>
-      desk.request('/api/v2/alerts', {
+    const post = (packing: string): Promise<ApiResponse> =>
+      harness.request('/api/v2/alerts', {
         method: 'POST',
         headers: { 'content-encoding': packing },
         body: new Uint8Array(body),
       });
     expect(await post('gzip')).toMatchObject({ status: 200 });
-    expect(await namesOf(desk, '')).toEqual(['Packed']);
+    expect(await namesOf(harness, '')).toEqual(['Packed']);
     expect(await post('br')).toMatchObject({ status: 415 });
   });
 
   it('five thousand alerts in one body are processed in parts', async () => {
-    const desk = await openDesk();
-    const index = desk.node.view().index;
+    const harness = await openHarness();
+    const index = harness.node.view().index;
     const alerts = Array.from({ length: 5_000 }, (_, i) => ({ labels: { alertname: `A${i}` } }));
-    expect(await desk.post('/api/v2/alerts', alerts)).toMatchObject({ status: 200 });
-    expect(desk.node.view().index - index).toBe(Math.ceil(5_000 / HTTP_LIMITS.alertsPerCommand));
-    expect(await alertsOf(desk)).toHaveLength(5_000);
+    expect(await harness.post('/api/v2/alerts', alerts)).toMatchObject({ status: 200 });
+    expect(harness.node.view().index - index).toBe(Math.ceil(5_000 / HTTP_LIMITS.alertsPerCommand));
+    expect(await alertsOf(harness)).toHaveLength(5_000);
   });
 
   it('the log records who pushed', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     let source = '';
-    const propose = desk.node.propose.bind(desk.node);
-    desk.node.propose = (commands) => {
+    const propose = harness.node.propose.bind(harness.node);
+    harness.node.propose = (commands) => {
       for (const command of commands) if (command.kind === 'alerts') source = command.source;
       return propose(commands);
     };
-    await desk.request('/api/v2/alerts', {
+    await harness.request('/api/v2/alerts', {
       method: 'POST',
       headers: { 'user-agent': 'Prometheus/2.42.0 (linux)' },
       body: '[{"labels":{"a":"1"}}]',
@@ -283,21 +283,21 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
 
 describe('POST /api/v2/alerts: life of an alert', () => {
   it('a push with an end in the past resolves the alert; a GET after it shows this at once', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const labels = { alertname: 'Down' };
-    await desk.post('/api/v2/alerts', [{ labels, startsAt: at(-60_000) }]);
-    expect(await namesOf(desk, '')).toEqual(['Down']);
-    await desk.post('/api/v2/alerts', [{ labels, endsAt: at(-1) }]);
-    expect(await alertsOf(desk)).toEqual([]);
+    await harness.post('/api/v2/alerts', [{ labels, startsAt: at(-60_000) }]);
+    expect(await namesOf(harness, '')).toEqual(['Down']);
+    await harness.post('/api/v2/alerts', [{ labels, endsAt: at(-1) }]);
+    expect(await alertsOf(harness)).toEqual([]);
   });
 
   it('an alert whose end has passed is not shown, although no command resolved it', async () => {
-    const desk = await openDesk();
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' }, endsAt: at(60_000) }]);
-    desk.clock.advance(59_999);
-    expect(await namesOf(desk, '')).toEqual(['Down']);
-    desk.clock.advance(1);
-    expect(await alertsOf(desk)).toEqual([]);
+    const harness = await openHarness();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' }, endsAt: at(60_000) }]);
+    harness.clock.advance(59_999);
+    expect(await namesOf(harness, '')).toEqual(['Down']);
+    harness.clock.advance(1);
+    expect(await alertsOf(harness)).toEqual([]);
   });
 
   it.each([
@@ -308,9 +308,9 @@ describe('POST /api/v2/alerts: life of an alert', () => {
     ['failed', 500, 'not accepted: full'],
     ['malformed', 400, 'full'],
   ] as const)('a proposal that ends %s is a %i', async (code, status, message) => {
-    const desk = await openDesk();
-    desk.node.refusal = { ok: false, code, message: 'full' };
-    const answer = await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
+    const harness = await openHarness();
+    harness.node.refusal = { ok: false, code, message: 'full' };
+    const answer = await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
     expect(answer.status).toBe(status);
     expect(answer.json()).toBe(message);
     expect(answer.headers.get('retry-after')).toBe(status === 503 ? '1' : null);
@@ -319,8 +319,8 @@ describe('POST /api/v2/alerts: life of an alert', () => {
 
 describe('GET /api/v2/alerts: filters', () => {
   /** One alert of each kind, and one that is silenced. */
-  async function zoo(): Promise<Desk> {
-    const desk = await openDesk(
+  async function zoo(): Promise<ApiHarness> {
+    const harness = await openHarness(
       {},
       {
         receivers: [receiver('team'), receiver('team-db')],
@@ -334,20 +334,20 @@ describe('GET /api/v2/alerts: filters', () => {
         ],
       },
     );
-    await desk.post('/api/v2/silences', {
+    await harness.post('/api/v2/silences', {
       matchers: [{ name: 'alertname', value: 'Quiet', isRegex: false }],
       startsAt: at(0),
       endsAt: at(60_000),
       createdBy: 'ann',
       comment: 'maintenance',
     });
-    await desk.post('/api/v2/alerts', [
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'Source' } },
       { labels: { alertname: 'Target', 'service.name': 'a b' } },
       { labels: { alertname: 'Quiet', job: 'web' } },
       { labels: { alertname: 'Plain', job: 'db' } },
     ]);
-    return desk;
+    return harness;
   }
 
   it.each([
@@ -361,8 +361,8 @@ describe('GET /api/v2/alerts: filters', () => {
     ['?receiver=eam', []],
     ['?filter=alertname=Plain', ['Plain']],
   ])('%s', async (query, names) => {
-    const desk = await zoo();
-    expect(await namesOf(desk, query)).toEqual(names);
+    const harness = await zoo();
+    expect(await namesOf(harness, query)).toEqual(names);
   });
 
   it.each([
@@ -380,8 +380,8 @@ describe('GET /api/v2/alerts: filters', () => {
     ['"service.name"=~"a.b"', ['Target']],
     ['absent!=x', ['Plain', 'Quiet', 'Source', 'Target']],
   ])('the matcher %s', async (matcher, names) => {
-    const desk = await zoo();
-    expect(await namesOf(desk, `?filter=${encodeURIComponent(matcher)}`)).toEqual(names);
+    const harness = await zoo();
+    expect(await namesOf(harness, `?filter=${encodeURIComponent(matcher)}`)).toEqual(names);
   });
 
   it.each([
@@ -398,27 +398,27 @@ describe('GET /api/v2/alerts: filters', () => {
     ['filter=alertname+=+Plain', ['Plain']],
     ['filter=alertname%3DPlain%ff', []],
   ])('the query %s is read as Go reads it', async (query, names) => {
-    const desk = await zoo();
-    expect(await namesOf(desk, `?${query}`)).toEqual(names);
+    const harness = await zoo();
+    expect(await namesOf(harness, `?${query}`)).toEqual(names);
   });
 
   it('a filter is one matcher, so commas and braces are part of its value', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const values = ['a,b', 'a,b=c', 'a{1,2}', 'a}', '{a', 'a b', "'a'", 'é'];
     const alerts = values.map((path) => ({ labels: { alertname: path, path } }));
-    await desk.post('/api/v2/alerts', alerts);
+    await harness.post('/api/v2/alerts', alerts);
     for (const value of values) {
-      expect(await namesOf(desk, `?filter=${encodeURIComponent(`path=${value}`)}`)).toEqual([
+      expect(await namesOf(harness, `?filter=${encodeURIComponent(`path=${value}`)}`)).toEqual([
         value,
       ]);
     }
     const pattern = encodeURIComponent('path=~a.{1,2}');
-    expect(await namesOf(desk, `?filter=${pattern}`)).toEqual(['a b', 'a,b', 'a}']);
+    expect(await namesOf(harness, `?filter=${pattern}`)).toEqual(['a b', 'a,b', 'a}']);
   });
 
   it('several filters must all hold', async () => {
-    const desk = await zoo();
-    expect(await namesOf(desk, '?filter=job!=""&filter=alertname!=Plain')).toEqual(['Quiet']);
+    const harness = await zoo();
+    expect(await namesOf(harness, '?filter=job!=""&filter=alertname!=Plain')).toEqual(['Quiet']);
   });
 
   it.each([
@@ -437,16 +437,16 @@ describe('GET /api/v2/alerts: filters', () => {
     ['?filter=', 'bad matcher format'],
     ['?filter=a="b",c="d"', 'bad matcher format'],
   ])('%s is refused', async (query, message) => {
-    const desk = await openDesk();
-    const answer = await desk.get(`/api/v2/alerts${query}`);
+    const harness = await openHarness();
+    const answer = await harness.get(`/api/v2/alerts${query}`);
     expect(answer.status).toBe(400);
     expect(answer.json()).toContain(message);
   });
 
   it('each alert names what mutes it, and arrays are never null', async () => {
-    const desk = await zoo();
+    const harness = await zoo();
     const byName = new Map(
-      (await alertsOf(desk)).map((alert) => [alert.labels['alertname'], alert]),
+      (await alertsOf(harness)).map((alert) => [alert.labels['alertname'], alert]),
     );
     const source = byName.get('Source')?.fingerprint;
     expect(byName.get('Quiet')?.status).toEqual({
@@ -464,10 +464,10 @@ describe('GET /api/v2/alerts: filters', () => {
 
 it('the alert of a check shows its newest reading, and links to the web interface', async () => {
   const checks = [check({ annotations: { summary: 'is {{ $value }}' } })];
-  const desk = await openDesk({}, { checks });
+  const harness = await openHarness({}, { checks });
   for (const value of [92.5, 100]) {
-    await desk.post('/tocsin/v1/observations', [{ series: 'servers.a.cpu', value }]);
-    const [alert] = await alertsOf(desk);
+    await harness.post('/tocsin/v1/observations', [{ series: 'servers.a.cpu', value }]);
+    const [alert] = await alertsOf(harness);
     expect(alert).toMatchObject({
       annotations: { summary: `is ${value}` },
       generatorURL: `http://n1/#/alerts/${alert?.fingerprint}`,
@@ -477,7 +477,7 @@ it('the alert of a check shows its newest reading, and links to the web interfac
 
 describe('GET /api/v2/alerts/groups', () => {
   it('has the order of Alertmanager: groups with fewer labels first, alerts by job and labels', async () => {
-    const desk = await openDesk({}, { route: route({ by: ['a', 'b'] }) });
+    const harness = await openHarness({}, { route: route({ by: ['a', 'b'] }) });
     const sets = [
       { b: '1', n: '1', job: 'x' },
       { b: '1', n: '2', job: 'y' },
@@ -486,18 +486,18 @@ describe('GET /api/v2/alerts/groups', () => {
       { a: '1', n: '5' },
       { a: '1', b: '1', n: '6' },
     ];
-    await desk.post(
+    await harness.post(
       '/api/v2/alerts',
       sets.toReversed().map((labels) => ({ labels })),
     );
-    const groups = (await desk.get('/api/v2/alerts/groups')).json() as {
+    const groups = (await harness.get('/api/v2/alerts/groups')).json() as {
       alerts: GettableAlert[];
     }[];
     expect(groups.flatMap(({ alerts }) => alerts.map(({ labels }) => labels))).toEqual(sets);
   });
 
   it('shows groups by labels and receiver, without those in which the filter leaves no alert', async () => {
-    const desk = await openDesk(
+    const harness = await openHarness(
       {},
       {
         receivers: [receiver('team'), receiver('boss')],
@@ -509,13 +509,13 @@ describe('GET /api/v2/alerts/groups', () => {
         }),
       },
     );
-    await desk.post('/api/v2/alerts', [
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'B', severity: 'page' } },
       { labels: { alertname: 'A', host: '1' } },
       { labels: { alertname: 'A', host: '2' } },
     ]);
     const groupsOf = async (query: string): Promise<unknown> => {
-      const groups = (await desk.get(`/api/v2/alerts/groups${query}`)).json() as {
+      const groups = (await harness.get(`/api/v2/alerts/groups${query}`)).json() as {
         labels: unknown;
         receiver: { name: string };
         alerts: GettableAlert[];
@@ -535,7 +535,7 @@ describe('GET /api/v2/alerts/groups', () => {
   });
 
   it('a mute interval mutes the group of its route, and muted=false hides it', async () => {
-    const desk = await openDesk(
+    const harness = await openHarness(
       {},
       {
         timeIntervals: [
@@ -556,20 +556,20 @@ describe('GET /api/v2/alerts/groups', () => {
         route: route({ routes: [route({ when: ['job="db"'], mute: ['lunch'] })] }),
       },
     );
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down', job: 'db' } }]);
-    const muted = (await desk.get('/api/v2/alerts/groups')).json();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down', job: 'db' } }]);
+    const muted = (await harness.get('/api/v2/alerts/groups')).json();
     expect(muted).toMatchObject([
       { alerts: [{ status: { state: 'suppressed', mutedBy: ['lunch'] } }] },
     ]);
-    expect((await desk.get('/api/v2/alerts/groups?muted=false')).json()).toEqual([]);
+    expect((await harness.get('/api/v2/alerts/groups?muted=false')).json()).toEqual([]);
   });
 });
 
 it('a node with a nearly full heap refuses a body before it collects its items', async () => {
-  const desk = await openDesk();
-  desk.node.refusal = { ok: false, code: 'memory', message: 'too little memory' };
+  const harness = await openHarness();
+  harness.node.refusal = { ok: false, code: 'memory', message: 'too little memory' };
   for (const path of ['/api/v2/alerts', '/tocsin/v1/observations']) {
-    const { headers, status } = await desk.post(path, ['an item that would get 400']);
+    const { headers, status } = await harness.post(path, ['an item that would get 400']);
     expect([status, headers.get('retry-after')]).toEqual([429, '60']);
   }
 });
@@ -586,34 +586,34 @@ describe('POST /api/v2/alerts: what exceeds a limit is cut', () => {
     ['thousands of labels', (end) => ({ ...many(3_000, '1'), the_last_of_all: end })],
     ['long labels together', (end) => ({ ...many(250, line, 'n'.repeat(999)), z: line + end })],
   ])('alerts with %s stay different, and each is found by its end', async (_, labelsWith) => {
-    const desk = await openDesk({ classicNames: true });
+    const harness = await openHarness({ classicNames: true });
     const labels = (end: string) => ({ alertname: 'Long', ...labelsWith(end) });
-    const pushed = await desk.post('/api/v2/alerts', [
+    const pushed = await harness.post('/api/v2/alerts', [
       { labels: labels('a'), annotations: { which: 'a', ...many(9, line.repeat(20)) } },
       { labels: labels('b'), annotations: { which: 'b' } },
     ]);
     expect(pushed).toMatchObject({ status: 200 });
-    expect(await namesOf(desk, '')).toEqual(['Long', 'Long']);
+    expect(await namesOf(harness, '')).toEqual(['Long', 'Long']);
     const reversed = Object.fromEntries(Object.entries(labels('a')).reverse());
-    await desk.post('/api/v2/alerts', [{ labels: reversed, endsAt: at(0) }]);
-    const [left, ...others] = await alertsOf(desk);
+    await harness.post('/api/v2/alerts', [{ labels: reversed, endsAt: at(0) }]);
+    const [left, ...others] = await alertsOf(harness);
     expect([left?.annotations, others]).toEqual([{ which: 'b' }, []]);
     // A client that has read the alert names it by its stored labels.
-    await desk.post('/api/v2/alerts', [{ labels: left?.labels, endsAt: at(0) }]);
-    expect(await alertsOf(desk)).toEqual([]);
+    await harness.post('/api/v2/alerts', [{ labels: left?.labels, endsAt: at(0) }]);
+    expect(await alertsOf(harness)).toEqual([]);
   });
 
   it('each text keeps its start and is marked; short ones stay whole', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const long = 'y'.repeat(70_000);
-    await desk.post('/api/v2/alerts', [
+    await harness.post('/api/v2/alerts', [
       {
         labels: { ...many(300, '1'), alertname: 'Long', a: line, b: line.slice(0, 4_096) },
         annotations: { ...many(40, long), summary: line },
         generatorURL: `http://prometheus/${long}`,
       },
     ]);
-    const [alert] = await alertsOf(desk);
+    const [alert] = await alertsOf(harness);
     expect(alert).toMatchObject({
       labels: {
         alertname: 'Long',
@@ -624,25 +624,25 @@ describe('POST /api/v2/alerts: what exceeds a limit is cut', () => {
       annotations: { summary: line, l39: expect.stringMatching(/^y{20000,}… \[cut\] /) },
       generatorURL: expect.stringMatching(/^http:\/\/prometheus\/y+… \[cut\] /),
     });
-    const { text } = await desk.get('/metrics');
+    const { text } = await harness.get('/metrics');
     expect(text).toContain('tocsin_over_limit_total{limit="label-value"} 2');
     expect(text).toContain('tocsin_over_limit_total{limit="label-count"} 1');
   });
 
   it('a filter and a silence that name the whole label find its alert alone', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const [name, value] = ['n'.repeat(2_000), 'v'.repeat(70_000)];
-    await desk.post('/api/v2/alerts', [
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'A', line: `${line}a`, [name]: `${value}a` } },
       { labels: { alertname: 'B', line: `${line}b`, [name]: `${value}b` } },
     ]);
-    expect(await namesOf(desk, `?filter=line="${line}b"`)).toEqual(['B']);
+    expect(await namesOf(harness, `?filter=line="${line}b"`)).toEqual(['B']);
     const silence = { startsAt: at(0), endsAt: at(60_000), comment: value, createdBy: value };
-    const posted = await desk.post('/api/v2/silences', {
+    const posted = await harness.post('/api/v2/silences', {
       ...silence,
       matchers: [{ name, value: `${value}a` }],
     });
     expect(posted).toMatchObject({ status: 200 });
-    expect(await namesOf(desk, '?silenced=false')).toEqual(['B']);
+    expect(await namesOf(harness, '?silenced=false')).toEqual(['B']);
   });
 });

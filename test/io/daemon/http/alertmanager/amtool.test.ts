@@ -4,32 +4,32 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { hasTool } from '../../../../support/tools.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 const hasAmtool = hasTool('amtool');
 const execute = promisify(execFile);
 
 /** amtool sends and compares the time of day, so the clock of the server follows it. */
-async function amtool(desk: Desk, ...args: readonly string[]): Promise<string> {
-  desk.clock.advance(Math.max(0, Date.now() - desk.clock.now()));
-  const { stdout } = await execute('amtool', [`--alertmanager.url=${desk.url}`, ...args]);
+async function amtool(harness: ApiHarness, ...args: readonly string[]): Promise<string> {
+  harness.clock.advance(Math.max(0, Date.now() - harness.clock.now()));
+  const { stdout } = await execute('amtool', [`--alertmanager.url=${harness.url}`, ...args]);
   return stdout;
 }
 
 describe.skipIf(!hasAmtool)('amtool', () => {
   it('adds alerts and finds them by matcher', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     await amtool(
-      desk,
+      harness,
       'alert',
       'add',
       'alertname=Down',
       'job=db',
       '--annotation=summary=it is down',
     );
-    await amtool(desk, 'alert', 'add', 'alertname=Slow', 'job=web');
+    await amtool(harness, 'alert', 'add', 'alertname=Slow', 'job=web');
     const found = JSON.parse(
-      await amtool(desk, 'alert', 'query', '-o', 'json', 'job=~"d.*"'),
+      await amtool(harness, 'alert', 'query', '-o', 'json', 'job=~"d.*"'),
     ) as unknown;
     expect(found).toMatchObject([
       {
@@ -39,35 +39,42 @@ describe.skipIf(!hasAmtool)('amtool', () => {
         receivers: [{ name: 'team' }],
       },
     ]);
-    expect(await amtool(desk, 'alert', 'query', '-o', 'extended')).toContain('Slow');
+    expect(await amtool(harness, 'alert', 'query', '-o', 'extended')).toContain('Slow');
   });
 
   it('silences an alert, lists the silence, makes it longer, and ends it', async () => {
-    const desk = await openDesk();
-    await amtool(desk, 'alert', 'add', 'alertname=Down', 'job=db');
-    const added = await amtool(desk, 'silence', 'add', 'job=db', '--author=ann', '--comment=work');
+    const harness = await openHarness();
+    await amtool(harness, 'alert', 'add', 'alertname=Down', 'job=db');
+    const added = await amtool(
+      harness,
+      'silence',
+      'add',
+      'job=db',
+      '--author=ann',
+      '--comment=work',
+    );
     const id = added.trim();
-    expect(await amtool(desk, 'silence', 'query', '-q')).toContain(id);
-    expect(await amtool(desk, 'alert', 'query')).not.toContain('Down');
-    expect(await amtool(desk, 'alert', 'query', '--silenced')).toContain('Down');
-    await amtool(desk, 'silence', 'update', '-d', '3h', id);
-    expect((await desk.get('/api/v2/silences')).json()).toMatchObject([{ id, comment: 'work' }]);
-    await amtool(desk, 'silence', 'expire', id);
-    expect(await amtool(desk, 'silence', 'query', '-q')).not.toContain(id);
-    expect(await amtool(desk, 'silence', 'query', '--expired', '-q')).toContain(id);
-    expect(await amtool(desk, 'alert', 'query')).toContain('Down');
+    expect(await amtool(harness, 'silence', 'query', '-q')).toContain(id);
+    expect(await amtool(harness, 'alert', 'query')).not.toContain('Down');
+    expect(await amtool(harness, 'alert', 'query', '--silenced')).toContain('Down');
+    await amtool(harness, 'silence', 'update', '-d', '3h', id);
+    expect((await harness.get('/api/v2/silences')).json()).toMatchObject([{ id, comment: 'work' }]);
+    await amtool(harness, 'silence', 'expire', id);
+    expect(await amtool(harness, 'silence', 'query', '-q')).not.toContain(id);
+    expect(await amtool(harness, 'silence', 'query', '--expired', '-q')).toContain(id);
+    expect(await amtool(harness, 'alert', 'query')).toContain('Down');
   });
 
   it('prints why a silence is refused', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     await expect(
-      amtool(desk, 'silence', 'add', 'job=~".*"', '--author=ann', '--comment=all'),
+      amtool(harness, 'silence', 'add', 'job=~".*"', '--author=ann', '--comment=all'),
     ).rejects.toThrow(/must not match the empty string/);
   });
 
   it('shows the cluster and the routes of the configuration', async () => {
-    const desk = await openDesk();
-    expect(await amtool(desk, 'cluster', 'show')).toMatch(/Cluster Status:\s+ready/);
-    expect(await amtool(desk, 'config', 'routes', 'test', 'job=db')).toBe('team\n');
+    const harness = await openHarness();
+    expect(await amtool(harness, 'cluster', 'show')).toMatch(/Cluster Status:\s+ready/);
+    expect(await amtool(harness, 'config', 'routes', 'test', 'job=db')).toBe('team\n');
   });
 });

@@ -5,7 +5,7 @@
 
 import { expect, it } from 'vitest';
 import { runAlertmanager, send } from './oracle.ts';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 
 const silence = (changes: object): object => ({
   matchers: [{ name: 'a', value: 'b', isRegex: false, isEqual: true }],
@@ -57,10 +57,10 @@ it('a refused request gets an error that begins as that of Alertmanager', async 
     'route: {receiver: a}\nreceivers: [{name: a}]\n',
     'alertmanager-later',
   );
-  const desk = await openDesk();
+  const harness = await openHarness();
   for (const [path, body, beginning] of REFUSED) {
     const target = `/api/v2/${path}`;
-    const ours = body === null ? await desk.get(target) : await desk.post(target, body);
+    const ours = body === null ? await harness.get(target) : await harness.post(target, body);
     expect([path, ours.json()]).toEqual([path, expect.stringMatching(beginningWith(beginning))]);
     if (real === null) continue;
     const theirs = await send(real.address, {

@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { matchers, receiver, route } from '../../../../support/scenario-config.ts';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 
 describe('receiver_matchers', () => {
   it('selects receivers, alerts and groups by the labels of receivers, which include the name', async () => {
-    const desk = await openDesk(
+    const harness = await openHarness(
       {},
       {
         receivers: [{ ...receiver('team'), labels: ['owner', 'db'] }, receiver('boss')],
@@ -19,13 +19,13 @@ describe('receiver_matchers', () => {
         }),
       },
     );
-    await desk.post(
+    await harness.post(
       '/api/v2/alerts',
       ['A', 'B'].map((alertname) => ({ labels: { alertname } })),
     );
     const get = async (path: string, ...all: string[]): Promise<unknown> => {
       const query = all.map((each) => `receiver_matchers=${encodeURIComponent(each)}`).join('&');
-      return (await desk.get(`/api/v2/${path}?${query}`)).json();
+      return (await harness.get(`/api/v2/${path}?${query}`)).json();
     };
     expect(await get('receivers', 'owner=db')).toEqual([
       { name: 'team', labels: { name: 'team', owner: 'db' } },
@@ -50,16 +50,16 @@ describe('a web page of another origin', () => {
   ])(
     'with the expression %j, %s is allowed to read as %j',
     async (readOrigins, origin, allowed) => {
-      const desk = await openDesk({ readOrigins, corsOrigins: ['https://writer.example'] });
-      const { headers } = await desk.request('/api/v2/alerts', { headers: { origin } });
+      const harness = await openHarness({ readOrigins, corsOrigins: ['https://writer.example'] });
+      const { headers } = await harness.request('/api/v2/alerts', { headers: { origin } });
       expect(headers.get('access-control-allow-origin')).toBe(allowed);
     },
   );
 
   it('may not write because it may read', async () => {
-    const desk = await openDesk({ readOrigins: '.*' });
+    const harness = await openHarness({ readOrigins: '.*' });
     const init = { method: 'POST', body: '[]', headers: { origin: KARMA } };
-    expect((await desk.request('/api/v2/alerts', init)).status).toBe(403);
+    expect((await harness.request('/api/v2/alerts', init)).status).toBe(403);
   });
 });
 
@@ -69,16 +69,16 @@ it('an alert stays inhibited until the last of several sources has resolved', as
     targetMatchers: matchers('severity="warning"'),
     equal: ['site'],
   };
-  const desk = await openDesk({}, { inhibitRules: [rule] });
+  const harness = await openHarness({}, { inhibitRules: [rule] });
   const source = (alertname: string) => ({
     labels: { alertname, severity: 'critical', site: 'x' },
   });
   const target = { labels: { alertname: 'Slow', severity: 'warning', site: 'x' } };
-  await desk.post('/api/v2/alerts', [source('A'), source('B'), source('C'), target]);
+  await harness.post('/api/v2/alerts', [source('A'), source('B'), source('C'), target]);
   const states: unknown[] = [];
   for (const name of ['C', 'A', 'B']) {
-    await desk.post('/api/v2/alerts', [{ ...source(name), endsAt: '2024-03-05T11:00:00Z' }]);
-    states.push((await desk.get('/api/v2/alerts?filter=alertname=Slow')).json());
+    await harness.post('/api/v2/alerts', [{ ...source(name), endsAt: '2024-03-05T11:00:00Z' }]);
+    states.push((await harness.get('/api/v2/alerts?filter=alertname=Slow')).json());
   }
   expect(states).toMatchObject(
     ['suppressed', 'suppressed', 'active'].map((state) => [{ status: { state } }]),

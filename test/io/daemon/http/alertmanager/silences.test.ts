@@ -1,7 +1,7 @@
 /** Silences over API v2, as amtool, karma and Grafana use them. */
 
 import { describe, expect, it } from 'vitest';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 function at(ms: number): string {
   return new Date(NOON + ms).toISOString();
@@ -18,25 +18,25 @@ function silence(fields: Record<string, unknown> = {}): Record<string, unknown> 
   };
 }
 
-async function post(desk: Desk, fields: Record<string, unknown> = {}): Promise<string> {
-  const answer = await desk.post('/api/v2/silences', silence(fields));
+async function post(harness: ApiHarness, fields: Record<string, unknown> = {}): Promise<string> {
+  const answer = await harness.post('/api/v2/silences', silence(fields));
   expect(answer).toMatchObject({ status: 200 });
   return (answer.json() as { silenceID: string }).silenceID;
 }
 
-async function list(desk: Desk, query = ''): Promise<readonly Record<string, unknown>[]> {
-  const answer = await desk.get(`/api/v2/silences${query}`);
+async function list(harness: ApiHarness, query = ''): Promise<readonly Record<string, unknown>[]> {
+  const answer = await harness.get(`/api/v2/silences${query}`);
   expect(answer).toMatchObject({ status: 200 });
   return answer.json() as readonly Record<string, unknown>[];
 }
 
-async function idsOf(desk: Desk, query = ''): Promise<readonly unknown[]> {
-  return (await list(desk, query)).map(({ id }) => id);
+async function idsOf(harness: ApiHarness, query = ''): Promise<readonly unknown[]> {
+  return (await list(harness, query)).map(({ id }) => id);
 }
 
 describe('a member that has not caught up', () => {
   /** After a call of the result, the member is not ready and shows the state of now. */
-  function keepState({ node }: Desk): () => void {
+  function keepState({ node }: ApiHarness): () => void {
     const [view, old] = [node.view.bind(node), node.view()];
     return () => {
       node.isReady = false;
@@ -45,44 +45,44 @@ describe('a member that has not caught up', () => {
   }
 
   it('does not say that an acknowledged silence does not exist', async () => {
-    const desk = await openDesk();
-    const restart = keepState(desk);
-    const id = await post(desk);
+    const harness = await openHarness();
+    const restart = keepState(harness);
+    const id = await post(harness);
     restart();
-    const expired = await desk.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
-    const edited = await desk.post('/api/v2/silences', silence({ id }));
+    const expired = await harness.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
+    const edited = await harness.post('/api/v2/silences', silence({ id }));
     expect([expired.status, edited.status]).toEqual([503, 503]);
   });
 
   it('does not confirm the end of a silence that was extended', async () => {
-    const desk = await openDesk();
-    const id = await post(desk);
-    const restart = keepState(desk);
-    await post(desk, { id, endsAt: at(3_600_000) });
-    desk.clock.advance(61_000);
+    const harness = await openHarness();
+    const id = await post(harness);
+    const restart = keepState(harness);
+    await post(harness, { id, endsAt: at(3_600_000) });
+    harness.clock.advance(61_000);
     restart();
-    const answer = await desk.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
+    const answer = await harness.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
     expect(answer).toMatchObject({ status: 503 });
   });
 
   it('does not import a silence again that was expired', async () => {
-    const desk = await openDesk();
-    const restart = keepState(desk);
+    const harness = await openHarness();
+    const restart = keepState(harness);
     const request = { silences: [silence({ id: 'old' })] };
-    await desk.post('/tocsin/v1/import', request);
-    await desk.request('/api/v2/silence/old', { method: 'DELETE' });
+    await harness.post('/tocsin/v1/import', request);
+    await harness.request('/api/v2/silence/old', { method: 'DELETE' });
     restart();
-    await desk.post('/tocsin/v1/import', request);
-    desk.node.isReady = true;
-    expect(await list(desk)).toMatchObject([{ status: { state: 'expired' } }]);
+    await harness.post('/tocsin/v1/import', request);
+    harness.node.isReady = true;
+    expect(await list(harness)).toMatchObject([{ status: { state: 'expired' } }]);
   });
 });
 
 describe('POST /api/v2/silences', () => {
   it('a new silence exists at once, with its defaults', async () => {
-    const desk = await openDesk();
-    const id = await post(desk, { startsAt: at(-60_000) });
-    expect((await desk.get(`/api/v2/silence/${id}`)).json()).toEqual({
+    const harness = await openHarness();
+    const id = await post(harness, { startsAt: at(-60_000) });
+    expect((await harness.get(`/api/v2/silence/${id}`)).json()).toEqual({
       id,
       status: { state: 'active' },
       updatedAt: at(0),
@@ -95,25 +95,25 @@ describe('POST /api/v2/silences', () => {
   });
 
   it('all four operators and annotations are returned as they were posted', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const matchers = [
       { name: 'a', value: '1', isRegex: false, isEqual: true },
       { name: 'b', value: '2', isRegex: false, isEqual: false },
       { name: 'c', value: '3|4', isRegex: true, isEqual: true },
       { name: 'd.e', value: '5.*', isRegex: true, isEqual: false },
     ];
-    await post(desk, { matchers, annotations: { ticket: 'OPS-1' } });
-    expect(await list(desk)).toMatchObject([{ matchers, annotations: { ticket: 'OPS-1' } }]);
+    await post(harness, { matchers, annotations: { ticket: 'OPS-1' } });
+    expect(await list(harness)).toMatchObject([{ matchers, annotations: { ticket: 'OPS-1' } }]);
   });
 
   it('a later end keeps the id; other matchers give a new one', async () => {
-    const desk = await openDesk();
-    const id = await post(desk);
-    expect(await post(desk, { id, endsAt: at(120_000) })).toBe(id);
+    const harness = await openHarness();
+    const id = await post(harness);
+    expect(await post(harness, { id, endsAt: at(120_000) })).toBe(id);
     const matchers = [{ name: 'job', value: 'web', isRegex: false }];
-    const other = await post(desk, { id, matchers });
+    const other = await post(harness, { id, matchers });
     expect(other).not.toBe(id);
-    const states = (await list(desk)).map(({ id: each, status }) => [each, status]);
+    const states = (await list(harness)).map(({ id: each, status }) => [each, status]);
     expect(states).toEqual([
       [other, { state: 'active' }],
       [id, { state: 'expired' }],
@@ -121,10 +121,10 @@ describe('POST /api/v2/silences', () => {
   });
 
   it('an expired silence is restored under a new id', async () => {
-    const desk = await openDesk();
-    const id = await post(desk);
-    await desk.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
-    expect(await post(desk, { id })).not.toBe(id);
+    const harness = await openHarness();
+    const id = await post(harness);
+    await harness.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
+    expect(await post(harness, { id })).not.toBe(id);
   });
 
   it.each([
@@ -185,11 +185,11 @@ describe('POST /api/v2/silences', () => {
     ['has a number for a value', { matchers: [{ name: 'a', value: 1 }] }, '"a" is not a string'],
     ['has an author who is no text', { createdBy: {} }, '"createdBy" is not a string'],
   ])('one that %s is refused', async (_, fields, message) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/silences', silence(fields));
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/silences', silence(fields));
     expect(answer.status).toBe(400);
     expect(answer.json()).toContain(message);
-    expect(await list(desk)).toEqual([]);
+    expect(await list(harness)).toEqual([]);
   });
 
   it.each([
@@ -197,14 +197,14 @@ describe('POST /api/v2/silences', () => {
     ['a pattern turned round', [{ name: 'team', value: '.*', isRegex: true, isEqual: false }]],
     ['a matcher of letters of any case', [{ Name: 'a', VALUE: 'b', isregex: null, isEqual: null }]],
   ])('one for %s is taken', async (_, matchers) => {
-    const desk = await openDesk();
-    await post(desk, { matchers, startsAt: '', annotations: { why: '', where: 'x' } });
-    expect(await list(desk)).toMatchObject([{ annotations: { why: '', where: 'x' } }]);
+    const harness = await openHarness();
+    await post(harness, { matchers, startsAt: '', annotations: { why: '', where: 'x' } });
+    expect(await list(harness)).toMatchObject([{ annotations: { why: '', where: 'x' } }]);
   });
 
   it('an unknown id is a 404', async () => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/silences', silence({ id: 'nobody' }));
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/silences', silence({ id: 'nobody' }));
     expect(answer).toMatchObject({ status: 404 });
     expect(answer.json()).toBe(
       'silence not found: nobody (silences are deleted 120 hours after they end)',
@@ -212,9 +212,9 @@ describe('POST /api/v2/silences', () => {
   });
 
   it('classic mode refuses a matcher on a name outside of ASCII', async () => {
-    const desk = await openDesk({ classicNames: true });
+    const harness = await openHarness({ classicNames: true });
     const matchers = [{ name: 'a.b', value: 'c', isRegex: false }];
-    expect(await desk.post('/api/v2/silences', silence({ matchers }))).toMatchObject({
+    expect(await harness.post('/api/v2/silences', silence({ matchers }))).toMatchObject({
       status: 400,
     });
   });
@@ -222,18 +222,21 @@ describe('POST /api/v2/silences', () => {
 
 describe('DELETE and GET /api/v2/silence/{id}', () => {
   it('expires it, also when it is repeated', async () => {
-    const desk = await openDesk();
-    const id = await post(desk);
+    const harness = await openHarness();
+    const id = await post(harness);
     const path = `/api/v2/silence/${id}`;
-    expect(await desk.request(path, { method: 'DELETE' })).toMatchObject({ status: 200, text: '' });
-    expect(await desk.request(path, { method: 'DELETE' })).toMatchObject({ status: 200 });
-    expect((await desk.get(path)).json()).toMatchObject({ status: { state: 'expired' } });
+    expect(await harness.request(path, { method: 'DELETE' })).toMatchObject({
+      status: 200,
+      text: '',
+    });
+    expect(await harness.request(path, { method: 'DELETE' })).toMatchObject({ status: 200 });
+    expect((await harness.get(path)).json()).toMatchObject({ status: { state: 'expired' } });
   });
 
   it.each(['GET', 'DELETE'])('%s of an unknown one is a 404', async (method) => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     for (const id of ['nobody', 'constructor', '%00']) {
-      const answer = await desk.request(`/api/v2/silence/${id}`, { method });
+      const answer = await harness.request(`/api/v2/silence/${id}`, { method });
       expect(answer.status).toBe(404);
     }
   });
@@ -241,25 +244,25 @@ describe('DELETE and GET /api/v2/silence/{id}', () => {
 
 describe('GET /api/v2/silences', () => {
   it('lists active ones by end, pending ones by start, expired ones latest first', async () => {
-    const desk = await openDesk();
-    const late = await post(desk, { endsAt: at(90_000) });
-    const soon = await post(desk, { endsAt: at(80_000) });
-    const second = await post(desk, { startsAt: at(70_000), endsAt: at(200_000) });
-    const first = await post(desk, { startsAt: at(65_000), endsAt: at(300_000) });
-    const older = await post(desk, { endsAt: at(10_000) });
-    const newer = await post(desk, { endsAt: at(20_000) });
-    desk.clock.advance(30_000);
-    expect(await idsOf(desk)).toEqual([soon, late, first, second, newer, older]);
-    expect(await idsOf(desk, '?expired=false&pending=false')).toEqual([soon, late]);
-    expect(await idsOf(desk, '?active=false&expired=false')).toEqual([first, second]);
+    const harness = await openHarness();
+    const late = await post(harness, { endsAt: at(90_000) });
+    const soon = await post(harness, { endsAt: at(80_000) });
+    const second = await post(harness, { startsAt: at(70_000), endsAt: at(200_000) });
+    const first = await post(harness, { startsAt: at(65_000), endsAt: at(300_000) });
+    const older = await post(harness, { endsAt: at(10_000) });
+    const newer = await post(harness, { endsAt: at(20_000) });
+    harness.clock.advance(30_000);
+    expect(await idsOf(harness)).toEqual([soon, late, first, second, newer, older]);
+    expect(await idsOf(harness, '?expired=false&pending=false')).toEqual([soon, late]);
+    expect(await idsOf(harness, '?active=false&expired=false')).toEqual([first, second]);
   });
 
   it('a filter selects silences with exactly this matcher, not by alerts that match', async () => {
-    const desk = await openDesk();
-    const exact = await post(desk);
-    await post(desk, { matchers: [{ name: 'job', value: 'db', isRegex: true }] });
-    expect(await idsOf(desk, '?filter=job=db')).toEqual([exact]);
-    expect(await idsOf(desk, '?filter=job%3D~db')).not.toContain(exact);
-    expect(await idsOf(desk, '?filter=job=web')).toEqual([]);
+    const harness = await openHarness();
+    const exact = await post(harness);
+    await post(harness, { matchers: [{ name: 'job', value: 'db', isRegex: true }] });
+    expect(await idsOf(harness, '?filter=job=db')).toEqual([exact]);
+    expect(await idsOf(harness, '?filter=job%3D~db')).not.toContain(exact);
+    expect(await idsOf(harness, '?filter=job=web')).toEqual([]);
   });
 });

@@ -9,8 +9,8 @@ import { urgentList } from '../../../../../src/io/daemon/http/alertmanager/alert
 import { explain } from '../../../../../src/io/service/queries/explain/explain.ts';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
 import { check, config, matcher } from '../../../../support/scenario-config.ts';
-import { Desk } from '../../../../support/scenario.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { Scenario } from '../../../../support/scenario.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const alert = (alertname: string, severity: string, minutes: number) => ({
   labels: { alertname, severity },
@@ -18,8 +18,8 @@ const alert = (alertname: string, severity: string, minutes: number) => ({
 });
 
 it('the most urgent alerts come first, without silenced ones', async () => {
-  const desk = await openDesk();
-  await desk.post('/api/v2/alerts', [
+  const harness = await openHarness();
+  await harness.post('/api/v2/alerts', [
     alert('Info', 'info', 1),
     alert('OldCritical', 'critical', 60),
     alert('Silenced', 'critical', 2),
@@ -27,7 +27,7 @@ it('the most urgent alerts come first, without silenced ones', async () => {
     alert('Page', 'PAGE', 5),
     alert('Warning', 'warning', 3),
   ]);
-  await desk.post('/api/v2/silences', {
+  await harness.post('/api/v2/silences', {
     matchers: [{ name: 'alertname', value: 'Silenced', isRegex: false, isEqual: true }],
     startsAt: new Date(NOON).toISOString(),
     endsAt: new Date(NOON + 3_600_000).toISOString(),
@@ -35,7 +35,7 @@ it('the most urgent alerts come first, without silenced ones', async () => {
     comment: 'known',
   });
   const names = async (query: string): Promise<readonly (string | undefined)[]> => {
-    const answer = await desk.get(`/tocsin/v1/alerts?${query}`);
+    const answer = await harness.get(`/tocsin/v1/alerts?${query}`);
     expect(answer.status).toBe(200);
     return (answer.json() as readonly AlertAnswer[]).map(({ labels }) => labels['alertname']);
   };
@@ -47,36 +47,36 @@ it('the most urgent alerts come first, without silenced ones', async () => {
     'Strange',
   ]);
   for (const query of ['', 'first=0', 'first=201', 'first=x', 'first=1.5', 'first=-1']) {
-    expect([query, (await desk.get(`/tocsin/v1/alerts?${query}`)).status]).toEqual([query, 400]);
+    expect([query, (await harness.get(`/tocsin/v1/alerts?${query}`)).status]).toEqual([query, 400]);
   }
 });
 
 it('pauses after each alert on whose labels an expression is tried', () => {
-  const desk = new Desk();
+  const scenario = new Scenario();
   const count = 30;
-  for (let i = 0; i < count; i++) desk.push({ alertname: 'A', i: String(i) });
+  for (let i = 0; i < count; i++) scenario.push({ alertname: 'A', i: String(i) });
   const query = {
     wantsLabels: () => false,
     hasRegexMatchers: true,
     wantsReceivers: () => true,
     wantsStatus: () => true,
   };
-  const moment = { state: desk.state, now: desk.now, localTimeIn, externalUrl: '' };
+  const moment = { state: scenario.state, now: scenario.now, localTimeIn, externalUrl: '' };
   const pauses = Array.from(urgentList(moment, query, 5)).filter((part) => part === undefined);
   expect(pauses.length).toBeGreaterThanOrEqual(count);
 });
 
 it('an explanation pauses after each breach on whose labels an expression is tried', () => {
-  const desk = new Desk({ config: config({ checks: [check({ for: '5m' })] }) });
+  const scenario = new Scenario({ config: config({ checks: [check({ for: '5m' })] }) });
   const count = 30;
-  desk.readings(
+  scenario.readings(
     Object.fromEntries(Array.from({ length: count }, (_, i) => [`servers.${i}.cpu`, 99])),
   );
   const selector = { matchers: [matcher('series=~"servers.1.*"')] };
-  const steps = explain({ state: desk.state, now: desk.now, localTimeIn }, selector, '');
+  const task = explain({ state: scenario.state, now: scenario.now, localTimeIn }, selector, '');
   let pauses = 0;
-  let step = steps.next();
-  for (; step.done !== true; step = steps.next()) pauses++;
+  let step = task.next();
+  for (; step.done !== true; step = task.next()) pauses++;
   expect(step.value.pending).toHaveLength(11);
   expect(pauses).toBeGreaterThanOrEqual(count);
 });

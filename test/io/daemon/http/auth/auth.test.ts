@@ -13,7 +13,7 @@ import {
   type Scope,
   type WebSettings,
 } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
-import { openDesk, type Answer, type Desk, WITH_BACKUP_KEY } from '../harness.ts';
+import { openHarness, type ApiResponse, type ApiHarness, WITH_BACKUP_KEY } from '../harness.ts';
 import { EventReader } from '../../../../support/event-reader.ts';
 import { thorough } from '../../../../support/thorough.ts';
 
@@ -60,7 +60,11 @@ const CREDENTIALS: readonly (readonly [
   ['a token with the scheme in other letter case', `bearer ${tokenOf('read')}`, ['read']],
 ];
 
-async function ask(desk: Desk, route: string, authorization: string | null): Promise<Answer> {
+async function ask(
+  harness: ApiHarness,
+  route: string,
+  authorization: string | null,
+): Promise<ApiResponse> {
   const [method = '', path = ''] = route.split(' ');
   const headers: Record<string, string> = {
     ...WITH_BACKUP_KEY,
@@ -69,7 +73,11 @@ async function ask(desk: Desk, route: string, authorization: string | null): Pro
   const url = path.replace(/:\w+/g, 'x');
   // The stream of events never ends.
   const verb = path.endsWith('/events') ? 'HEAD' : method;
-  return desk.request(url, { method: verb, headers, ...(method === 'POST' ? { body: '[]' } : {}) });
+  return harness.request(url, {
+    method: verb,
+    headers,
+    ...(method === 'POST' ? { body: '[]' } : {}),
+  });
 }
 
 /** These routes answer 403 to a client without a person, whatever its scopes. test/io/daemon/http/me tests them. */
@@ -79,27 +87,27 @@ function needsPerson(route: string): boolean {
 
 describe('each route with each credential', () => {
   it.each(['', '/ops/alerts'])('each route has a scope, under %j', async (prefix) => {
-    const desk = await openDesk({ prefix });
-    expect(desk.routes().length).toBeGreaterThan(20);
+    const harness = await openHarness({ prefix });
+    expect(harness.routes().length).toBeGreaterThan(20);
     const known = Object.keys(ROUTES);
-    expect([...new Set(desk.routes())].toSorted()).toEqual(known.toSorted());
+    expect([...new Set(harness.routes())].toSorted()).toEqual(known.toSorted());
   });
 
   it.each(CREDENTIALS)('%s', async (name, header, scopes) => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     // All routes are asked without a credential and with each scope; the others only differ in how they are read.
     const isOfScope =
       name === 'no credential' || SCOPES.some((scope) => name === `a ${scope} token`);
     const nth = isOfScope ? 1 : thorough(1, 6);
-    for (const route of desk.routes().filter((_, i) => i % nth === 0)) {
+    for (const route of harness.routes().filter((_, i) => i % nth === 0)) {
       // With a clock that does not move, the wrong passwords of all routes would count together.
-      desk.clock.advance(HTTP_LIMITS.failuresAtOnce * HTTP_LIMITS.failureEveryMs);
+      harness.clock.advance(HTTP_LIMITS.failuresAtOnce * HTTP_LIMITS.failureEveryMs);
       const scope = ROUTES[route]?.scope ?? 'admin';
       const needed = scope === 'page' ? 'read' : scope;
       const may =
         needed === 'public' ||
         scopes?.some((scope) => [scope, 'any'].includes(needed) || scope === 'admin');
-      const { headers, status } = await ask(desk, route, header);
+      const { headers, status } = await ask(harness, route, header);
       if (route in INTAKE_ROUTES) {
         // Only the key of an intake opens these routes.
         expect([route, status]).toEqual([route, 401]);
@@ -118,11 +126,11 @@ describe('each route with each credential', () => {
   });
 
   it('only a client that may reload sees the problems of a reload, which may quote a secret', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     const problems = 'unknown key "password:hunter2"';
-    desk.failedReloads = [{ file: 'web-config', at: 1, result: 'refused', problems }];
+    harness.failedReloads = [{ file: 'web-config', at: 1, result: 'refused', problems }];
     const status = async (scope: Scope): Promise<unknown> =>
-      (await ask(desk, 'GET /tocsin/v1/status', `Bearer ${tokenOf(scope)}`)).json();
+      (await ask(harness, 'GET /tocsin/v1/status', `Bearer ${tokenOf(scope)}`)).json();
     expect(await status('read')).toMatchObject({
       failedReload: { result: 'refused', problems: null },
       failedReloads: [{ problems: null }],
@@ -133,52 +141,52 @@ describe('each route with each credential', () => {
   });
 
   it('a refused request has no effect', async () => {
-    const desk = await openDesk({ web: WEB });
-    const before = desk.node.view().index;
-    for (const route of desk.routes()) await ask(desk, route, `Bearer ${tokenOf('nobody')}`);
-    for (const route of desk.routes()) {
-      if (!route.startsWith('GET')) await ask(desk, route, `Bearer ${tokenOf('read')}`);
+    const harness = await openHarness({ web: WEB });
+    const before = harness.node.view().index;
+    for (const route of harness.routes()) await ask(harness, route, `Bearer ${tokenOf('nobody')}`);
+    for (const route of harness.routes()) {
+      if (!route.startsWith('GET')) await ask(harness, route, `Bearer ${tokenOf('read')}`);
     }
-    expect(desk.node.view().index).toBe(before);
+    expect(harness.node.view().index).toBe(before);
   });
 
   it('a path that does not exist is a 404 only with credentials', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     for (const path of ['/nothing', '/api/v2/nothing', '/api/v1/alerts', '/tocsin/v1']) {
-      expect(await desk.get(path)).toMatchObject({ status: 401 });
+      expect(await harness.get(path)).toMatchObject({ status: 401 });
       const headers = { authorization: `Bearer ${tokenOf('push')}` };
-      const known = await desk.request(path, { headers });
+      const known = await harness.request(path, { headers });
       expect([404, 410]).toContain(known.status);
     }
   });
 
   it('a path in another spelling needs the same scope', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     const headers = { authorization: `Bearer ${tokenOf('read')}` };
     const spellings = ['/%2d/reload', '/-/%72eload', '/tocsin/v1/%6ceader', '/api/v2/silences/'];
     for (const path of spellings) {
-      const refused = await desk.request(path, { method: 'POST', headers, body: '{}' });
+      const refused = await harness.request(path, { method: 'POST', headers, body: '{}' });
       expect([path, refused.status]).toEqual([path, 403]);
     }
     for (const path of ['/api/v2/alerts/', '/api/v2/%61lerts']) {
-      expect(await desk.get(path)).toMatchObject({ status: 401 });
+      expect(await harness.get(path)).toMatchObject({ status: 401 });
     }
   });
 
   it('without users and tokens every client may do everything that needs no key of an intake, and no person', async () => {
-    const desk = await openDesk();
-    for (const route of desk
+    const harness = await openHarness();
+    for (const route of harness
       .routes()
       .filter((each) => !(each in INTAKE_ROUTES) && !needsPerson(each))) {
-      expect([401, 403]).not.toContain((await ask(desk, route, null)).status);
+      expect([401, 403]).not.toContain((await ask(harness, route, null)).status);
     }
   });
 });
 
 describe('guesses', () => {
   it('an address that guesses has to wait, and may then try again', async () => {
-    const desk = await openDesk({ web: WEB });
-    const guess = (password: string) => ask(desk, 'GET /metrics', basic('ann', password));
+    const harness = await openHarness({ web: WEB });
+    const guess = (password: string) => ask(harness, 'GET /metrics', basic('ann', password));
     for (let i = 0; i < HTTP_LIMITS.failuresAtOnce; i++) {
       expect(await guess(`guess-${i}`)).toMatchObject({ status: 401 });
     }
@@ -187,15 +195,15 @@ describe('guesses', () => {
     expect(limited.headers.get('retry-after')).toBe('6');
     // The right password is not checked either, because the answer would reveal it.
     expect(await guess('ann-pass')).toMatchObject({ status: 429 });
-    expect(desk.logged).toContain('authentication failed');
-    desk.clock.advance(HTTP_LIMITS.failureEveryMs);
+    expect(harness.logged).toContain('authentication failed');
+    harness.clock.advance(HTTP_LIMITS.failureEveryMs);
     expect(await guess('ann-pass')).toMatchObject({ status: 200 });
   });
 
   it('many guesses at once count as many', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     const guesses = Array.from({ length: 40 }, (_, i) =>
-      ask(desk, 'GET /metrics', basic('ann', `guess-${i}`)),
+      ask(harness, 'GET /metrics', basic('ann', `guess-${i}`)),
     );
     const statuses = (await Promise.all(guesses)).map(({ status }) => status);
     expect(statuses.filter((status) => status === 401)).toHaveLength(HTTP_LIMITS.failuresAtOnce);
@@ -205,31 +213,31 @@ describe('guesses', () => {
   });
 
   it('a user with earlier access keeps it while its address guesses, and so does a token', async () => {
-    const desk = await openDesk({ web: WEB });
-    expect(await ask(desk, 'GET /metrics', basic('ann', 'ann-pass'))).toMatchObject({
+    const harness = await openHarness({ web: WEB });
+    expect(await ask(harness, 'GET /metrics', basic('ann', 'ann-pass'))).toMatchObject({
       status: 200,
     });
     for (let i = 0; i < 2 * HTTP_LIMITS.failuresAtOnce; i++) {
-      await ask(desk, 'GET /metrics', `Bearer guess-${i}`);
+      await ask(harness, 'GET /metrics', `Bearer guess-${i}`);
     }
-    expect(await ask(desk, 'GET /metrics', basic('bob', 'bob-pass'))).toMatchObject({
+    expect(await ask(harness, 'GET /metrics', basic('bob', 'bob-pass'))).toMatchObject({
       status: 429,
     });
     for (const known of [basic('ann', 'ann-pass'), `Bearer ${tokenOf('read')}`]) {
-      expect(await ask(desk, 'GET /metrics', known)).toMatchObject({ status: 200 });
+      expect(await ask(harness, 'GET /metrics', known)).toMatchObject({ status: 200 });
     }
   });
 
   it('a client with an old password or token locks out no other client at its address', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     for (let i = 0; i < 5 * HTTP_LIMITS.failuresAtOnce; i++) {
-      const answer = await ask(desk, 'GET /metrics', basic('bob', 'old-pass'));
+      const answer = await ask(harness, 'GET /metrics', basic('bob', 'old-pass'));
       expect(answer.status).toBe(401);
     }
     for (let i = 0; i < 5 * HTTP_LIMITS.failuresAtOnce; i++) {
-      expect((await ask(desk, 'GET /metrics', 'Bearer an-old-token')).status).toBe(401);
+      expect((await ask(harness, 'GET /metrics', 'Bearer an-old-token')).status).toBe(401);
     }
-    expect(await ask(desk, 'GET /metrics', basic('ann', 'ann-pass'))).toMatchObject({
+    expect(await ask(harness, 'GET /metrics', basic('ann', 'ann-pass'))).toMatchObject({
       status: 200,
     });
   });
@@ -238,11 +246,11 @@ describe('guesses', () => {
     // Cost 10, as htpasswd makes them: about 60 ms each, and 200 of them are 12 s.
     const hash = '$2b$10$Dbokpt62uFCA7N.wHdnc.epidMbT4RlN6ao0nwvreQNg4dR1qbpCe';
     const users = new Map([['ann', { hash, scopes: SCOPES }]]);
-    const desk = await openDesk({ web: { ...WEB, users } });
+    const harness = await openHarness({ web: { ...WEB, users } });
     const asked = Array.from({ length: 200 }, () =>
-      ask(desk, 'GET /metrics', basic('ann', 'ann-pass')),
+      ask(harness, 'GET /metrics', basic('ann', 'ann-pass')),
     );
-    expect(await desk.get('/-/healthy')).toMatchObject({ status: 200 });
+    expect(await harness.get('/-/healthy')).toMatchObject({ status: 200 });
     const statuses = (await Promise.all(asked)).map(({ status }) => status);
     expect(new Set(statuses)).toEqual(new Set([200]));
   });
@@ -250,54 +258,55 @@ describe('guesses', () => {
 
 describe('changes while it runs', () => {
   it('a removed user and a removed token are refused from the next request on', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     const ann = basic('ann', 'ann-pass');
     const token = `Bearer ${tokenOf('read')}`;
     for (const known of [ann, token]) {
-      expect(await ask(desk, 'GET /metrics', known)).toMatchObject({ status: 200 });
+      expect(await ask(harness, 'GET /metrics', known)).toMatchObject({ status: 200 });
     }
-    desk.use({
+    harness.use({
       ...WEB,
       users: new Map([['ann', { hash: BOB, scopes: SCOPES }]]),
       tokens: new Map(),
     });
     for (const known of [ann, token]) {
-      expect(await ask(desk, 'GET /metrics', known)).toMatchObject({ status: 401 });
+      expect(await ask(harness, 'GET /metrics', known)).toMatchObject({ status: 401 });
     }
     const next = basic('ann', 'bob-pass');
-    expect(await ask(desk, 'GET /metrics', next)).toMatchObject({ status: 200 });
+    expect(await ask(harness, 'GET /metrics', next)).toMatchObject({ status: 200 });
   });
 
   it('a stream of events ends when its token is removed, and continues when another one is', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     const token = `Bearer ${tokenOf('read')}`;
-    const open = () => EventReader.open(`${desk.url}/tocsin/v1/events`, { authorization: token });
+    const open = () =>
+      EventReader.open(`${harness.url}/tocsin/v1/events`, { authorization: token });
     const stolen = await open();
     await stolen.applied();
     const others = new Map([...WEB.tokens].filter(([, { name }]) => name !== 'push'));
 
-    desk.use({ ...WEB, tokens: others });
-    desk.clock.advance(HTTP_LIMITS.heartbeatMs);
+    harness.use({ ...WEB, tokens: others });
+    harness.clock.advance(HTTP_LIMITS.heartbeatMs);
     expect(await stolen.applied()).toMatchObject({ index: 1 });
 
-    desk.use({ ...WEB, tokens: new Map() });
+    harness.use({ ...WEB, tokens: new Map() });
     expect(await stolen.next()).toBeNull();
     await expect(open()).rejects.toThrow(/^401: /);
   });
 
   it('a stream of events ends when its user loses the scope read, or has another password', async () => {
-    const desk = await openDesk({ web: WEB });
+    const harness = await openHarness({ web: WEB });
     const ann = WEB.users.get('ann');
     if (ann === undefined) throw new Error('no ann');
     for (const next of [
       { ...ann, hash: BOB },
       { ...ann, scopes: ['push'] as const },
     ]) {
-      desk.use(WEB);
+      harness.use(WEB);
       const headers = { authorization: basic('ann', 'ann-pass') };
-      const stream = await EventReader.open(`${desk.url}/tocsin/v1/events`, headers);
+      const stream = await EventReader.open(`${harness.url}/tocsin/v1/events`, headers);
       await stream.applied();
-      desk.use({ ...WEB, users: new Map([['ann', next]]) });
+      harness.use({ ...WEB, users: new Map([['ann', next]]) });
       expect(await stream.next()).toBeNull();
     }
   });
@@ -306,10 +315,10 @@ describe('changes while it runs', () => {
 describe('headers and rate', () => {
   it('the headers of the file are on every answer, also where a route has its own', async () => {
     const headers = { 'X-Frame-Options': 'deny', 'Content-Security-Policy': "default-src 'self'" };
-    const desk = await openDesk({ web: { ...WEB, headers } });
+    const harness = await openHarness({ web: { ...WEB, headers } });
     for (const path of ['/', '/-/healthy', '/nothing', '/api/v2/alerts']) {
       for (const authorization of ['', `Bearer ${tokenOf('read')}`]) {
-        const answer = await desk.request(path, { headers: { authorization } });
+        const answer = await harness.request(path, { headers: { authorization } });
         expect(answer.headers.get('x-frame-options')).toBe('deny');
         expect(answer.headers.get('content-security-policy')).toBe("default-src 'self'");
       }
@@ -317,14 +326,16 @@ describe('headers and rate', () => {
   });
 
   it('rate_limit lets a burst pass, and then one request for each interval', async () => {
-    const desk = await openDesk({ web: { ...OPEN, rateLimit: { intervalMs: 2_000, burst: 3 } } });
+    const harness = await openHarness({
+      web: { ...OPEN, rateLimit: { intervalMs: 2_000, burst: 3 } },
+    });
     const statuses = async (count: number): Promise<number[]> => {
       const all: number[] = [];
-      for (let i = 0; i < count; i++) all.push((await desk.get('/metrics')).status);
+      for (let i = 0; i < count; i++) all.push((await harness.get('/metrics')).status);
       return all;
     };
     expect(await statuses(4)).toEqual([200, 200, 200, 429]);
-    desk.clock.advance(2_000);
+    harness.clock.advance(2_000);
     expect(await statuses(2)).toEqual([200, 429]);
   });
 });

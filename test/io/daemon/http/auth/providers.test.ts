@@ -75,10 +75,10 @@ describe('an address', () => {
   });
 
   it('that does not count still names the user, and the log says why they are no person', async () => {
-    const { desk, signIn } = await open(BY_GROUP);
+    const { harness, signIn } = await open(BY_GROUP);
     const { me } = await signIn({ idToken: { ...EMAIL, groups: ['sre'] } });
     expect(me).toEqual({ name: 'ana@example.com (Zq81xKd)', person: null, scopes: ['read'] });
-    expect(desk.logLines[0]).toMatch(/without a verified address.*oidc\.trust_email/);
+    expect(harness.logLines[0]).toMatch(/without a verified address.*oidc\.trust_email/);
   });
 });
 
@@ -178,18 +178,19 @@ describe('the user info', () => {
     });
 
   it('takes nothing away if it fails, and the log has a warning', async () => {
-    const { desk, signIn } = await open(BY_GROUP);
+    const { harness, signIn } = await open(BY_GROUP);
     const { me } = await signIn({ idToken: { groups: 'sre', upn: 'ana@corp' }, userInfo });
     expect(me).toEqual({ name: 'ana@corp (Zq81xKd)', person: null, scopes: ['read'] });
-    expect(desk.logLines[0]).toMatch(/without the user info.*status 401: invalid_token/);
+    expect(harness.logLines[0]).toMatch(/without the user info.*status 401: invalid_token/);
   });
 
   it("gives the provider's reason, without the token, if the ID token matches no grant", async () => {
-    const { desk, signIn, vendor } = await open(BY_GROUP);
+    const { harness, signIn, vendor } = await open(BY_GROUP);
     const { status, text } = await signIn({ userInfo });
     expect(status).toBe(403);
     expect(text).toContain(`${ISSUER}/userinfo failed: status 401: invalid_token: MSIS9921`);
-    for (const secret of vendor.issued) expect(text + desk.logLines.join()).not.toContain(secret);
+    for (const secret of vendor.issued)
+      expect(text + harness.logLines.join()).not.toContain(secret);
   });
 });
 
@@ -243,7 +244,7 @@ it.each<[string, Habits, object, string, string]>([
 });
 
 it('the log has each different cause of a failure and each refused user, but no repetition', async () => {
-  const { desk, signIn } = await open(BY_GROUP);
+  const { harness, signIn } = await open(BY_GROUP);
   const accounts = [
     { ...VERIFIED, exp: 1 },
     { ...VERIFIED, aud: 'x' },
@@ -252,8 +253,8 @@ it('the log has each different cause of a failure and each refused user, but no 
     { ...VERIFIED, email: 'ben@example.com', groups: ['sales'] },
   ];
   for (const idToken of [...accounts, ...accounts]) await signIn({ idToken });
-  await desk.request('/login/callback?code=late&state=unknown');
-  expect(desk.logLines.filter((line) => /sign-in (failed|refused)/.test(line))).toEqual(
+  await harness.request('/login/callback?code=late&state=unknown');
+  expect(harness.logLines.filter((line) => /sign-in (failed|refused)/.test(line))).toEqual(
     ['exp', 'aud', 'sales', 'support', 'ben@', 'has expired'].map((fact): unknown =>
       expect.stringContaining(fact),
     ),
@@ -289,17 +290,17 @@ describe('a refusal', () => {
       'the user is in too many',
     ],
   ])('of %j says "%s", on the page and in the log', async (idToken = {}, advice) => {
-    const { desk, signIn, vendor } = await open(GRANTS);
+    const { harness, signIn, vendor } = await open(GRANTS);
     const { status, text } = await signIn({ idToken });
     expect(status).toBe(403);
-    for (const told of [text, desk.logLines.join()]) {
+    for (const told of [text, harness.logLines.join()]) {
       for (const fact of [advice, 'group sre, domain example.com', ...Object.keys(idToken)])
         expect(told).toContain(fact);
       for (const secret of [...vendor.issued, CLIENT_SECRET, 'hidden-token'])
         expect(told).not.toContain(secret);
     }
     expect(text).not.toContain('boss@');
-    expect(desk.logLines.join()).toContain('email boss@private.example');
+    expect(harness.logLines.join()).toContain('email boss@private.example');
   });
 });
 
@@ -314,9 +315,9 @@ describe('a proxy', () => {
     ['X-Groups', '', 'dev|sre', 403],
     ['X-Groups', "groups_separator: ' ',", 'dev sre', 200],
   ])('with %s and %j gets for %s the status %i', async (header, key, groups, status) => {
-    const { desk } = await behind(`groups_header: ${header}, ${key} ${BY_GROUP}`);
+    const { harness } = await behind(`groups_header: ${header}, ${key} ${BY_GROUP}`);
     const headers = { 'x-user': 'ana', [header]: groups };
-    expect((await desk.request('/tocsin/v1/me', { headers })).status).toBe(status);
+    expect((await harness.request('/tocsin/v1/me', { headers })).status).toBe(status);
   });
 
   it.each([
@@ -327,11 +328,11 @@ describe('a proxy', () => {
     [BY_GROUP, /no groups.*x-groups.*group sre.*proxy_auth\.groups_header/],
     [BY_DOMAIN, /no verified e-mail address.*domain example\.com.*proxy_auth\.user_header/],
   ])('with %s explains a refusal, in the response and in the log', async (keys, explanation) => {
-    const { desk } = await behind(keys);
+    const { harness } = await behind(keys);
     const headers = { 'x-user': 'ana', 'x-groups': 'dev;sre', 'x-access-token': 'hidden-token' };
-    const { status, text } = await desk.request('/tocsin/v1/me', { headers });
+    const { status, text } = await harness.request('/tocsin/v1/me', { headers });
     expect(status).toBe(403);
-    for (const told of [text, desk.logLines.join()]) {
+    for (const told of [text, harness.logLines.join()]) {
       expect(told).toMatch(explanation);
       expect(told).not.toContain('hidden-token');
     }
@@ -341,11 +342,12 @@ describe('a proxy', () => {
     ['10.0.0.7', 'x-user', 'comes from 127.0.0.1, which is not in proxy_auth.from'],
     ['127.0.0.1', 'remote-email', 'has sent remote-email, but proxy_auth.user_header is X-User'],
   ])('at %s is told why %s is not believed', async (from, header, reason) => {
-    const { desk } = await behind(BY_DOMAIN, from);
+    const { harness } = await behind(BY_DOMAIN, from);
     const headers = { [header]: 'ana@example.com' };
-    const { status, text } = await desk.request('/tocsin/v1/me', { headers });
-    const methods = await desk.request('/login/methods', { headers });
+    const { status, text } = await harness.request('/tocsin/v1/me', { headers });
+    const methods = await harness.request('/login/methods', { headers });
     expect(status).toBe(401);
-    for (const told of [text, methods.text, desk.logLines.join()]) expect(told).toContain(reason);
+    for (const told of [text, methods.text, harness.logLines.join()])
+      expect(told).toContain(reason);
   });
 });

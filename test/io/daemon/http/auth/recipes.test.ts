@@ -158,10 +158,10 @@ it.each([
   'with the recipe for the proxy of %s, each user is their person, and a stranger is refused',
   async (heading, block, prefix, separator) => {
     const yaml = recipeBlocks(heading)[block]?.replace('10.0.0.7', '127.0.0.1');
-    const { desk } = await openVendorSite(yaml ?? '');
+    const { harness } = await openVendorSite(yaml ?? '');
     const users = [ANA, BEN, EVE].map(async ({ email, groups }) => {
       const headers = { [`${prefix}-email`]: email, [`${prefix}-groups`]: groups.join(separator) };
-      const { json, status } = await desk.request('/tocsin/v1/me', { headers });
+      const { json, status } = await harness.request('/tocsin/v1/me', { headers });
       return status === 403 ? null : json();
     });
     expect(await Promise.all(users)).toEqual(DUE);

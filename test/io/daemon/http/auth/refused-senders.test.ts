@@ -8,7 +8,7 @@ import { RefusedSenders } from '../../../../../src/io/daemon/http/auth/refused-s
 import { OPEN, type Scope } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { ROUTES } from '../../../../../src/io/daemon/http/route-table.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 /** bcrypt of `ann-pass`, at the lowest possible cost. */
 const ANN = '$2b$04$B1y7L2qTVnZ7mXgrwfn77OMd2sLWoZNL21UkJwEMm43GGDc6uVQVy';
@@ -26,10 +26,10 @@ intakes: [{name: zabbix, key: ${KEY}}]
 const bearer = (scope: string) => ({ authorization: `Bearer token-of-${scope}` });
 const basic = (pair: string) => ({ authorization: `Basic ${btoa(pair)}` });
 
-async function securedDesk(source = CONFIG): Promise<Desk> {
+async function securedHarness(source = CONFIG): Promise<ApiHarness> {
   const digest = (scope: Scope): string =>
     createHash('sha256').update(`token-of-${scope}`).digest('hex');
-  const desk = await openDesk({
+  const harness = await openHarness({
     web: {
       ...OPEN,
       users: new Map([['ann', { hash: ANN, scopes: SCOPES }]]),
@@ -38,12 +38,12 @@ async function securedDesk(source = CONFIG): Promise<Desk> {
   });
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
-  return desk;
+  harness.node.fold([{ kind: 'config', ...read.command }]);
+  return harness;
 }
 
 async function send(
-  desk: Desk,
+  harness: ApiHarness,
   route: string,
   headers: Record<string, string> = {},
 ): Promise<number> {
@@ -55,7 +55,7 @@ async function send(
         ? `{"title":"Down","routing_key":"${STALE}","service_key":"${STALE}"}`
         : '[{"labels":{"alertname":"Down"}}]';
   return (
-    await desk.request(path, {
+    await harness.request(path, {
       method,
       body,
       headers: { 'content-type': 'application/json', ...headers },
@@ -63,9 +63,9 @@ async function send(
   ).status;
 }
 
-async function troubleAfter(desk: Desk, ms: number): Promise<TroubleAnswer | undefined> {
-  desk.clock.advance(ms);
-  const { json } = await desk.request('/tocsin/v1/status', { headers: bearer('read') });
+async function troubleAfter(harness: ApiHarness, ms: number): Promise<TroubleAnswer | undefined> {
+  harness.clock.advance(ms);
+  const { json } = await harness.request('/tocsin/v1/status', { headers: bearer('read') });
   return (json() as { troubles?: readonly TroubleAnswer[] }).troubles?.[0];
 }
 
@@ -100,18 +100,18 @@ test.each([
     'events for an intake from a sender at 127.0.0.1, which sends an unknown key',
   ],
 ])('a refused %s names the sender and the reason', async (route, headers, words) => {
-  const desk = await securedDesk();
-  const { index } = desk.node.view();
-  await send(desk, route, headers);
-  expect(await troubleAfter(desk, 5_000)).toMatchObject({
+  const harness = await securedHarness();
+  const { index } = harness.node.view();
+  await send(harness, route, headers);
+  expect(await troubleAfter(harness, 5_000)).toMatchObject({
     kind: 'refused-sender',
     problem: `n1 refuses ${words}.`,
   });
-  expect(desk.node.view().index).toBe(index);
+  expect(harness.node.view().index).toBe(index);
 });
 
 test('every route that carries input reports a request without valid credentials', async () => {
-  const desk = await securedDesk();
+  const harness = await securedHarness();
   const values: Readonly<Record<string, string>> = {
     heartbeat: 'backup',
     signal: 'fail',
@@ -123,78 +123,78 @@ test('every route that carries input reports a request without valid credentials
   const routes = Object.keys(ROUTES).filter((route) => ROUTES[route]?.carriesAlerts === true);
   expect(routes.length).toBeGreaterThan(10);
   for (const route of routes) {
-    expect(await troubleAfter(desk, 60 * MINUTE)).toBeUndefined();
+    expect(await troubleAfter(harness, 60 * MINUTE)).toBeUndefined();
     await send(
-      desk,
+      harness,
       route.replaceAll(/:(\w+)/g, (_, name: string) => values[name] ?? 'x'),
       { authorization: `GenieKey ${STALE}` },
     );
-    expect([route, (await troubleAfter(desk, 5_000))?.kind]).toEqual([route, 'refused-sender']);
+    expect([route, (await troubleAfter(harness, 5_000))?.kind]).toEqual([route, 'refused-sender']);
   }
 });
 
 test('people, scanners, and a client that answers the 401 with its password are no refused senders', async () => {
-  const desk = await securedDesk();
-  await send(desk, 'GET /');
-  await send(desk, 'GET /api/v2/alerts', basic('ann:typo'));
-  await send(desk, 'POST /api/v2/silences', basic('ann:typo'));
-  await send(desk, 'GET /ping/backup', { 'upgrade-insecure-requests': '1' });
-  await send(desk, 'POST /tocsin/v1/observations', { origin: desk.url });
-  await send(desk, 'POST /wp-login.php');
-  await send(desk, 'GET /ping/admin');
-  await send(desk, 'POST /in/webhook/x');
+  const harness = await securedHarness();
+  await send(harness, 'GET /');
+  await send(harness, 'GET /api/v2/alerts', basic('ann:typo'));
+  await send(harness, 'POST /api/v2/silences', basic('ann:typo'));
+  await send(harness, 'GET /ping/backup', { 'upgrade-insecure-requests': '1' });
+  await send(harness, 'POST /tocsin/v1/observations', { origin: harness.url });
+  await send(harness, 'POST /wp-login.php');
+  await send(harness, 'GET /ping/admin');
+  await send(harness, 'POST /in/webhook/x');
   for (let i = 0; i < 2; i++) {
-    expect(await send(desk, PUSH)).toBe(401);
-    expect(await troubleAfter(desk, 1_000)).toBeUndefined();
-    expect(await send(desk, PUSH, basic('ann:ann-pass'))).toBe(200);
-    expect(await troubleAfter(desk, MINUTE)).toBeUndefined();
+    expect(await send(harness, PUSH)).toBe(401);
+    expect(await troubleAfter(harness, 1_000)).toBeUndefined();
+    expect(await send(harness, PUSH, basic('ann:ann-pass'))).toBe(200);
+    expect(await troubleAfter(harness, MINUTE)).toBeUndefined();
   }
 });
 
 test('an unknown key is no trouble in a cluster without heartbeats and intakes', async () => {
-  const desk = await securedDesk('route: {receiver: team}\nreceivers: [{name: team}]\n');
-  await send(desk, `GET /ping/${STALE}`);
-  await send(desk, `POST /in/webhook/${STALE}`);
-  expect(await troubleAfter(desk, 5_000)).toBeUndefined();
+  const harness = await securedHarness('route: {receiver: team}\nreceivers: [{name: team}]\n');
+  await send(harness, `GET /ping/${STALE}`);
+  await send(harness, `POST /in/webhook/${STALE}`);
+  expect(await troubleAfter(harness, 5_000)).toBeUndefined();
 });
 
 test('the trouble lasts between resends, and ends with the first accepted push of that sender', async () => {
-  const desk = await securedDesk();
-  await send(desk, PUSH, PROMETHEUS);
-  const first = await troubleAfter(desk, 5 * MINUTE);
-  await send(desk, PUSH, PROMETHEUS);
-  expect(await send(desk, PUSH, bearer('push'))).toBe(200);
+  const harness = await securedHarness();
+  await send(harness, PUSH, PROMETHEUS);
+  const first = await troubleAfter(harness, 5 * MINUTE);
+  await send(harness, PUSH, PROMETHEUS);
+  expect(await send(harness, PUSH, bearer('push'))).toBe(200);
   expect(first).toBeDefined();
-  expect(await troubleAfter(desk, 9 * MINUTE)).toEqual(first);
-  expect(await send(desk, PUSH, { ...PROMETHEUS, ...bearer('push') })).toBe(200);
-  expect(await troubleAfter(desk, 0)).toBeUndefined();
+  expect(await troubleAfter(harness, 9 * MINUTE)).toEqual(first);
+  expect(await send(harness, PUSH, { ...PROMETHEUS, ...bearer('push') })).toBe(200);
+  expect(await troubleAfter(harness, 0)).toBeUndefined();
 });
 
 test('a working sender at the same address neither hides the trouble nor makes it flap', async () => {
-  const desk = await securedDesk();
+  const harness = await securedHarness();
   const shown: boolean[] = [];
   for (let i = 0; i < 4; i++) {
-    await send(desk, PUSH, PROMETHEUS);
-    await send(desk, PUSH, { ...PROMETHEUS, ...bearer('push') });
-    shown.push((await troubleAfter(desk, MINUTE)) !== undefined);
+    await send(harness, PUSH, PROMETHEUS);
+    await send(harness, PUSH, { ...PROMETHEUS, ...bearer('push') });
+    shown.push((await troubleAfter(harness, MINUTE)) !== undefined);
   }
   expect(shown).toEqual([false, true, true, true]);
-  expect(await troubleAfter(desk, 9 * MINUTE)).toBeUndefined();
+  expect(await troubleAfter(harness, 9 * MINUTE)).toBeUndefined();
 });
 
 test('nothing that a stranger sends shows in the trouble or in the log', async () => {
-  const desk = await securedDesk();
+  const harness = await securedHarness();
   const mark = 'stranger'.repeat(100);
-  await send(desk, PUSH, {
+  await send(harness, PUSH, {
     ...basic(`${mark}:${mark}`),
     'user-agent': mark,
     'x-forwarded-for': mark,
   });
-  await send(desk, `GET /ping/${mark}`);
-  await send(desk, `POST /in/webhook/${mark}`);
-  const trouble = await troubleAfter(desk, 5_000);
+  await send(harness, `GET /ping/${mark}`);
+  await send(harness, `POST /in/webhook/${mark}`);
+  const trouble = await troubleAfter(harness, 5_000);
   expect(trouble?.problem.match(/127\.0\.0\.1/g)).toHaveLength(3);
-  expect(JSON.stringify([trouble, desk.logLines])).not.toContain('stranger');
+  expect(JSON.stringify([trouble, harness.logLines])).not.toContain('stranger');
 });
 
 test('many senders are one trouble of a bounded size', () => {
@@ -209,44 +209,44 @@ test('many senders are one trouble of a bounded size', () => {
 });
 
 test('a 401 that a password answers is no refusal, also after a repair and for two clients at once', async () => {
-  const desk = await securedDesk();
-  await send(desk, PUSH, basic('ann:typo'));
-  expect(await troubleAfter(desk, MINUTE)).toBeDefined();
-  await send(desk, PUSH, basic('ann:ann-pass'));
+  const harness = await securedHarness();
+  await send(harness, PUSH, basic('ann:typo'));
+  expect(await troubleAfter(harness, MINUTE)).toBeDefined();
+  await send(harness, PUSH, basic('ann:ann-pass'));
   for (const clients of [1, 2, 1]) {
-    for (let i = 0; i < clients; i++) expect(await send(desk, PUSH)).toBe(401);
-    expect(await troubleAfter(desk, 1_000)).toBeUndefined();
-    for (let i = 0; i < clients; i++) await send(desk, PUSH, basic('ann:ann-pass'));
-    expect(await troubleAfter(desk, MINUTE)).toBeUndefined();
+    for (let i = 0; i < clients; i++) expect(await send(harness, PUSH)).toBe(401);
+    expect(await troubleAfter(harness, 1_000)).toBeUndefined();
+    for (let i = 0; i < clients; i++) await send(harness, PUSH, basic('ann:ann-pass'));
+    expect(await troubleAfter(harness, MINUTE)).toBeUndefined();
   }
 });
 
 test('a 401 that a password answers does not renew the quiet time', async () => {
-  const desk = await securedDesk();
+  const harness = await securedHarness();
   for (const password of ['typo', 'ann-pass', 'typo'])
-    await send(desk, PUSH, basic(`ann:${password}`));
-  expect(await troubleAfter(desk, 9 * MINUTE)).toBeDefined();
-  await send(desk, PUSH);
-  await send(desk, PUSH, basic('ann:ann-pass'));
-  expect(await troubleAfter(desk, MINUTE)).toBeUndefined();
+    await send(harness, PUSH, basic(`ann:${password}`));
+  expect(await troubleAfter(harness, 9 * MINUTE)).toBeDefined();
+  await send(harness, PUSH);
+  await send(harness, PUSH, basic('ann:ann-pass'));
+  expect(await troubleAfter(harness, MINUTE)).toBeUndefined();
 });
 
 test.each([
   [`POST /in/webhook/${STALE}`, `POST /in/webhook/${KEY}`, 'the key of its intake'],
   ['GET /ping/backup-of-the-databse', 'GET /ping/backup', 'correct the name or the key'],
 ])('only the quiet time ends the trouble of %s', async (broken, good, remedy) => {
-  const desk = await securedDesk();
-  await send(desk, broken, bearer('push'));
-  expect(await send(desk, good, bearer('push'))).toBeLessThan(300);
-  expect((await troubleAfter(desk, 59 * MINUTE))?.remedy).toContain(remedy);
-  expect(await troubleAfter(desk, MINUTE)).toBeUndefined();
+  const harness = await securedHarness();
+  await send(harness, broken, bearer('push'));
+  expect(await send(harness, good, bearer('push'))).toBeLessThan(300);
+  expect((await troubleAfter(harness, 59 * MINUTE))?.remedy).toContain(remedy);
+  expect(await troubleAfter(harness, MINUTE)).toBeUndefined();
 });
 
 test('a known program is named first, and equal sentences are said once', async () => {
-  const desk = await securedDesk();
-  for (const program of ['a', 'b', 'c']) await send(desk, PUSH, { 'user-agent': program });
-  await send(desk, PUSH, PROMETHEUS);
-  expect((await troubleAfter(desk, 5_000))?.problem).toMatch(
+  const harness = await securedHarness();
+  for (const program of ['a', 'b', 'c']) await send(harness, PUSH, { 'user-agent': program });
+  await send(harness, PUSH, PROMETHEUS);
+  expect((await troubleAfter(harness, 5_000))?.problem).toMatch(
     /^n1 refuses alerts from Prometheus [^;]*; alerts from a sender [^;]*$/,
   );
 });

@@ -16,7 +16,7 @@ import {
   startProvider,
 } from '../../../../support/provider.ts';
 import { heartbeat, receiver } from '../../../../support/scenario-config.ts';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 
 const ME = '/tocsin/v1/me';
 const TOKEN = 'token-of-prometheus-0123456789';
@@ -62,24 +62,24 @@ async function openSite({ externalUrl = 'http://tocsin.test', prefix = '', reduc
     grants: GRANTS,
   };
   const web: WebSettings = { ...OPEN, oidc };
-  const desk = await openDesk({ web, externalUrl, prefix }, MODEL, reducers);
-  const url = (path: string): string => `${desk.url}${prefix}${path}`;
+  const harness = await openHarness({ web, externalUrl, prefix }, MODEL, reducers);
+  const url = (path: string): string => `${harness.url}${prefix}${path}`;
   const signIn = async (account: string, query = '', browser = new CookieClient()) => {
     const callback = await browser.authorize(url(`/login${query}`), account);
-    const answer = await browser.fetch(desk.url + callback);
+    const answer = await browser.fetch(harness.url + callback);
     const status = async (path = ME, init?: RequestInit) =>
       (await browser.fetch(url(path), init)).status;
     const me = async (): Promise<unknown> => (await browser.fetch(url(ME))).json();
     return { answer, browser, callback, me, status };
   };
-  return { desk, oidc, provider, signIn, url, web };
+  return { harness, oidc, provider, signIn, url, web };
 }
 
 describe('oidc', () => {
   it('closes the API to strangers, but not the probes and the links', async () => {
-    const { desk, provider } = await openSite();
+    const { harness, provider } = await openSite();
     const paths = [ME, '/api/v2/alerts', '/metrics', '/-/healthy', '/ack/x', '/calendar/x.ics'];
-    const answers = await Promise.all(paths.map(desk.get));
+    const answers = await Promise.all(paths.map(harness.get));
     expect(answers.map(({ status }) => status)).toEqual([401, 401, 401, 200, 404, 404]);
     expect(provider.requests).toEqual([]);
   });
@@ -100,17 +100,17 @@ describe('oidc', () => {
   });
 
   it('refuses a user without a grant, says why, and stores nothing', async () => {
-    const { desk, signIn } = await openSite();
-    const { index } = desk.node.view();
+    const { harness, signIn } = await openSite();
+    const { index } = harness.node.view();
     const { answer, status } = await signIn('eve');
     expect(answer.status).toBe(403);
     expect(await answer.text()).toContain('eve@not-example.com and the groups &#60;b&#62;others');
-    expect([await status(), desk.node.view().index]).toEqual([401, index]);
+    expect([await status(), harness.node.view().index]).toEqual([401, index]);
   });
 
   it('stores nothing for anonymous requests, and limits their log lines', async () => {
-    const { desk, provider, url } = await openSite();
-    const { index } = desk.node.view();
+    const { harness, provider, url } = await openSite();
+    const { index } = harness.node.view();
     for (let i = 0; i < 5; i++) {
       const browser = new CookieClient();
       const location = (await browser.fetch(url('/login'))).headers.get('location') ?? '';
@@ -120,13 +120,13 @@ describe('oidc', () => {
       browser.cookies.set('tocsin_session_0', 'guessed');
       expect((await browser.fetch(url('/logout'), { method: 'POST' })).status).toBe(204);
     }
-    expect([desk.node.view().index, desk.logged]).toEqual([index, ['sign-in failed']]);
+    expect([harness.node.view().index, harness.logged]).toEqual([index, ['sign-in failed']]);
     expect(provider.requests.filter((path) => path.includes('well-known'))).toHaveLength(1);
   });
 
   it('sets a protected cookie below the external URL, and stores only its hash', async () => {
     const externalUrl = 'https://tocsin.test/ops';
-    const { desk, signIn } = await openSite({ externalUrl, prefix: '/ops' });
+    const { harness, signIn } = await openSite({ externalUrl, prefix: '/ops' });
     const ana = await signIn('ana', '?next=%23/on-call');
     expect(ana.answer.headers.get('location')).toBe(`${externalUrl}/#/on-call`);
     expect(ana.answer.headers.getSetCookie().at(-1)).toMatch(
@@ -134,7 +134,7 @@ describe('oidc', () => {
     );
     expect(await ana.me()).toEqual(ANA);
     const [token = ''] = ana.browser.cookies.values();
-    const stored = [...entries(desk.node.view().state.sessions)];
+    const stored = [...entries(harness.node.view().state.sessions)];
     expect(JSON.stringify(stored)).not.toContain(token);
     // The id in a backup is no cookie.
     const headers = { cookie: `tocsin_session_0=${stored[0]?.[0]}` };
@@ -151,25 +151,25 @@ describe('oidc', () => {
   );
 
   it('accepts a callback only once, and only in the browser that began the sign-in', async () => {
-    const { desk, url } = await openSite();
+    const { harness, url } = await openSite();
     const [own, other] = [new CookieClient(), new CookieClient()];
-    const callback = desk.url + (await own.authorize(url('/login'), 'ana'));
+    const callback = harness.url + (await own.authorize(url('/login'), 'ana'));
     expect((await other.fetch(callback)).status).toBe(400);
     await other.fetch(url('/login'));
     expect((await other.fetch(callback)).status).toBe(400);
     const { cookie } = own;
     expect((await own.fetch(callback)).status).toBe(302);
     expect((await other.fetch(callback, { headers: { cookie } })).status).toBe(401);
-    expect(desk.node.view().state.sessions.size).toBe(1);
+    expect(harness.node.view().state.sessions.size).toBe(1);
   });
 
   it('lets two tabs finish the sign-ins that they have begun, each at its own view', async () => {
-    const { desk, url } = await openSite();
+    const { harness, url } = await openSite();
     const browser = new CookieClient();
     const first = await browser.authorize(url('/login?next=%23/checks'), 'ana');
     const second = await browser.authorize(url('/login?next=%23/on-call'), 'ana');
     const end = async (callback: string) =>
-      (await browser.fetch(desk.url + callback)).headers.get('location');
+      (await browser.fetch(harness.url + callback)).headers.get('location');
     expect(await end(first)).toBe('http://tocsin.test/#/checks');
     expect(await end(second)).toBe('http://tocsin.test/#/on-call');
     expect([...browser.cookies.keys()]).toEqual([expect.stringMatching(/^tocsin_session_/)]);
@@ -190,48 +190,48 @@ describe('oidc', () => {
     ['the user info of another user', '/me', { sub: 'ben' }, 403, 'body &#34;sub&#34; property'],
     ['a response without an end', '/me', { more: 'x'.repeat(2_000_000) }, 403, 'too large'],
   ])('refuses a provider that sends %s', async (_, path, lie, status, reason) => {
-    const { desk, provider, signIn } = await openSite();
+    const { harness, provider, signIn } = await openSite();
     provider.rewrite = (asked, body) => (asked === path ? { ...body, ...lie } : body);
     const { answer } = await signIn('ana');
-    expect([answer.status, desk.node.view().state.sessions.size]).toEqual([status, 0]);
+    expect([answer.status, harness.node.view().state.sessions.size]).toEqual([status, 0]);
     expect(await answer.text()).toContain(reason);
   });
 
   it('refuses an ID token with a wrong nonce', async () => {
-    const { desk, url } = await openSite();
+    const { harness, url } = await openSite();
     const browser = new CookieClient();
     const callback = await browser.authorize(url('/login'), 'ana', ({ searchParams }) =>
       searchParams.set('nonce', 'of-another-sign-in'),
     );
-    const answer = await browser.fetch(desk.url + callback);
+    const answer = await browser.fetch(harness.url + callback);
     expect([answer.status, await answer.text()]).toEqual([401, expect.stringContaining('nonce')]);
   });
 
   it('keeps sessions, tokens and passwords working while the provider is down', async () => {
-    const { desk, provider, signIn, web } = await openSite();
-    desk.use({ ...web, tokens: TOKENS, users: USERS });
+    const { harness, provider, signIn, web } = await openSite();
+    harness.use({ ...web, tokens: TOKENS, users: USERS });
     const ana = await signIn('ana');
     provider.isDown = true;
-    desk.clock.advance(60_000);
-    expect((await desk.get('/login')).status).toBe(503);
+    harness.clock.advance(60_000);
+    expect((await harness.get('/login')).status).toBe(503);
     expect(await ana.me()).toEqual(ANA);
     for (const headers of [WITH_TOKEN, { authorization: `Basic ${btoa('bob:bob-pass')}` }]) {
-      expect((await desk.request(ME, { headers })).status).toBe(200);
+      expect((await harness.request(ME, { headers })).status).toBe(200);
     }
     provider.isDown = false;
-    expect((await desk.get('/login')).status).toBe(302);
+    expect((await harness.get('/login')).status).toBe(302);
   });
 
   it('does not make a browser prompt for a password, unless the user asks for that', async () => {
-    const { desk, web } = await openSite();
-    desk.use({ ...web, users: USERS });
+    const { harness, web } = await openSite();
+    harness.use({ ...web, users: USERS });
     const challenge = async (path: string, headers = {}) =>
-      (await desk.request(path, { headers })).headers.get('www-authenticate');
+      (await harness.request(path, { headers })).headers.get('www-authenticate');
     expect(await challenge('/')).toBeNull();
     expect(await challenge(ME, { 'x-requested-with': 'tocsin' })).toBeNull();
     expect(await challenge('/?password')).toContain('Basic');
     expect(await challenge(ME)).toContain('Basic');
-    expect((await desk.get('/login/methods')).json()).toEqual({
+    expect((await harness.get('/login/methods')).json()).toEqual({
       oidc: true,
       password: true,
       token: false,
@@ -239,7 +239,7 @@ describe('oidc', () => {
   });
 
   it('ends a copied cookie and its event stream at a sign-out, but no other session', async () => {
-    const { desk, signIn, url } = await openSite();
+    const { harness, signIn, url } = await openSite();
     const [laptop, phone] = [await signIn('ana'), await signIn('ana')];
     const headers = { cookie: laptop.browser.cookie };
     const events = await EventReader.open(url('/tocsin/v1/events'), headers);
@@ -247,7 +247,7 @@ describe('oidc', () => {
     expect(await laptop.status('/logout', { method: 'POST' })).toBe(204);
     expect(laptop.browser.cookie).toBe('');
     expect([await laptop.status(ME, { headers }), await phone.status()]).toEqual([401, 200]);
-    desk.clock.advance(HTTP_LIMITS.heartbeatMs);
+    harness.clock.advance(HTTP_LIMITS.heartbeatMs);
     expect(await events.next()).toBeNull();
   });
 
@@ -260,34 +260,34 @@ describe('oidc', () => {
   });
 
   it('ends a session after 12 hours, also before the leader has removed its row', async () => {
-    const { desk, signIn } = await openSite();
+    const { harness, signIn } = await openSite();
     const { status } = await signIn('ana');
-    desk.clock.advance(SESSION_MS - 1);
+    harness.clock.advance(SESSION_MS - 1);
     expect(await status()).toBe(200);
-    desk.clock.advance(1);
-    expect([await status(), desk.node.view().state.sessions.size]).toEqual([401, 1]);
+    harness.clock.advance(1);
+    expect([await status(), harness.node.view().state.sessions.size]).toEqual([401, 1]);
   });
 
   it('applies changed grants and a changed issuer at once', async () => {
-    const { desk, oidc, signIn, web } = await openSite();
+    const { harness, oidc, signIn, web } = await openSite();
     const { me, status } = await signIn('ana');
     const grants: readonly Grant[] = [{ by: 'group', value: 'staff', scopes: ['silence'] }];
-    desk.use({ ...web, oidc: { ...oidc, grants } });
+    harness.use({ ...web, oidc: { ...oidc, grants } });
     expect(await me()).toEqual({ ...ANA, scopes: ['silence'] });
-    desk.use({ ...web, oidc: { ...oidc, issuer: `${oidc.issuer}/other` } });
+    harness.use({ ...web, oidc: { ...oidc, issuer: `${oidc.issuer}/other` } });
     expect(await status()).toBe(401);
-    desk.use({ ...web, oidc: { ...oidc, grants: [] } });
+    harness.use({ ...web, oidc: { ...oidc, grants: [] } });
     expect([await status(), await status('/api/v2/alerts')]).toEqual([403, 403]);
     expect(await status('/logout', { method: 'POST' })).toBe(204);
   });
 
   it('refuses every change that another site sends with the cookie', async () => {
-    const { desk, oidc, signIn, web } = await openSite();
+    const { harness, oidc, signIn, web } = await openSite();
     const { status } = await signIn('ana');
     const grants: readonly Grant[] = [{ by: 'group', value: 'sre', scopes: ['admin'] }];
-    desk.use({ ...web, oidc: { ...oidc, grants } });
+    harness.use({ ...web, oidc: { ...oidc, grants } });
     // The routes of links and intakes take no cookie, because their token or key is their only credential.
-    const changes = desk
+    const changes = harness
       .routes()
       .filter((route) => !/^GET |\/ack\/| \/in\/| \/integrations\//.test(route));
     for (const route of [...changes, 'GET /ping/backup']) {
@@ -300,20 +300,20 @@ describe('oidc', () => {
   });
 
   it('without a leader, serves a known session, and answers 503 where it cannot be sure', async () => {
-    const { desk, signIn } = await openSite();
+    const { harness, signIn } = await openSite();
     const { status } = await signIn('ana');
-    desk.node.isReady = false;
+    harness.node.isReady = false;
     expect(await status()).toBe(200);
     expect(await status(ME, { headers: { cookie: 'tocsin_session_0=newer' } })).toBe(503);
     expect(await status('/logout', { method: 'POST' })).toBe(503);
     expect((await signIn('ben')).answer.status).toBe(503);
-    desk.node.isReady = true;
+    harness.node.isReady = true;
     expect(await status()).toBe(200);
   });
 
   it('refuses to sign in until the upgrade is finalized', async () => {
-    const { desk } = await openSite({ reducers: 8 });
-    const { status, text } = await desk.get('/login');
+    const { harness } = await openSite({ reducers: 8 });
+    const { status, text } = await harness.get('/login');
     expect([status, text]).toEqual([409, expect.stringContaining('tocsin members finalize')]);
   });
 
@@ -322,15 +322,15 @@ describe('oidc', () => {
     ['ana', 'somebody else', 'Ana Lopes', 'Ana@Example.com'],
     ['mallory', 'Ana Lopes', 'ana (mallory)', 'ana (mallory)'],
   ])('%s acknowledges with the author %s as %s', async (account, claimed, author, name) => {
-    const { desk, signIn, url, web } = await openSite();
-    desk.use({ ...web, tokens: TOKENS });
+    const { harness, signIn, url, web } = await openSite();
+    harness.use({ ...web, tokens: TOKENS });
     const alerts = JSON.stringify([{ labels: { alertname: 'DiskFull' } }]);
-    await desk.request('/api/v2/alerts', { method: 'POST', headers: WITH_TOKEN, body: alerts });
+    await harness.request('/api/v2/alerts', { method: 'POST', headers: WITH_TOKEN, body: alerts });
     const { browser } = await signIn(account);
     const body = JSON.stringify({ filter: '{alertname="DiskFull"}', author: claimed });
     const answer = await browser.fetch(url('/tocsin/v1/acks'), { method: 'POST', body });
     expect(await answer.json()).toMatchObject([{ author }]);
-    expect(JSON.stringify(desk.node.view().state.audit)).toContain(
+    expect(JSON.stringify(harness.node.view().state.audit)).toContain(
       JSON.stringify({ kind: 'user', name }),
     );
   });
@@ -352,32 +352,32 @@ describe('proxy_auth', () => {
 
   it('believes the headers only on a connection from the proxy', async () => {
     const trustedProxies = [{ address: '127.0.0.1', prefix: 32 }];
-    const desk = await openDesk({ web: behind('127.0.0.1'), trustedProxies }, MODEL);
+    const harness = await openHarness({ web: behind('127.0.0.1'), trustedProxies }, MODEL);
     const headers = { ...AS_ANA, 'x-forwarded-for': '127.0.0.7' };
-    expect((await desk.request(ME, { headers })).json()).toEqual(ANA);
-    expect((await desk.get(ME)).status).toBe(401);
-    desk.use({ ...behind('127.0.0.7'), tokens: new Map() });
-    expect((await desk.request(ME, { headers })).status).toBe(401);
+    expect((await harness.request(ME, { headers })).json()).toEqual(ANA);
+    expect((await harness.get(ME)).status).toBe(401);
+    harness.use({ ...behind('127.0.0.7'), tokens: new Map() });
+    expect((await harness.request(ME, { headers })).status).toBe(401);
   });
 
   it('reads groups only from the header that the file names, and needs a grant', async () => {
-    const desk = await openDesk({ web: behind('127.0.0.1', null) }, MODEL);
+    const harness = await openHarness({ web: behind('127.0.0.1', null) }, MODEL);
     const headers = { 'x-user': 'eve', 'x-groups': 'sre', 'x-forwarded-groups': 'sre' };
-    const { status, text } = await desk.request(ME, { headers });
+    const { status, text } = await harness.request(ME, { headers });
     expect([status, text]).toEqual([403, expect.stringContaining('no grant matches')]);
   });
 
   it("prefers a token of the node to the proxy's user, and ignores other credentials", async () => {
-    const desk = await openDesk({ web: behind('127.0.0.1') }, MODEL);
+    const harness = await openHarness({ web: behind('127.0.0.1') }, MODEL);
     const me = async (more: object) =>
-      (await desk.request(ME, { headers: { ...AS_ANA, ...more } })).json();
+      (await harness.request(ME, { headers: { ...AS_ANA, ...more } })).json();
     expect(await me(WITH_TOKEN)).toEqual({ name: 'prometheus', scopes: ['push'], person: null });
     expect(await me({ authorization: 'Bearer the.id.token' })).toEqual(ANA);
   });
 
   it('refuses a change from another site', async () => {
-    const desk = await openDesk({ web: behind('127.0.0.1') }, MODEL);
+    const harness = await openHarness({ web: behind('127.0.0.1') }, MODEL);
     const headers = { ...AS_ANA, origin: 'http://other.test' };
-    expect((await desk.request('/ping/backup', { headers })).status).toBe(403);
+    expect((await harness.request('/ping/backup', { headers })).status).toBe(403);
   });
 });

@@ -18,7 +18,7 @@ import {
   webCertificate,
   type WebCertificate,
 } from '../../../../support/web-certificates.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 describe.skipIf(!hasOpenssl)('TLS', () => {
   let folder = '';
@@ -57,11 +57,11 @@ describe.skipIf(!hasOpenssl)('TLS', () => {
     readonly agent?: Agent;
   }
 
-  const ask = async (desk: Desk, path: string, from: From = {}) => {
+  const ask = async (harness: ApiHarness, path: string, from: From = {}) => {
     const { agent = false, identity, maxVersion = 'TLSv1.3', trusts = server } = from;
     const { cert, key } = identity ?? {};
     const identityOptions = identity === undefined ? {} : { cert, key };
-    const url = `${desk.url}${path}`;
+    const url = `${harness.url}${path}`;
     const sent = httpsRequest(url, {
       agent,
       ca: trusts.cert,
@@ -75,8 +75,8 @@ describe.skipIf(!hasOpenssl)('TLS', () => {
     return { status: answer.statusCode, text: chunks.join(''), by };
   };
 
-  const session = async (desk: Desk): Promise<ClientHttp2Session> => {
-    const opened = connectHttp2(desk.url, { ca: server.cert });
+  const session = async (harness: ApiHarness): Promise<ClientHttp2Session> => {
+    const opened = connectHttp2(harness.url, { ca: server.cert });
     onTestFinished(() => opened.destroy());
     await once(opened, 'connect');
     return opened;
@@ -90,9 +90,9 @@ describe.skipIf(!hasOpenssl)('TLS', () => {
   };
 
   it('serves HTTP/1.1 and HTTP/2 on one port, reads and writes', async () => {
-    const desk = await openDesk({ web: webWith() });
-    expect(await ask(desk, '/-/healthy')).toMatchObject({ status: 200, text: 'OK\n' });
-    const http2 = await session(desk);
+    const harness = await openHarness({ web: webWith() });
+    expect(await ask(harness, '/-/healthy')).toMatchObject({ status: 200, text: 'OK\n' });
+    const http2 = await session(harness);
     const push = { ':method': 'POST', ':path': '/api/v2/alerts' };
     const body = JSON.stringify([{ labels: { alertname: 'Down' } }]);
     expect(await askHttp2(http2, push, body)).toMatchObject({ status: 200 });
@@ -102,17 +102,17 @@ describe.skipIf(!hasOpenssl)('TLS', () => {
   });
 
   it('http2: false leaves HTTP/1.1 only', async () => {
-    const desk = await openDesk({ web: { ...webWith(), http2: false } });
-    expect(await ask(desk, '/-/healthy')).toMatchObject({ status: 200 });
-    await expect(session(desk)).rejects.toThrow();
+    const harness = await openHarness({ web: { ...webWith(), http2: false } });
+    expect(await ask(harness, '/-/healthy')).toMatchObject({ status: 200 });
+    await expect(session(harness)).rejects.toThrow();
   });
 
   it('a client below the least version, and one that speaks plain HTTP, are refused', async () => {
-    const desk = await openDesk({ web: webWith({ context: { minVersion: 'TLSv1.3' } }) });
-    await expect(ask(desk, '/-/healthy', { maxVersion: 'TLSv1.2' })).rejects.toThrow();
-    const plain = fetch(`http://${new URL(desk.url).host}/-/healthy`);
+    const harness = await openHarness({ web: webWith({ context: { minVersion: 'TLSv1.3' } }) });
+    await expect(ask(harness, '/-/healthy', { maxVersion: 'TLSv1.2' })).rejects.toThrow();
+    const plain = fetch(`http://${new URL(harness.url).host}/-/healthy`);
     await expect(plain).rejects.toThrow();
-    expect(await ask(desk, '/-/healthy')).toMatchObject({ status: 200 });
+    expect(await ask(harness, '/-/healthy')).toMatchObject({ status: 200 });
   });
 
   it.each([
@@ -124,10 +124,10 @@ describe.skipIf(!hasOpenssl)('TLS', () => {
     '%s: without a certificate, of an unknown CA, of the right CA: %j',
     async (clientAuth, passes) => {
       const context = { ca: client.cert };
-      const desk = await openDesk({ web: webWith({ clientAuth, context }) });
+      const harness = await openHarness({ web: webWith({ clientAuth, context }) });
       for (const [i, identity] of [undefined, stranger, client].entries()) {
         const from = identity === undefined ? {} : { identity };
-        const status = await ask(desk, '/-/healthy', from).then(
+        const status = await ask(harness, '/-/healthy', from).then(
           (answer) => answer.status,
           () => 'refused',
         );
@@ -140,8 +140,8 @@ describe.skipIf(!hasOpenssl)('TLS', () => {
     const clientAuth = 'RequireAndVerifyClientCert';
     const given = { clientAuth, context: { ca: client.cert } } as const;
     const status = async (names: readonly string[]) => {
-      const desk = await openDesk({ web: webWith({ ...given, clientSans: names }) });
-      return ask(desk, '/-/healthy', { identity: client }).then(
+      const harness = await openHarness({ web: webWith({ ...given, clientSans: names }) });
+      return ask(harness, '/-/healthy', { identity: client }).then(
         (answer) => answer.status,
         () => 'refused',
       );
@@ -152,17 +152,17 @@ describe.skipIf(!hasOpenssl)('TLS', () => {
   });
 
   it('a new certificate is used from the next connection on; earlier connections end in order', async () => {
-    const desk = await openDesk({ web: webWith() });
+    const harness = await openHarness({ web: webWith() });
     const agent = new Agent({ keepAlive: true });
     onTestFinished(() => agent.destroy());
-    const http2 = await session(desk);
-    expect(await ask(desk, '/-/healthy', { agent })).toMatchObject({ by: 'server' });
+    const http2 = await session(harness);
+    expect(await ask(harness, '/-/healthy', { agent })).toMatchObject({ by: 'server' });
     const ended = once(http2, 'close');
-    desk.use(webWith({}, rotated));
+    harness.use(webWith({}, rotated));
     await ended;
     const both = { trusts: { ...server, cert: server.cert + rotated.cert } };
-    expect(await ask(desk, '/-/healthy', both)).toMatchObject({ by: 'rotated' });
+    expect(await ask(harness, '/-/healthy', both)).toMatchObject({ by: 'rotated' });
     // The idle connection was closed, and a client of the old CA gets an error.
-    await expect(ask(desk, '/-/healthy', { agent, trusts: server })).rejects.toThrow();
+    await expect(ask(harness, '/-/healthy', { agent, trusts: server })).rejects.toThrow();
   });
 });

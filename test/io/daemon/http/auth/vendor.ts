@@ -14,7 +14,7 @@ import type { ProviderRequest } from '../../../../../src/io/base/ports/sign-in.t
 import { HandClock } from '../../../../support/hand-clock.ts';
 import { CLIENT_SECRET, CookieClient } from '../../../../support/provider.ts';
 import { receiver } from '../../../../support/scenario-config.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 const ROOT = 'https://tocsin.example.com';
 const KEYS = generateKeyPairSync('rsa', { modulusLength: 2048 });
@@ -210,23 +210,23 @@ export async function openVendorSite(yaml: string, habits: Habits = {}) {
     isPerson: true as const,
     email: `${name}@example.com`,
   }));
-  const openMember = async (): Promise<Desk> => {
-    const member = await openDesk(
+  const openMember = async (): Promise<ApiHarness> => {
+    const member = await openHarness(
       { web, externalUrl: ROOT },
       { receivers: [receiver('team'), ...people] },
     );
     member.fetchFromProvider = (url, request) => Promise.resolve(vendor.answer(url, request));
     return member;
   };
-  const desk = await openMember();
+  const harness = await openMember();
   /** `memberFor` chooses the server that gets each callback. */
   const signIn = async (
     account: Account,
-    memberFor = () => Promise.resolve(desk),
+    memberFor = () => Promise.resolve(harness),
   ): Promise<Outcome> => {
     const browser = new CookieClient();
-    let member = desk;
-    let response = await browser.fetch(`${desk.url}/login`);
+    let member = harness;
+    let response = await browser.fetch(`${harness.url}/login`);
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const location = response.headers.get('location') ?? ROOT;
       if (location.startsWith(ROOT)) break;
@@ -241,5 +241,5 @@ export async function openVendorSite(yaml: string, habits: Habits = {}) {
     const me = await browser.fetch(`${member.url}/tocsin/v1/me`);
     return { status: response.status, text, me: me.ok ? await me.json() : null };
   };
-  return { desk, openMember, signIn, vendor, web };
+  return { harness, openMember, signIn, vendor, web };
 }

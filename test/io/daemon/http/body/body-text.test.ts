@@ -1,7 +1,7 @@
 /** Bodies as shells and editors write them. */
 
 import { expect, it } from 'vitest';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 
 const ALERTS = JSON.stringify([{ labels: { site: 'München' } }]);
 const SILENCE = JSON.stringify({
@@ -17,23 +17,23 @@ it.each([
   ['a byte order mark', (text: string) => Buffer.from(`\uFEFF${text}`)],
   ['UTF-16', (text: string) => Buffer.from(`\uFEFF${text}\r\n`, 'utf16le')],
 ])('bodies with %s are read', async (_, saved) => {
-  const desk = await openDesk();
-  await desk.post('/api/v2/alerts', saved(ALERTS));
-  const { silenceID } = (await desk.post('/api/v2/silences', saved(SILENCE))).json() as {
+  const harness = await openHarness();
+  await harness.post('/api/v2/alerts', saved(ALERTS));
+  const { silenceID } = (await harness.post('/api/v2/silences', saved(SILENCE))).json() as {
     silenceID: string;
   };
-  await desk.post('/tocsin/v1/observations', saved(READINGS));
-  await desk.post('/tocsin/v1/observations', saved('köln.load 2'));
+  await harness.post('/tocsin/v1/observations', saved(READINGS));
+  await harness.post('/tocsin/v1/observations', saved('köln.load 2'));
 
-  expect((await desk.get('/api/v2/alerts')).json()).toMatchObject([
+  expect((await harness.get('/api/v2/alerts')).json()).toMatchObject([
     { labels: { site: 'München' }, status: { silencedBy: [silenceID] } },
   ]);
-  expect(['münchen.load', 'köln.load'].map((name) => desk.node.seriesId(name))).toEqual([0, 1]);
+  expect(['münchen.load', 'köln.load'].map((name) => harness.node.seriesId(name))).toEqual([0, 1]);
 });
 
 it('Latin-1 is refused with its place, except in alerts, which must not be lost', async () => {
-  const desk = await openDesk();
-  const post = (path: string, text: string) => desk.post(path, Buffer.from(text, 'latin1'));
+  const harness = await openHarness();
+  const post = (path: string, text: string) => harness.post(path, Buffer.from(text, 'latin1'));
   const refusal =
     'the body is not UTF-8: byte 0xFC may be Windows-1252 or Latin-1, at line 1, column';
 
@@ -43,18 +43,18 @@ it('Latin-1 is refused with its place, except in alerts, which must not be lost'
 });
 
 it('a syntax error has its place in the whole body, also after many slices', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const body = `[\n${'{"labels": {"a": "b"}},\n'.repeat(6_000)}{"labels": {"a: "b"}}\n]`;
 
-  expect((await desk.post('/api/v2/alerts', body)).json()).toBe(
+  expect((await harness.post('/api/v2/alerts', body)).json()).toBe(
     'the body is not JSON: expected ":", found "b", at line 6002, column 18 (hint: add a colon after the key)',
   );
 });
 
 it('an invisible character in a line of readings is named', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
 
-  expect((await desk.post('/tocsin/v1/observations', 'a\u00a01\nb\u200b 2')).json()).toBe(
+  expect((await harness.post('/tocsin/v1/observations', 'a\u00a01\nb\u200b 2')).json()).toBe(
     'line 1: is not "name value" or "name value time": it has <no-break space U+00A0>; ' +
       'line 2: invalid series name "b<zero-width space U+200B>"',
   );

@@ -300,15 +300,19 @@ describe('mutes', () => {
 });
 
 test('the API key is the basic user here only, and a page of another site changes nothing', async () => {
-  const { desk } = await openClient();
+  const { harness } = await openClient();
   const hash = createHash('sha256').update('the-key').digest('hex');
-  desk.use({ ...OPEN, tokens: new Map([[hash, { name: 'script', scopes: ['read', 'define'] }]]) });
+  harness.use({
+    ...OPEN,
+    tokens: new Map([[hash, { name: 'script', scopes: ['read', 'define'] }]]),
+  });
   const ask = (
     user: string,
     path: string,
     init: { method?: string; body?: string } = {},
     more = {},
-  ) => desk.request(path, { ...init, headers: { authorization: `Basic ${btoa(user)}`, ...more } });
+  ) =>
+    harness.request(path, { ...init, headers: { authorization: `Basic ${btoa(user)}`, ...more } });
   const post = { method: 'POST', body: JSON.stringify(LOAD) };
   const form = { 'content-type': 'application/x-www-form-urlencoded' };
   const answers = [

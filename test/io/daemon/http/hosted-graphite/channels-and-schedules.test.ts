@@ -4,7 +4,7 @@ import { FILE, HOOK, LOAD, openClient } from './client.ts';
 
 describe('notification channels', () => {
   test('each type is a receiver, whose secret stays and never reads back', async () => {
-    const { create, desk, get, ok } = await openClient();
+    const { create, harness, get, ok } = await openClient();
     const url = HOOK.destination;
     const destinations = {
       email: 'a@example.test, b@example.test',
@@ -22,7 +22,7 @@ describe('notification channels', () => {
       expect(read).toEqual({ ...shown, destination: type === 'email' ? destination : '<secret>' });
       await ok('PUT', `notifications/${id}/`, { ...(read as object), description: `my ${type}` });
     }
-    const stored = desk.node.view().state.config?.command.config.receivers.slice(2) ?? [];
+    const stored = harness.node.view().state.config?.command.config.receivers.slice(2) ?? [];
     expect(
       stored
         .flatMap(({ integrations }) =>
@@ -105,7 +105,7 @@ describe('notification channels', () => {
     ['state_change', 'alerting . . . recovered alerting .'],
     [['every', 1], 'alerting . alerting . recovered . alerting'],
   ])('a webhook with %j', async (notification_type, story) => {
-    const { create, desk, get, observe, pass } = await openClient();
+    const { create, harness, get, observe, pass } = await openClient();
     const info = '{{ $value }} {{{ "x" \\ \n<b>&';
     await create('notifications', HOOK);
     await create('alerts', {
@@ -129,9 +129,9 @@ describe('notification channels', () => {
     ] as const) {
       await observe({ 'load.a': value });
       pass(seconds);
-      desk.node.decide();
+      harness.node.decide();
       const [id] =
-        [...entries(desk.node.view().state.notifications)].find(
+        [...entries(harness.node.view().state.notifications)].find(
           ([, row]) => row.status === 'owed',
         ) ?? [];
       if (id === undefined) {
@@ -144,7 +144,7 @@ describe('notification channels', () => {
       bodies.push(JSON.parse(messages[0]?.text ?? ''));
       told.push((bodies.at(-1) as { status: string }).status);
       const attempt = { notification: id, try: 1 };
-      desk.node.fold([
+      harness.node.fold([
         { kind: 'attempt', ...attempt, node: 'n1' },
         { kind: 'outcome', ...attempt, result: 'delivered', status: 200, detail: '', tookMs: 1 },
       ]);

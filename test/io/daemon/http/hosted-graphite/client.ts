@@ -3,7 +3,7 @@
 import { expect } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import { openDesk, type Answer } from '../harness.ts';
+import { openHarness, type ApiResponse } from '../harness.ts';
 
 /** No test here sends a notification or polls. */
 export const FILE = `
@@ -28,15 +28,15 @@ export const HOOK = {
 };
 
 export async function openClient(source = FILE, reducers = REDUCERS_MAX) {
-  const desk = await openDesk({}, {}, reducers);
+  const harness = await openHarness({}, {}, reducers);
   const apply = (text: string): void => {
     const read = readConfig(text, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    desk.node.fold([{ kind: 'config', ...read.command }]);
+    harness.node.fold([{ kind: 'config', ...read.command }]);
   };
   apply(source);
-  const send = (method: string, path: string, body?: unknown): Promise<Answer> =>
-    desk.request(path.startsWith('/') ? path : `/v2/${path}`, {
+  const send = (method: string, path: string, body?: unknown): Promise<ApiResponse> =>
+    harness.request(path.startsWith('/') ? path : `/v2/${path}`, {
       method,
       body: JSON.stringify(body),
     });
@@ -46,11 +46,11 @@ export async function openClient(source = FILE, reducers = REDUCERS_MAX) {
     return answer.text === '' ? null : answer.json();
   };
   const pass = (seconds: number): void => {
-    desk.clock.advance(seconds * 1_000);
-    desk.node.fold([{ kind: 'clock' }]);
+    harness.clock.advance(seconds * 1_000);
+    harness.node.fold([{ kind: 'clock' }]);
   };
   return {
-    desk,
+    harness,
     apply,
     send,
     ok,

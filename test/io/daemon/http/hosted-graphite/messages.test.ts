@@ -19,18 +19,18 @@ interface Message {
 
 async function openChannels(reducers?: number) {
   const client = await openClient(FILE, reducers);
-  const { desk, get, pass } = client;
+  const { harness, get, pass } = client;
   /** Delivers what is due after the next tick of the groups. */
   const sent = async (): Promise<readonly Message[]> => {
     pass(5);
-    desk.node.decide(INTEGRATIONS.map(({ schema }) => schema.type));
+    harness.node.decide(INTEGRATIONS.map(({ schema }) => schema.type));
     const all: Message[] = [];
-    for (const [id, { status }] of entries(desk.node.view().state.notifications)) {
+    for (const [id, { status }] of entries(harness.node.view().state.notifications)) {
       if (status !== 'owed') continue;
       const path = `/tocsin/v1/notifications/${id}/message`;
       all.push(...((await get(path)) as { messages: Message[] }).messages);
       const attempt = { notification: id, try: 1 };
-      desk.node.fold([
+      harness.node.fold([
         { kind: 'attempt', ...attempt, node: 'n1' },
         { kind: 'outcome', ...attempt, result: 'delivered', status: 200, detail: '', tookMs: 1 },
       ]);
@@ -208,7 +208,7 @@ describe('a composite alert', () => {
   });
 
   test('keeps its cause through edits, which are one entry each and no recovery', async () => {
-    const { create, desk, id, observe, ok, told } = await composite(
+    const { create, harness, id, observe, ok, told } = await composite(
       'a || b',
       above(5, { metric: 'f(b)' }),
     );
@@ -217,9 +217,9 @@ describe('a composite alert', () => {
     await observe({ a: 1, [b]: 9 });
     expect(await told()).toEqual(['Load b alerting 9']);
     const edited = async (fields: object): Promise<readonly string[]> => {
-      const { index } = desk.node.view();
+      const { index } = harness.node.view();
       await ok('PUT', `alerts/${id}`, fields);
-      expect(desk.node.view().index).toBe(index + 1);
+      expect(harness.node.view().index).toBe(index + 1);
       return told();
     };
     expect(await edited({ alert_criteria: above(7) })).toEqual([]);

@@ -3,7 +3,7 @@
 import { deflateSync, gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KEY } from '../../../connectors/intakes/fixtures.ts';
-import type { Desk } from '../harness.ts';
+import type { ApiHarness } from '../harness.ts';
 import {
   ENQUEUE,
   lastRefusal,
@@ -12,7 +12,7 @@ import {
   openIds,
   pagerDutyEvent,
   WEBHOOK,
-} from './desk.ts';
+} from './harness.ts';
 
 const FORM = 'application/x-www-form-urlencoded';
 const TITLE = 'Störung: a&b + 90%';
@@ -26,13 +26,22 @@ const part = (name: string, value: string): string =>
   `--b0\r\nContent-Type: text/plain\r\nContent-Disposition: form-data; name=${name}\r\n\r\n${value}\r\n`;
 const MULTIPART = `${part('"alert_uid"', 'shop')}${part('title', TITLE)}--b0--\r\n`;
 
-function post(desk: Desk, body: string | Buffer, type = 'application/json', path = WEBHOOK) {
+function post(
+  harness: ApiHarness,
+  body: string | Buffer,
+  type = 'application/json',
+  path = WEBHOOK,
+) {
   const headers = { 'content-type': type };
-  return desk.request(path, { method: 'POST', headers, body: new Uint8Array(Buffer.from(body)) });
+  return harness.request(path, {
+    method: 'POST',
+    headers,
+    body: new Uint8Array(Buffer.from(body)),
+  });
 }
 
-const summaries = (desk: Desk) =>
-  openAlerts(desk).map(({ annotations, id }) => [id, annotations['summary']]);
+const summaries = (harness: ApiHarness) =>
+  openAlerts(harness).map(({ annotations, id }) => [id, annotations['summary']]);
 
 describe('a body', () => {
   it.each<[string, string | Buffer, string?]>([
@@ -62,11 +71,11 @@ describe('a body', () => {
     ['UTF-16BE', utf16(JSON_TEXT).swap16(), 'application/json; charset=utf-16be'],
     ['a form in UTF-16', utf16(`\uFEFF${FORM_TEXT}`), FORM],
   ])('opens its alert if it is %s', async (_, body, type) => {
-    const desk = await open();
-    expect((await post(desk, body, type)).text).toBe('OK');
-    expect(summaries(desk)).toEqual([['shop', TITLE]]);
-    await post(desk, 'alert_uid=shop&state=ok', FORM);
-    expect(openIds(desk)).toEqual([]);
+    const harness = await open();
+    expect((await post(harness, body, type)).text).toBe('OK');
+    expect(summaries(harness)).toEqual([['shop', TITLE]]);
+    await post(harness, 'alert_uid=shop&state=ok', FORM);
+    expect(openIds(harness)).toEqual([]);
   });
 
   it.each<[string | Buffer, string, string?]>([
@@ -79,10 +88,10 @@ describe('a body', () => {
     [latin1('\x95\x5c'), '表', 'application/json; charset=Shift_JIS'],
     [Buffer.from('Störung ä').subarray(0, -1), 'Störung \uFFFD'],
   ])('keeps the text of a template (%#)', async (written, expected, type) => {
-    const desk = await open();
+    const harness = await open();
     const pieces = ['{"title": "t", "message": "', written, '"}'].map((each) => Buffer.from(each));
-    await post(desk, Buffer.concat(pieces), type);
-    expect(openAlerts(desk)[0]?.annotations['description']).toBe(expected);
+    await post(harness, Buffer.concat(pieces), type);
+    expect(openAlerts(harness)[0]?.annotations['description']).toBe(expected);
   });
 
   it.each([
@@ -90,26 +99,26 @@ describe('a body', () => {
     ['GZIP', gzipSync(JSON_TEXT)],
     ['UTF-8', Buffer.from(JSON_TEXT)],
   ])('is read with the Content-Encoding %s', async (packing, body) => {
-    const desk = await open();
+    const harness = await open();
     const headers = { 'content-encoding': packing };
-    await desk.request(WEBHOOK, { method: 'POST', headers, body: new Uint8Array(body) });
-    expect(summaries(desk)).toEqual([['shop', TITLE]]);
+    await harness.request(WEBHOOK, { method: 'POST', headers, body: new Uint8Array(body) });
+    expect(summaries(harness)).toEqual([['shop', TITLE]]);
   });
 
   it('that is a form with the fields of an alert is not replaced by JSON in a field', async () => {
-    const desk = await open();
+    const harness = await open();
     const json = encodeURIComponent('{"alert_uid": "a", "state": "ok"}');
-    await post(desk, `alert_uid=a&title=Down&payload=${json}&message=${json}`, FORM);
+    await post(harness, `alert_uid=a&title=Down&payload=${json}&message=${json}`, FORM);
     const payload = encodeURIComponent('{"summary": "Full"}');
     const event = `routing_key=${encodeURIComponent(KEY)}&event_action=trigger&dedup_key=b`;
-    await post(desk, `${event}&payload=${payload}`, FORM, ENQUEUE);
-    expect(Object.fromEntries(summaries(desk))).toEqual({ a: 'Down', b: 'Full' });
+    await post(harness, `${event}&payload=${payload}`, FORM, ENQUEUE);
+    expect(Object.fromEntries(summaries(harness))).toEqual({ a: 'Down', b: 'Full' });
   });
 
   it("that is a form of one field opens an alert at OnCall's URL", async () => {
-    const desk = await open();
-    await post(desk, 'title=Down', FORM, `/integrations/v1/formatted_webhook/${KEY}/`);
-    expect(summaries(desk)).toEqual([['fresh-1', 'Down']]);
+    const harness = await open();
+    await post(harness, 'title=Down', FORM, `/integrations/v1/formatted_webhook/${KEY}/`);
+    expect(summaries(harness)).toEqual([['fresh-1', 'Down']]);
   });
 
   it.each([
@@ -123,25 +132,25 @@ describe('a body', () => {
     ['[{"labels": {"alertname": "Down"}}]', FORM],
     [MULTIPART.slice(0, -12), 'multipart/form-data; boundary=b0'],
   ])('gets 400 if it is cut off or unclear: %j', async (body, type) => {
-    const desk = await open();
-    expect((await post(desk, body, type)).status).toBe(400);
-    expect([openIds(desk), lastRefusal(desk)]).toEqual([[], expect.stringContaining('JSON')]);
+    const harness = await open();
+    expect((await post(harness, body, type)).status).toBe(400);
+    expect([openIds(harness), lastRefusal(harness)]).toEqual([[], expect.stringContaining('JSON')]);
   });
 
   it('of PagerDuty is parsed only once if its key is known', async () => {
-    const desk = await open();
+    const harness = await open();
     const body = JSON.stringify(pagerDutyEvent('trigger', 'a'));
     const parse = vi.spyOn(JSON, 'parse');
     onTestFinished(() => parse.mockRestore());
-    await post(desk, body, 'application/json', ENQUEUE);
+    await post(harness, body, 'application/json', ENQUEUE);
     expect(parse.mock.calls.filter(([text]) => text === body)).toHaveLength(1);
-    expect(openIds(desk)).toEqual(['a']);
+    expect(openIds(harness)).toEqual(['a']);
   });
 
   it('gets 413 if it has too many fields, or can never fit into memory', async () => {
-    const desk = await open({}, { bodyBytesMax: 500_000 });
-    const answer = await desk.post(WEBHOOK, { alerts: Array(10_000).fill({ status: 'ok' }) });
-    expect([answer.status, lastRefusal(desk)]).toEqual([413, expect.stringContaining('memory')]);
-    expect((await post(desk, 'a=1&'.repeat(2_000), FORM)).text).toContain('over 1024 fields');
+    const harness = await open({}, { bodyBytesMax: 500_000 });
+    const answer = await harness.post(WEBHOOK, { alerts: Array(10_000).fill({ status: 'ok' }) });
+    expect([answer.status, lastRefusal(harness)]).toEqual([413, expect.stringContaining('memory')]);
+    expect((await post(harness, 'a=1&'.repeat(2_000), FORM)).text).toContain('over 1024 fields');
   });
 });

@@ -7,48 +7,48 @@ import {
   LastBodies,
 } from '../../../../../src/io/daemon/http/intakes/last-bodies.ts';
 import { KEY } from '../../../connectors/intakes/fixtures.ts';
-import type { Desk } from '../harness.ts';
-import { ENQUEUE, open, openIds, pagerDutyEvent, WEBHOOK } from './desk.ts';
+import type { ApiHarness } from '../harness.ts';
+import { ENQUEUE, open, openIds, pagerDutyEvent, WEBHOOK } from './harness.ts';
 
 const PREVIEW = '/tocsin/v1/intakes/zabbix/preview';
 
-async function lastBody(desk: Desk): Promise<LastBodyAnswer['last']> {
-  return ((await desk.get('/tocsin/v1/intakes/zabbix/last-body')).json() as LastBodyAnswer).last;
+async function lastBody(harness: ApiHarness): Promise<LastBodyAnswer['last']> {
+  return ((await harness.get('/tocsin/v1/intakes/zabbix/last-body')).json() as LastBodyAnswer).last;
 }
 
 describe('the last body', () => {
   it('is null at first, and then has no key in any spelling', async () => {
-    const desk = await open();
-    expect(await lastBody(desk)).toBeNull();
+    const harness = await open();
+    expect(await lastBody(harness)).toBeNull();
     const escaped = KEY.replace('0', '\\u0030');
-    await desk.post(WEBHOOK, `{"${KEY}": "${escaped}", "at": "/in/${encodeURIComponent(KEY)}"}`);
-    expect(await lastBody(desk)).toMatchObject({
+    await harness.post(WEBHOOK, `{"${KEY}": "${escaped}", "at": "/in/${encodeURIComponent(KEY)}"}`);
+    expect(await lastBody(harness)).toMatchObject({
       route: 'webhook',
       text: '{"<key>":"<key>","at":"/in/<key>"}',
       truncated: false,
     });
-    await desk.post(ENQUEUE, pagerDutyEvent('trigger'));
-    expect((await lastBody(desk))?.text).toContain('"routing_key":"<key>"');
+    await harness.post(ENQUEUE, pagerDutyEvent('trigger'));
+    expect((await lastBody(harness))?.text).toContain('"routing_key":"<key>"');
   });
 
   it('is kept even if it is not JSON', async () => {
-    const desk = await open();
-    await desk.post(WEBHOOK, `host db1, key ${KEY}`);
-    expect((await lastBody(desk))?.text).toBe('host db1, key <key>');
+    const harness = await open();
+    await harness.post(WEBHOOK, `host db1, key ${KEY}`);
+    expect((await lastBody(harness))?.text).toBe('host db1, key <key>');
   });
 
   it('shows a form as JSON, without the key', async () => {
-    const desk = await open();
-    await desk.post(WEBHOOK, `host=db1&key=${KEY}`);
-    expect((await lastBody(desk))?.text).toBe('{"host":"db1","key":"<key>"}');
+    const harness = await open();
+    await harness.post(WEBHOOK, `host=db1&key=${KEY}`);
+    expect((await lastBody(harness))?.text).toBe('{"host":"db1","key":"<key>"}');
   });
 
   it('is cut without leaving a part of the key', async () => {
-    const desk = await open();
-    await desk.post(WEBHOOK, { a: 'x'.repeat(LAST_BODY_LIMITS.length - 30) + KEY });
-    const last = await lastBody(desk);
+    const harness = await open();
+    await harness.post(WEBHOOK, { a: 'x'.repeat(LAST_BODY_LIMITS.length - 30) + KEY });
+    const last = await lastBody(harness);
     expect([last?.truncated, last?.text.includes('0123')]).toEqual([true, false]);
-    expect((await desk.post(PREVIEW, {})).status).toBe(409);
+    expect((await harness.post(PREVIEW, {})).status).toBe(409);
   });
 
   it('is dropped when newer bodies of other intakes need its memory', () => {
@@ -66,25 +66,25 @@ describe('the last body', () => {
 
 describe('the preview', () => {
   it('reads the last body with the stored intake, and changes nothing', async () => {
-    const desk = await open();
-    expect((await desk.post(PREVIEW, {})).status).toBe(409);
-    await desk.post(ENQUEUE, pagerDutyEvent('trigger'));
-    expect((await desk.post(PREVIEW, {})).json()).toMatchObject({
+    const harness = await open();
+    expect((await harness.post(PREVIEW, {})).status).toBe(409);
+    await harness.post(ENQUEUE, pagerDutyEvent('trigger'));
+    expect((await harness.post(PREVIEW, {})).json()).toMatchObject({
       format: 'pagerduty',
       events: [{ action: 'trigger', hasNewId: true, annotations: { summary: 'Disk full' } }],
     });
-    expect(openIds(desk)).toHaveLength(1);
+    expect(openIds(harness)).toHaveLength(1);
   });
 
   it('reads a given body with a draft, and says which template fails', async () => {
-    const desk = await open();
+    const harness = await open();
     const definition = {
       key: 'another-key-of-an-intake',
       labels: { host: '{{ .host }}', age: '{{ humanizeDuration .host }}' },
       mapping: { id: '{{ .id }}', summary: '{{ .host }} is down' },
     };
     const body = '{"id": 9007199254740993, "host": "db1"}';
-    const answer = await desk.post('/tocsin/v1/intakes/draft/preview', { definition, body });
+    const answer = await harness.post('/tocsin/v1/intakes/draft/preview', { definition, body });
     expect(answer.json() as IntakePreview).toMatchObject({
       format: 'mapping',
       refusal: null,
@@ -96,11 +96,13 @@ describe('the preview', () => {
   });
 
   it('says why a body would be refused, and refuses an invalid draft', async () => {
-    const desk = await open();
-    const { json } = await desk.post(PREVIEW, { body: '{' });
+    const harness = await open();
+    const { json } = await harness.post(PREVIEW, { body: '{' });
     expect((json() as IntakePreview).refusal).toContain('not JSON');
     const definition = { key: 'another-key-of-an-intake', mapping: { id: '{{' } };
-    expect((await desk.post('/tocsin/v1/intakes/draft/preview', { definition })).status).toBe(400);
-    expect((await desk.post('/tocsin/v1/intakes/other/preview', {})).status).toBe(404);
+    expect((await harness.post('/tocsin/v1/intakes/draft/preview', { definition })).status).toBe(
+      400,
+    );
+    expect((await harness.post('/tocsin/v1/intakes/other/preview', {})).status).toBe(404);
   });
 });

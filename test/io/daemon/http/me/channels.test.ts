@@ -14,7 +14,7 @@ describe('a new destination', () => {
   it('gets one code for an SMS and a call, and applies only once that code is verified', async () => {
     const call = { to: OLD, type: 'call', after: '5m', language: 'en-GB' };
     const before = { shift_notice: '12h', twilio_configs: [{ to: OLD }, call] };
-    const { codeTo, desk, put, stored, twilio, verify } = await openRig(before);
+    const { codeTo, harness, put, stored, twilio, verify } = await openRig(before);
 
     const asked = await put({ type: 'call', to: '+1 500 555 0011', after: '2m' }, sms(NEW));
 
@@ -32,7 +32,7 @@ describe('a new destination', () => {
       twilio_configs: [{ to: NEW }, { ...call, to: NEW, after: '2m' }],
     });
     expect((await verify(code)).status).toBe(409);
-    const everything = [asked.text, desk.logLines, JSON.stringify(desk.node.view().state)];
+    const everything = [asked.text, harness.logLines, JSON.stringify(harness.node.view().state)];
     expect(everything.join()).not.toMatch(new RegExp(`(?<![\\da-f])${code}(?![\\da-f])`));
   });
 
@@ -41,12 +41,12 @@ describe('a new destination', () => {
     ['pushover', 'anaskey', { pushover_configs: [{ user_key: 'anaskey' }] }],
     ['telegram', '4712', { telegram_configs: [{ chat_id: 4712 }] }],
   ])('of the type %s gets its code from the provider in global', async (type, to, expected) => {
-    const { desk, pushed, put, stored, verify } = await openRig();
+    const { harness, pushed, put, stored, verify } = await openRig();
 
     await put(sms(OLD), { type, to });
 
     expect(pushed).toEqual([expect.stringContaining(to)]);
-    expect(JSON.stringify(desk.node.view().state)).not.toMatch(/anas-topic|anaskey/);
+    expect(JSON.stringify(harness.node.view().state)).not.toMatch(/anas-topic|anaskey/);
     expect((await verify(codeIn(pushed[0]))).status).toBe(200);
     expect(stored()).toMatchObject(expected);
   });
@@ -118,10 +118,10 @@ describe('a code', () => {
     [15 * MINUTE - 1, 200],
     [15 * MINUTE, 409],
   ])('after %d ms gets %d', async (waitMs, status) => {
-    const { codeTo, desk, put, verify } = await openRig();
+    const { codeTo, harness, put, verify } = await openRig();
     await put(sms(NEW));
 
-    desk.clock.advance(waitMs);
+    harness.clock.advance(waitMs);
 
     expect((await verify(codeTo(NEW))).status).toBe(status);
   });
@@ -136,7 +136,7 @@ describe('a code', () => {
   });
 
   it('is sent five times an hour, and its row is gone an hour after the last', async () => {
-    const { desk, put, twilio } = await openRig();
+    const { harness, put, twilio } = await openRig();
 
     for (let i = 0; i < 4; i++) await put(sms(NEW));
     const answers = await Promise.all(Array.from({ length: 4 }, () => put(sms(NEW))));
@@ -145,9 +145,9 @@ describe('a code', () => {
       202, 429, 429, 429,
     ]);
     expect(twilio.messages).toHaveLength(5);
-    desk.clock.advance(60 * MINUTE);
-    desk.node.fold([]);
-    expect(desk.node.view().state.channelCodes.size).toBe(0);
+    harness.clock.advance(60 * MINUTE);
+    harness.node.fold([]);
+    expect(harness.node.view().state.channelCodes.size).toBe(0);
     expect((await put(sms(NEW))).status).toBe(202);
   });
 });
@@ -196,13 +196,13 @@ describe('a refused change sends nothing and changes nothing', () => {
     [[sms(BENS.replace('+1', '+1 '))], 'belongs to another person'],
     [[{ type: 'telegram', to: 4711 }], 'belongs to another person'],
   ])('%j', async (channels, message) => {
-    const { desk, pushed, put, twilio } = await openRig();
-    const { index } = desk.node.view();
+    const { harness, pushed, put, twilio } = await openRig();
+    const { index } = harness.node.view();
 
     const { status, text } = await put(...channels);
 
     expect([status, text]).toEqual([400, expect.stringContaining(message)]);
-    expect([desk.node.view().index, twilio.requests, pushed]).toEqual([index, [], []]);
+    expect([harness.node.view().index, twilio.requests, pushed]).toEqual([index, [], []]);
   });
 
   it('for a number that another person has got while the code was on its way', async () => {
@@ -232,7 +232,7 @@ describe('a refused change sends nothing and changes nothing', () => {
 });
 
 it('a person of the file tests one of their own channels, ten times an hour', async () => {
-  const { desk, pushed, send, twilio } = await openRig();
+  const { harness, pushed, send, twilio } = await openRig();
   const test = (integration: string) => send('ben', 'POST', '/me/channels/test', { integration });
 
   expect((await test('ana/twilio[0]')).status).toBe(404);
@@ -240,7 +240,7 @@ it('a person of the file tests one of their own channels, ten times an hour', as
 
   expect((await test('ben/ntfy[0]')).status).toBe(429);
   expect([pushed[0], twilio.requests]).toEqual([expect.stringContaining('bens-topic'), []]);
-  desk.clock.advance(60 * MINUTE);
+  harness.clock.advance(60 * MINUTE);
   expect((await test('ben/ntfy[0]')).status).toBe(200);
 });
 
@@ -285,14 +285,14 @@ it('each operation answers as its schema says', async () => {
 });
 
 it('tocsin me adds, changes, removes and tests channels', async () => {
-  const { codeTo, desk, pushed } = await openRig({
+  const { codeTo, harness, pushed } = await openRig({
     ntfy_configs: [{ topic: 't' }],
     twilio_configs: [{ to: OLD }],
   });
   const file = `${await scratch()}/client.yml`;
   await writeFile(file, 'basic_auth: {username: ana, password: secret}');
   const me = (...args: readonly string[]) =>
-    inProcess('me', ...args, '--url', desk.url, '--web-client-config', file, '--timeout', '1m');
+    inProcess('me', ...args, '--url', harness.url, '--web-client-config', file, '--timeout', '1m');
 
   expect((await me('add', 'call', OLD, '--after', '5m')).stdout).toContain('saved');
   expect((await me('set', '2', '--to', NEW)).stdout).toContain('nothing has changed yet');

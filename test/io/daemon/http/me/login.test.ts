@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { PEOPLE, rotation } from '../../../../support/schedules.ts';
 import { receiver } from '../../../../support/scenario-config.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const HASH = hashSync('secret', 4);
 const CHANNEL = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
@@ -29,16 +29,16 @@ async function open(reducers?: number) {
   ] as const);
   const digest = createHash('sha256').update('token').digest('hex');
   const tokens = new Map([[digest, { name: 'a.silva', scopes }]]);
-  const desk = await openDesk({ web: { ...OPEN, users, tokens } }, MODEL, reducers);
+  const harness = await openHarness({ web: { ...OPEN, users, tokens } }, MODEL, reducers);
   const send = (authorization: string, method: string, path: string, body?: object) =>
-    desk.request(`/tocsin/v1${path}`, {
+    harness.request(`/tocsin/v1${path}`, {
       method,
       headers: { authorization },
       body: JSON.stringify(body),
     });
   const putPerson = (name: string, login: string) =>
     send(passwordOf('root'), 'PUT', `/definitions/people/${name}`, { ...CHANNEL, login });
-  return { desk, send, putPerson };
+  return { harness, send, putPerson };
 }
 
 it('is the person of a password, and never of a token with the same name', async () => {
@@ -72,13 +72,13 @@ it.each([
 ])(
   'at version %d, a silence and an override keep their author, beside the user %s',
   async (version, user) => {
-    const { desk, send } = await open(version);
+    const { harness, send } = await open(version);
     const authorization = passwordOf('a.silva');
     const [startsAt, endsAt] = [NOON, NOON + 60_000].map((at) => new Date(at).toISOString());
     const matchers = [{ name: 'a', value: 'b', isRegex: false }];
     const body = JSON.stringify({ matchers, startsAt, endsAt, createdBy: 'mona', comment: 'why' });
 
-    await desk.request('/api/v2/silences', { method: 'POST', headers: { authorization }, body });
+    await harness.request('/api/v2/silences', { method: 'POST', headers: { authorization }, body });
     await send(authorization, 'POST', '/schedules/week/overrides', {
       person: 'cy',
       endsAt,

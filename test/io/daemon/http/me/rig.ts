@@ -8,7 +8,7 @@ import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { get } from '../../../../../src/projections/state/store/table.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock } from '../../answers/phone/twilio-mock.ts';
 import { listenOnNewPort } from '../../../../support/listen.ts';
-import { openDesk, type Answer } from '../harness.ts';
+import { openHarness, type ApiResponse } from '../harness.ts';
 
 export const [OLD, NEW, BENS] = ['+15005550009', '+15005550011', '+15005550010'];
 
@@ -41,8 +41,8 @@ export async function openRig(channels: object = { twilio_configs: [{ to: OLD }]
     ['root', { hash: HASH, scopes: ['admin'] as const }],
     ...['ana', 'ben', 'shared'].map((name) => [name, { hash: HASH, scopes }] as const),
   ] as const);
-  const desk = await openDesk({ web: { ...OPEN, users } });
-  desk.sendsTests = true;
+  const harness = await openHarness({ web: { ...OPEN, users } });
+  harness.sendsTests = true;
   const twilio = await new TwilioMock().start();
   onTestFinished(() => twilio.stop());
   const { origin, pushed } = await startPushServer();
@@ -55,12 +55,12 @@ people:
   - {name: ben, login: ben, telegram_id: 4711, twilio_configs: [{to: '${BENS}', after: 5m}], ntfy_configs: [{topic: bens-topic}]}`;
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([
+  harness.node.fold([
     { kind: 'config', ...read.command },
     { kind: 'linkKey', key: 'the key' },
   ]);
-  const send = (user: string, method: string, path: string, body?: object): Promise<Answer> =>
-    desk.request(`/tocsin/v1${path}`, {
+  const send = (user: string, method: string, path: string, body?: object): Promise<ApiResponse> =>
+    harness.request(`/tocsin/v1${path}`, {
       method,
       headers: { authorization: `Basic ${btoa(`${user}:secret`)}` },
       body: JSON.stringify(body),
@@ -70,7 +70,7 @@ people:
   const defined = await defineAna(channels);
   if (defined.status !== 201) throw new Error(defined.text);
   return {
-    desk,
+    harness,
     twilio,
     pushed,
     origin,
@@ -80,7 +80,7 @@ people:
     verify: (code: string) => send('ana', 'POST', '/me/channels/verify', { code }),
     /** Returns ana's stored definition, with its secrets. */
     stored: (): unknown =>
-      JSON.parse(get(desk.node.view().state.definitions, 'people/ana')?.text ?? ''),
+      JSON.parse(get(harness.node.view().state.definitions, 'people/ana')?.text ?? ''),
     codeTo: (number: string): string => codeIn(twilio.textsTo(number).at(-1)),
   };
 }

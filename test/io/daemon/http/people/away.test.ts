@@ -245,8 +245,8 @@ describe('an absence', () => {
   it('consists of overrides until the upgrade is finalized, and can be listed and ended afterwards', async () => {
     const company = await Company.open(11);
     const { id } = await away(company);
-    expect(overridesOf(company.desk.node.view().state, ABSENCES)).toEqual([]);
-    company.desk.node.fold([{ kind: 'reducers', version: 12 }]);
+    expect(overridesOf(company.harness.node.view().state, ABSENCES)).toEqual([]);
+    company.harness.node.fold([{ kind: 'reducers', version: 12 }]);
     expect(await company.shifts('primary')).toBe('0 ana, 3 dan, 7 ben, 14 cem');
     expect(await company.put('schedules/third', weekly('ana'))).toContainEqual(
       expect.stringMatching(/^"ana" is away .* but is on call in "third" .*enter it again/),
@@ -260,13 +260,13 @@ describe('an absence', () => {
 
   it('leaves the past as it was', async () => {
     const company = await Company.open();
-    company.desk.clock.advance(2 * 86_400_000);
+    company.harness.clock.advance(2 * 86_400_000);
     expect((await away(company, { startsAt: day(0) })).overrides[0]?.startsAt).toBe(day(2));
   });
 
   it('creates no override if one schedule has no room, until the upgrade is finalized', async () => {
     const company = await Company.open(11);
-    company.desk.node.fold(
+    company.harness.node.fold(
       Array.from({ length: OVERRIDES_PER_SCHEDULE_MAX }, (_, i) => ({
         ...override(`o${i}`, 'cem', NOON, NOON + 60_000),
         schedule: 'secondary',

@@ -3,7 +3,7 @@
 import { expect } from 'vitest';
 import type { ListedShift } from '../../../../../src/io/service/api/schedules.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const FILE = `
 route: {receiver: team}
@@ -28,18 +28,18 @@ export const person = (name: string, more: object = {}) => ({
 });
 
 export class Company {
-  readonly desk: Desk;
+  readonly harness: ApiHarness;
 
-  private constructor(desk: Desk) {
-    this.desk = desk;
+  private constructor(harness: ApiHarness) {
+    this.harness = harness;
   }
 
   /** In each week, the person who is primary next is secondary. Dan is in no rotation. */
   static async open(reducers?: number): Promise<Company> {
-    const company = new Company(await openDesk({}, {}, reducers));
+    const company = new Company(await openHarness({}, {}, reducers));
     const read = readConfig(FILE, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    company.desk.node.fold([{ kind: 'config', ...read.command }]);
+    company.harness.node.fold([{ kind: 'config', ...read.command }]);
     for (const name of ['ana', 'ben', 'cem', 'dan'])
       await company.put(`people/${name}`, person(name));
     await company.put('schedules/primary', weekly('ana', 'ben', 'cem'));
@@ -50,11 +50,11 @@ export class Company {
   }
 
   get index(): number {
-    return this.desk.node.view().index;
+    return this.harness.node.view().index;
   }
 
   async send<T>(method: string, path: string, body?: unknown): Promise<[status: number, json: T]> {
-    const answer = await this.desk.request(`/tocsin/v1/${path}`, {
+    const answer = await this.harness.request(`/tocsin/v1/${path}`, {
       method,
       body: JSON.stringify(body),
     });

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { pairingSince } from '../../../../../src/projections/alerting/reload/renames.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
 import { NOON } from '../harness.ts';
@@ -14,23 +14,23 @@ import { Company, day, person, shiftsText, weekly } from './company.ts';
 const leave = (company: Company, more: object = {}) =>
   company.ok<LeaveAnswer>('POST', 'people/ben/leave', { successor: 'dan', ...more });
 
-function signIn({ desk }: Company, id: string, name: string): void {
+function signIn({ harness }: Company, id: string, name: string): void {
   const user = { name, email: name.includes('@') ? name : null, groups: ['sre'] };
-  desk.node.fold([
+  harness.node.fold([
     { kind: 'signIn', id, issuer: 'http://127.0.0.1:1', ...user, endsAt: NOON + 1e6 },
   ]);
 }
 
-const sessionsOf = ({ desk }: Company): readonly string[] =>
-  [...entries(desk.node.view().state.sessions)].map(([id]) => id).sort();
+const sessionsOf = ({ harness }: Company): readonly string[] =>
+  [...entries(harness.node.view().state.sessions)].map(([id]) => id).sort();
 
 describe('a person who leaves', () => {
   it('gives their turns and overrides to the successor in one entry, and nobody else moves', async () => {
     const company = await Company.open();
     await company.override('filed', ['ben', 'cem'], 2, 4);
-    const [{ index }, before] = [company, company.desk.node.view().state];
+    const [{ index }, before] = [company, company.harness.node.view().state];
     const answer = await leave(company);
-    const { state } = company.desk.node.view();
+    const { state } = company.harness.node.view();
     expect([company.index, [...faultsOfDefinitions(state)]]).toEqual([index + 1, []]);
     expect(await company.shifts('primary', 28)).toBe('0 ana, 7 dan, 14 cem, 21 ana');
     expect(await company.shifts('secondary', 28)).toBe('0 dan, 7 cem, 14 ana, 21 dan');
@@ -47,9 +47,9 @@ describe('a person who leaves', () => {
   it('is no rename, even if the successor has the same channels', async () => {
     const company = await Company.open();
     await company.put('people/dan', person('ben', { email: 'dan@example.com' }));
-    const { config } = company.desk.node.view().state;
+    const { config } = company.harness.node.view().state;
     await leave(company);
-    const pairing = pairingSince(company.desk.node.view().state, config?.command.config);
+    const pairing = pairingSince(company.harness.node.view().state, config?.command.config);
     expect([...runToCompletion(pairing).receivers]).toEqual([]);
   });
 
@@ -123,7 +123,12 @@ describe('a person who leaves', () => {
     ]) {
       const matchers = [{ name: 'alertname', value, isRegex: false }];
       const times = { startsAt: day(0), endsAt: day(90) };
-      await company.desk.post('/api/v2/silences', { matchers, ...times, createdBy, comment: 'x' });
+      await company.harness.post('/api/v2/silences', {
+        matchers,
+        ...times,
+        createdBy,
+        comment: 'x',
+      });
     }
     expect((await leave(company)).warnings).toEqual([
       expect.stringMatching(
@@ -161,7 +166,7 @@ describe('a person who leaves', () => {
   async function warningsWithSignIn(company: Company, login: string): Promise<readonly string[]> {
     const scopes = ['read'] as const;
     const client = { clientId: 'a', clientSecret: 'b', groupsClaim: 'groups', trustEmail: false };
-    company.desk.use({
+    company.harness.use({
       ...OPEN,
       tokens: new Map([
         [createHash('sha256').update('secret').digest('hex'), { name: 'root', scopes: ['admin'] }],
@@ -179,7 +184,7 @@ describe('a person who leaves', () => {
         ],
       },
     });
-    const answer = await company.desk.request('/tocsin/v1/people/ben/leave', {
+    const answer = await company.harness.request('/tocsin/v1/people/ben/leave', {
       method: 'POST',
       headers: { authorization: 'Bearer secret' },
       body: '{"successor": "dan"}',

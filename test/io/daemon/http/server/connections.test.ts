@@ -21,7 +21,7 @@ import {
   webCertificate,
   type WebCertificate,
 } from '../../../../support/web-certificates.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 import { socketEvents } from '../../../../support/socket-events.ts';
 import { thorough } from '../../../../support/thorough.ts';
 import { NEEDS_LINUX } from '../../../../support/tools.ts';
@@ -40,25 +40,29 @@ const ALERT = JSON.stringify([{ labels: { alertname: 'Down' } }]);
 
 const soon = <T>(read: () => T) => expect.poll(read, { interval: 5 });
 
-const client = (desk: Desk, from: RawFrom = {}): Promise<RawClient> =>
-  RawClient.open(new URL(desk.url).host, from);
+const client = (harness: ApiHarness, from: RawFrom = {}): Promise<RawClient> =>
+  RawClient.open(new URL(harness.url).host, from);
 
-async function clients(desk: Desk, count: number, from: RawFrom = {}): Promise<RawClient[]> {
+async function clients(
+  harness: ApiHarness,
+  count: number,
+  from: RawFrom = {},
+): Promise<RawClient[]> {
   const all: RawClient[] = [];
-  for (let i = 0; i < count; i++) all.push(await client(desk, from));
+  for (let i = 0; i < count; i++) all.push(await client(harness, from));
   return all;
 }
 
 /** Connects, sends one request and keeps the connection, as every HTTP library does. */
-async function idle(desk: Desk, from: RawFrom = {}): Promise<RawClient> {
-  const opened = (await client(desk, from)).send('/-/healthy');
+async function idle(harness: ApiHarness, from: RawFrom = {}): Promise<RawClient> {
+  const opened = (await client(harness, from)).send('/-/healthy');
   await soon(() => opened.statuses).toEqual([200]);
   return opened;
 }
 
 /** A push without its last byte, which the server has begun to read. */
-async function unfinished(desk: Desk): Promise<RawClient> {
-  const opened = await client(desk);
+async function unfinished(harness: ApiHarness): Promise<RawClient> {
+  const opened = await client(harness);
   const headers = `Content-Length: ${ALERT.length}\r\nExpect: 100-continue`;
   opened.write(`POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\n${headers}\r\n\r\n`);
   await soon(() => opened.statuses).toEqual([100]);
@@ -67,19 +71,19 @@ async function unfinished(desk: Desk): Promise<RawClient> {
 }
 
 /** Alerts whose list is too long for the buffers of the kernel: 12 MB in each part. */
-async function withManyAlerts(desk: Desk, parts = thorough(3, 1)): Promise<void> {
+async function withManyAlerts(harness: ApiHarness, parts = thorough(3, 1)): Promise<void> {
   for (let part = 0; part < parts; part++) {
     const alerts = Array.from({ length: 200 }, (_, i) => ({
       labels: { alertname: `A${i}`, part: `${part}` },
       annotations: { long: 'x'.repeat(60_000) },
     }));
-    expect((await desk.post('/api/v2/alerts', alerts)).status).toBe(200);
+    expect((await harness.post('/api/v2/alerts', alerts)).status).toBe(200);
   }
 }
 
 /** Requests a long list and reads nothing of it. */
-async function reader(desk: Desk, from: RawFrom = {}): Promise<RawClient> {
-  const opened = await client(desk, from);
+async function reader(harness: ApiHarness, from: RawFrom = {}): Promise<RawClient> {
+  const opened = await client(harness, from);
   const begun = once(opened.socket, 'data');
   opened.socket.once('data', () => opened.socket.pause());
   opened.send('/api/v2/alerts');
@@ -101,33 +105,33 @@ function watchWrites(): () => Promise<void> {
 }
 
 /** It opens no connection, which the limits under test would count, refuse or cut. */
-async function metric(desk: Desk, line: string): Promise<number> {
-  const text = await desk.metrics.text();
+async function metric(harness: ApiHarness, line: string): Promise<number> {
+  const text = await harness.metrics.text();
   const found = text.split('\n').find((each) => each.startsWith(`${line} `));
   return Number(found?.slice(line.length + 1));
 }
 
-const closed = (desk: Desk, reason: string): Promise<number> =>
-  metric(desk, `tocsin_http_connections_closed_total{reason="${reason}"}`);
+const closed = (harness: ApiHarness, reason: string): Promise<number> =>
+  metric(harness, `tocsin_http_connections_closed_total{reason="${reason}"}`);
 
 function limited(
   limits: NonNullable<HttpOptions['connectionLimits']>,
   more: Partial<HttpOptions> = {},
-): Promise<Desk> {
-  return openDesk({ connectionLimits: limits, ...more });
+): Promise<ApiHarness> {
+  return openHarness({ connectionLimits: limits, ...more });
 }
 
 describe('room for connections', () => {
   it('the connection that is idle for longest is closed, and none with a request in progress', async () => {
-    const desk = await limited({ connections: 4 }, { trustedProxies: LOCAL });
-    const busy = await unfinished(desk);
-    const first = await idle(desk);
-    const second = await idle(desk);
-    const third = await idle(desk);
+    const harness = await limited({ connections: 4 }, { trustedProxies: LOCAL });
+    const busy = await unfinished(harness);
+    const first = await idle(harness);
+    const second = await idle(harness);
+    const third = await idle(harness);
     // The first one sends another request, so that the second one is idle for longest.
     first.send('/-/healthy');
     await soon(() => first.statuses).toEqual([200, 200]);
-    const fourth = await idle(desk);
+    const fourth = await idle(harness);
     await soon(() => second.isClosed).toBe(true);
     expect([busy, first, third, fourth].map(({ isClosed }) => isClosed)).toEqual([
       false,
@@ -137,28 +141,28 @@ describe('room for connections', () => {
     ]);
     busy.write(ALERT.slice(-1));
     await soon(() => busy.statuses).toEqual([200]);
-    expect(await closed(desk, 'room')).toBeGreaterThan(0);
-    expect(desk.logged).toContain('idle connection closed at the connection limit');
+    expect(await closed(harness, 'room')).toBeGreaterThan(0);
+    expect(harness.logged).toContain('idle connection closed at the connection limit');
   });
 
   it('connections that never end their headers make room for a push', async () => {
-    const desk = await limited({ connections: 4 }, { trustedProxies: LOCAL });
-    const slow = await clients(desk, 8);
+    const harness = await limited({ connections: 4 }, { trustedProxies: LOCAL });
+    const slow = await clients(harness, 8);
     for (const each of slow) each.write('POST /api/v2/alerts HTTP/1.1\r\nX-Slow: ');
-    expect((await desk.post('/api/v2/alerts', JSON.parse(ALERT))).status).toBe(200);
+    expect((await harness.post('/api/v2/alerts', JSON.parse(ALERT))).status).toBe(200);
     // A first request has a short time to arrive; after it its connection may be closed as well.
-    desk.clock.advance(HTTP_LIMITS.freshMs);
-    expect((await desk.get('/api/v2/alerts')).json()).toHaveLength(1);
+    harness.clock.advance(HTTP_LIMITS.freshMs);
+    expect((await harness.get('/api/v2/alerts')).json()).toHaveLength(1);
     await soon(() => slow.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(0);
   });
 
   it.skipIf(NEEDS_LINUX)(
     `one address has its own limit, and at it closes its own idle connections${NEEDS_LINUX}`,
     async () => {
-      const desk = await limited({ connections: 100, connectionsPerAddress: 3 });
-      const other = await idle(desk, { localAddress: '127.0.0.2' });
+      const harness = await limited({ connections: 100, connectionsPerAddress: 3 });
+      const other = await idle(harness, { localAddress: '127.0.0.2' });
       const own: RawClient[] = [];
-      for (let i = 0; i < 5; i++) own.push(await idle(desk));
+      for (let i = 0; i < 5; i++) own.push(await idle(harness));
       await soon(() => own.map(({ isClosed }) => isClosed)).toEqual([
         true,
         true,
@@ -212,53 +216,55 @@ describe('room for connections', () => {
   });
 
   it('a trusted proxy may have as many connections as there are', async () => {
-    const desk = await limited(
+    const harness = await limited(
       { connections: 100, connectionsPerAddress: 3 },
       { trustedProxies: LOCAL },
     );
     const own: RawClient[] = [];
-    for (let i = 0; i < 20; i++) own.push(await idle(desk));
+    for (let i = 0; i < 20; i++) own.push(await idle(harness));
     expect(own.filter(({ isClosed }) => isClosed)).toEqual([]);
   });
 
   it('closed connections do not count: many clients connect and disconnect', async () => {
-    const desk = await limited({ connections: 4, reservedConnections: 2 });
-    for (let i = 0; i < thorough(1_000, 100); i++) (await client(desk)).socket.destroy();
-    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(0);
-    await idle(desk);
-    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(1);
+    const harness = await limited({ connections: 4, reservedConnections: 2 });
+    for (let i = 0; i < thorough(1_000, 100); i++) (await client(harness)).socket.destroy();
+    await soon(() => metric(harness, 'tocsin_http_connections')).toBe(0);
+    await idle(harness);
+    await soon(() => metric(harness, 'tocsin_http_connections')).toBe(1);
   });
 });
 
 describe('when each connection has a request in progress', () => {
   const full = async (limits = { connections: 8, reservedConnections: 3 }) => {
-    const desk = await limited(limits, { trustedProxies: LOCAL });
+    const harness = await limited(limits, { trustedProxies: LOCAL });
     const busy: RawClient[] = [];
-    for (let i = 0; i < limits.connections; i++) busy.push(await unfinished(desk));
-    return { desk, busy };
+    for (let i = 0; i < limits.connections; i++) busy.push(await unfinished(harness));
+    return { harness, busy };
   };
 
-  const answer = async (desk: Desk, path: string, body?: string): Promise<RawClient> => {
-    const opened = await client(desk);
+  const answer = async (harness: ApiHarness, path: string, body?: string): Promise<RawClient> => {
+    const opened = await client(harness);
     opened.send(path, body === undefined ? null : { text: body });
     await soon(() => opened.isClosed).toBe(true);
     return opened;
   };
 
   it('probes, the leader lookup and pushes are served, and their connections are closed', async () => {
-    const { desk, busy } = await full();
+    const { harness, busy } = await full();
     for (const path of ['/-/healthy', '/-/ready', '/-/leader', '/tocsin/v1/status']) {
-      expect([path, (await answer(desk, path)).statuses]).toEqual([path, [200]]);
+      expect([path, (await answer(harness, path)).statuses]).toEqual([path, [200]]);
     }
-    expect((await answer(desk, '/api/v2/alerts', ALERT)).statuses).toEqual([200]);
-    expect((await answer(desk, '/tocsin/v1/observations', 'web.load 1\n')).statuses).toEqual([200]);
+    expect((await answer(harness, '/api/v2/alerts', ALERT)).statuses).toEqual([200]);
+    expect((await answer(harness, '/tocsin/v1/observations', 'web.load 1\n')).statuses).toEqual([
+      200,
+    ]);
     expect(busy.filter(({ isClosed }) => isClosed)).toEqual([]);
   });
 
   it('other requests get a 503', async () => {
-    const { desk } = await full();
+    const { harness } = await full();
     for (const path of ['/api/v2/alerts', '/', '/-/healthy/../../x', '/tocsin/v1/events']) {
-      const { statuses, text } = await answer(desk, path);
+      const { statuses, text } = await answer(harness, path);
       expect([path, statuses]).toEqual([path, [503]]);
       expect(text).toMatch(/retry-after: 1/i);
       expect(text).toMatch(/connection: close/i);
@@ -266,52 +272,52 @@ describe('when each connection has a request in progress', () => {
   });
 
   it('unfinished requests in the reserve make room for the next one', async () => {
-    const { desk } = await full();
-    for (let i = 0; i < 20; i++) await unfinished(desk);
-    expect((await answer(desk, '/-/healthy')).statuses).toEqual([200]);
-    expect((await answer(desk, '/api/v2/alerts', ALERT)).statuses).toEqual([200]);
+    const { harness } = await full();
+    for (let i = 0; i < 20; i++) await unfinished(harness);
+    expect((await answer(harness, '/-/healthy')).statuses).toEqual([200]);
+    expect((await answer(harness, '/api/v2/alerts', ALERT)).statuses).toEqual([200]);
   });
 
   it('a request in the reserve has to arrive soon', async () => {
-    const { desk } = await full();
-    const slow = await unfinished(desk);
-    const silent = await client(desk);
-    await soon(() => (desk.clock.advance(1_000), slow.isClosed && silent.isClosed)).toBe(true);
+    const { harness } = await full();
+    const slow = await unfinished(harness);
+    const silent = await client(harness);
+    await soon(() => (harness.clock.advance(1_000), slow.isClosed && silent.isClosed)).toBe(true);
   });
 
   it('a push that waits for its commit in the reserve is not closed, and further ones are refused', async () => {
-    const { busy, desk } = await full({ connections: 1, reservedConnections: 2 });
+    const { busy, harness } = await full({ connections: 1, reservedConnections: 2 });
     let proceed: () => void = () => undefined;
     const held = new Promise<void>((resolve) => (proceed = resolve));
-    const propose = desk.node.propose.bind(desk.node);
+    const propose = harness.node.propose.bind(harness.node);
     let proposed = 0;
-    desk.node.propose = async (commands) => {
+    harness.node.propose = async (commands) => {
       proposed++;
       await held;
       return propose(commands);
     };
-    const pushes = await clients(desk, 2);
+    const pushes = await clients(harness, 2);
     for (const each of pushes) each.send('/api/v2/alerts', { text: ALERT });
     await soon(() => proposed).toBe(2);
-    const third = await client(desk);
+    const third = await client(harness);
     await soon(() => third.isClosed).toBe(true);
     expect(third.text).toBe('');
-    desk.clock.advance(HTTP_LIMITS.reservedMs + 1_000);
+    harness.clock.advance(HTTP_LIMITS.reservedMs + 1_000);
     proceed();
     await soon(() => pushes.map(({ statuses }) => statuses)).toEqual([[200], [200]]);
     busy[0]?.write(ALERT.slice(-1));
     await soon(() => busy[0]?.statuses).toEqual([200]);
     const refused = 'tocsin_http_connections_refused_total{reason="reserve-full"}';
-    await soon(() => metric(desk, refused)).toBe(1);
+    await soon(() => metric(harness, refused)).toBe(1);
   });
 });
 
 describe('clients that do not read', () => {
   it('one that reads nothing is disconnected, one that reads something is not', async () => {
-    const desk = await openDesk();
-    await withManyAlerts(desk, 3);
-    const stuck = await reader(desk);
-    const slow = await reader(desk);
+    const harness = await openHarness();
+    await withManyAlerts(harness, 3);
+    const stuck = await reader(harness);
+    const slow = await reader(harness);
     // It reads a little each time before its time is over.
     for (let passedMs = 0; passedMs < 2 * HTTP_LIMITS.writeStallMs; passedMs += 5_000) {
       const before = slow.text.length;
@@ -319,31 +325,33 @@ describe('clients that do not read', () => {
         slow.socket.read();
         await setImmediate();
       }
-      desk.clock.advance(5_000);
+      harness.clock.advance(5_000);
     }
     slow.socket.resume();
     await soon(() => slow.text.endsWith('0\r\n\r\n')).toBe(true);
     stuck.socket.resume();
     await soon(() => stuck.isClosed).toBe(true);
     expect(stuck.text.endsWith('0\r\n\r\n')).toBe(false);
-    expect(await closed(desk, 'write-timeout')).toBe(1);
+    expect(await closed(harness, 'write-timeout')).toBe(1);
   });
 
   it('others can read soon although clients that do not read use every place', async () => {
-    const desk = await openDesk();
-    await withManyAlerts(desk);
+    const harness = await openHarness();
+    await withManyAlerts(harness);
     const writesEnd = watchWrites();
-    for (let i = 0; i < OF_ONE_CLIENT; i++) await reader(desk);
-    expect((await desk.get('/-/leader')).status).toBe(200);
-    expect((await desk.post('/api/v2/alerts', JSON.parse(ALERT))).status).toBe(200);
-    expect((await desk.get('/metrics')).status).toBe(200);
-    expect((await desk.get('/tocsin/v1/status')).status).toBe(200);
-    const asked = ['/api/v2/status', '/', '/tocsin/v1/notifications'].map((path) => desk.get(path));
+    for (let i = 0; i < OF_ONE_CLIENT; i++) await reader(harness);
+    expect((await harness.get('/-/leader')).status).toBe(200);
+    expect((await harness.post('/api/v2/alerts', JSON.parse(ALERT))).status).toBe(200);
+    expect((await harness.get('/metrics')).status).toBe(200);
+    expect((await harness.get('/tocsin/v1/status')).status).toBe(200);
+    const asked = ['/api/v2/status', '/', '/tocsin/v1/notifications'].map((path) =>
+      harness.get(path),
+    );
     // The clock waits for the server, which may still be filling the buffers of the kernel.
     await writesEnd();
-    for (let waitedMs = 0; (await closed(desk, 'reader-for-room')) === 0; waitedMs += 100) {
+    for (let waitedMs = 0; (await closed(harness, 'reader-for-room')) === 0; waitedMs += 100) {
       expect(waitedMs).toBeLessThan(HTTP_LIMITS.readWaitMs);
-      desk.clock.advance(100);
+      harness.clock.advance(100);
       await socketEvents(1);
     }
     expect((await Promise.all(asked)).map(({ status }) => status)).toEqual([200, 200, 200]);
@@ -352,12 +360,12 @@ describe('clients that do not read', () => {
   it.skipIf(NEEDS_LINUX)(
     `one address that reads slowly, with ever more requests, leaves places to others${NEEDS_LINUX}`,
     async () => {
-      const desk = await openDesk();
-      await withManyAlerts(desk);
+      const harness = await openHarness();
+      await withManyAlerts(harness);
       const greedy = { localAddress: '127.0.0.2' };
-      for (let i = 0; i < OF_ONE_CLIENT; i++) await reader(desk, greedy);
+      for (let i = 0; i < OF_ONE_CLIENT; i++) await reader(harness, greedy);
       const waiting = await clients(
-        desk,
+        harness,
         HTTP_LIMITS.connectionsPerAddress - OF_ONE_CLIENT,
         greedy,
       );
@@ -367,33 +375,35 @@ describe('clients that do not read', () => {
       for (let round = 0; round < 5; round++) {
         // More than the free places, and too few to push a waiting read out of the queue.
         const answers = await Promise.all(
-          Array.from({ length: 4 }, () => desk.get('/api/v2/alerts/groups?filter=alertname=None')),
+          Array.from({ length: 4 }, () =>
+            harness.get('/api/v2/alerts/groups?filter=alertname=None'),
+          ),
         );
         expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 200]);
       }
       expect(waiting.every(({ statuses }) => statuses.length === 0)).toBe(true);
-      expect(await closed(desk, 'reader-for-room')).toBe(0);
+      expect(await closed(harness, 'reader-for-room')).toBe(0);
     },
   );
 
   it('reads that wait too long, and too many reads, get a 503, as with Alertmanager', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     // Requests whose routes never answer: nothing of them stalls, so nothing makes room.
     const never = new Promise<never>(() => undefined);
-    const { metrics } = desk;
+    const { metrics } = harness;
     Object.assign(metrics, { text: () => never });
-    const scrapes = await clients(desk, HTTP_LIMITS.concurrentScrapes + 1);
+    const scrapes = await clients(harness, HTTP_LIMITS.concurrentScrapes + 1);
     for (const each of scrapes) {
       each.send('/metrics');
-      await desk.get('/-/healthy');
+      await harness.get('/-/healthy');
     }
-    desk.clock.advance(HTTP_LIMITS.readWaitMs);
+    harness.clock.advance(HTTP_LIMITS.readWaitMs);
     await soon(() => scrapes.at(-1)?.statuses).toEqual([503]);
     expect(scrapes.at(-1)?.text).toMatch(/Limit of concurrent GET requests reached/);
     expect(scrapes.at(-1)?.text).toMatch(/retry-after: 1/i);
     // A client that disconnects frees its place for the next one.
-    const next = (await client(desk)).send('/metrics');
-    await desk.get('/-/healthy');
+    const next = (await client(harness)).send('/metrics');
+    await harness.get('/-/healthy');
     Object.assign(metrics, { text: () => Promise.resolve('figures') });
     scrapes[0]?.socket.destroy();
     await soon(() => next.statuses).toEqual([200]);
@@ -402,10 +412,10 @@ describe('clients that do not read', () => {
 
 describe('requests on one connection', () => {
   it('pipelined requests whose connection breaks free all that they used', async () => {
-    const desk = await openDesk();
-    await withManyAlerts(desk);
+    const harness = await openHarness();
+    await withManyAlerts(harness);
     for (let i = 0; i < 3; i++) {
-      const piping = await client(desk);
+      const piping = await client(harness);
       const request = 'GET /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\n\r\n';
       piping.write(request.repeat(HTTP_LIMITS.pipelinedRequests));
       await soon(() => piping.text.length).toBeGreaterThan(0);
@@ -413,31 +423,31 @@ describe('requests on one connection', () => {
     }
     const push =
       'POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nContent-Length: 400000\r\n\r\n';
-    const broken = await client(desk);
+    const broken = await client(harness);
     broken.write('GET /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\n\r\n');
     broken.socket.pause();
     broken.write(`${push}${'['.repeat(300_000)}`);
-    await soon(() => metric(desk, 'tocsin_request_bytes_in_flight')).toBeGreaterThan(0);
+    await soon(() => metric(harness, 'tocsin_request_bytes_in_flight')).toBeGreaterThan(0);
     broken.socket.destroy();
-    await soon(() => metric(desk, 'tocsin_request_bytes_in_flight')).toBe(0);
-    expect((await desk.get('/api/v2/status')).status).toBe(200);
-    expect((await desk.get('/api/v2/alerts')).status).toBe(200);
+    await soon(() => metric(harness, 'tocsin_request_bytes_in_flight')).toBe(0);
+    expect((await harness.get('/api/v2/status')).status).toBe(200);
+    expect((await harness.get('/api/v2/alerts')).status).toBe(200);
   });
 
   it('of a thousand requests at once a few are served, and the connection is closed', async () => {
-    const desk = await openDesk();
-    const flood = await client(desk);
+    const harness = await openHarness();
+    const flood = await client(harness);
     flood.write('GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(1_000));
     await soon(() => flood.isClosed).toBe(true);
     expect(flood.statuses.length).toBeLessThanOrEqual(HTTP_LIMITS.pipelinedRequests + 1);
     expect(flood.statuses.at(-1)).toBe(503);
     const refused = 'tocsin_over_limit_total{limit="pipelined-requests"}';
-    expect(await metric(desk, refused)).toBeGreaterThan(0);
+    expect(await metric(harness, refused)).toBeGreaterThan(0);
   });
 
   it('a few pipelined requests are all answered, in their order', async () => {
-    const desk = await openDesk();
-    const piping = await client(desk);
+    const harness = await openHarness();
+    const piping = await client(harness);
     for (const path of ['/-/healthy', '/nothing', '/-/ready', '/nothing']) piping.send(path);
     await soon(() => piping.statuses).toEqual([200, 404, 200, 404]);
   });
@@ -453,8 +463,8 @@ describe('requests on one connection', () => {
   ])(
     'an upgrade %s is an ordinary request, and the connection stays open',
     async (_, header, path, status) => {
-      const desk = await openDesk();
-      const opened = await client(desk);
+      const harness = await openHarness();
+      const opened = await client(harness);
       opened.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${header}\r\n`);
       await soon(() => opened.statuses).toEqual([status]);
       opened.send('/-/healthy');
@@ -463,8 +473,8 @@ describe('requests on one connection', () => {
   );
 
   it('a tunnel is refused', async () => {
-    const desk = await openDesk();
-    const opened = await client(desk);
+    const harness = await openHarness();
+    const opened = await client(harness);
     opened.write('CONNECT 127.0.0.1:9094 HTTP/1.1\r\nHost: localhost\r\n\r\n');
     await soon(() => opened.isClosed).toBe(true);
     expect(opened.text).toBe('');
@@ -473,8 +483,8 @@ describe('requests on one connection', () => {
 
 describe('half-closed connections', () => {
   it('a client that ends its side after its request gets its answer', async () => {
-    const desk = await openDesk();
-    const opened = (await client(desk)).send('/-/healthy');
+    const harness = await openHarness();
+    const opened = (await client(harness)).send('/-/healthy');
     opened.socket.end();
     await soon(() => opened.isClosed).toBe(true);
     expect(opened.statuses).toEqual([200]);
@@ -488,11 +498,11 @@ describe('half-closed connections', () => {
       'POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n[',
     ],
   ])('a client that ends its side %s leaves no connection open', async (_, sent) => {
-    const desk = await openDesk();
-    const opened = (await client(desk)).write(sent);
+    const harness = await openHarness();
+    const opened = (await client(harness)).write(sent);
     opened.socket.end();
     await soon(() => opened.isClosed).toBe(true);
-    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(0);
+    await soon(() => metric(harness, 'tocsin_http_connections')).toBe(0);
   });
 });
 
@@ -501,30 +511,30 @@ describe('clients that send nothing', () => {
     ['nothing at all', ''],
     ['one byte of a header', 'G'],
   ])('after %s a connection is closed when its time for headers is over', async (_, sent) => {
-    const desk = await limited({ headersTimeoutMs: 200 });
-    const opened = (await client(desk)).write(sent);
+    const harness = await limited({ headersTimeoutMs: 200 });
+    const opened = (await client(harness)).write(sent);
     await soon(() => opened.isClosed).toBe(true);
     expect(opened.statuses).toEqual([408]);
-    expect(await closed(desk, 'header-timeout')).toBe(1);
+    expect(await closed(harness, 'header-timeout')).toBe(1);
   });
 
   it('a body that comes byte by byte is aborted after the time for a whole body', async () => {
-    const desk = await limited({ headersTimeoutMs: 200, requestTimeoutMs: 400 });
+    const harness = await limited({ headersTimeoutMs: 200, requestTimeoutMs: 400 });
     const headers = 'Host: localhost\r\nContent-Length: 100000\r\nExpect: 100-continue';
     let opened: RawClient;
     // In a pause of this process the time for the headers may end before they are read.
     do {
-      opened = (await client(desk)).write(`POST /api/v2/alerts HTTP/1.1\r\n${headers}\r\n\r\n`);
+      opened = (await client(harness)).write(`POST /api/v2/alerts HTTP/1.1\r\n${headers}\r\n\r\n`);
       await soon(() => opened.isClosed || opened.statuses.length > 0).toBe(true);
     } while (opened.statuses[0] !== 100);
     await soon(() => opened.write(' ').isClosed).toBe(true);
-    expect(await closed(desk, 'request-timeout')).toBe(1);
+    expect(await closed(harness, 'request-timeout')).toBe(1);
   });
 });
 
 describe('the address that counts', () => {
-  const guess = (desk: Desk, forwarded: string, i: number) =>
-    desk.request('/metrics', {
+  const guess = (harness: ApiHarness, forwarded: string, i: number) =>
+    harness.request('/metrics', {
       headers: {
         authorization: `Bearer wrong-${forwarded}-${i}`,
         'x-forwarded-for': forwarded,
@@ -535,25 +545,28 @@ describe('the address that counts', () => {
     tokens: new Map([['0'.repeat(64), { name: 'a', scopes: ['read'] as const }]]),
   };
 
-  const statuses = async (desk: Desk, forwarded: (i: number) => string): Promise<number[]> => {
+  const statuses = async (
+    harness: ApiHarness,
+    forwarded: (i: number) => string,
+  ): Promise<number[]> => {
     const all: number[] = [];
     for (let i = 0; i <= HTTP_LIMITS.failuresAtOnce; i++) {
-      all.push((await guess(desk, forwarded(i), i)).status);
+      all.push((await guess(harness, forwarded(i), i)).status);
     }
     return all;
   };
 
   it('each client of a trusted proxy has its own limit', async () => {
-    const desk = await openDesk({ web, trustedProxies: LOCAL });
-    expect((await statuses(desk, () => '10.0.0.1')).at(-1)).toBe(429);
-    expect(new Set(await statuses(desk, (i) => `10.0.1.${i}`))).toEqual(new Set([401]));
+    const harness = await openHarness({ web, trustedProxies: LOCAL });
+    expect((await statuses(harness, () => '10.0.0.1')).at(-1)).toBe(429);
+    expect(new Set(await statuses(harness, (i) => `10.0.1.${i}`))).toEqual(new Set([401]));
     // The entries of the client come before the one that the proxy appends.
-    expect((await statuses(desk, (i) => `10.0.2.${i}, 10.0.0.3`)).at(-1)).toBe(429);
+    expect((await statuses(harness, (i) => `10.0.2.${i}, 10.0.0.3`)).at(-1)).toBe(429);
   });
 
   it('a client cannot hide the entry of its proxy behind thousands of headers', async () => {
-    const desk = await openDesk({ trustedProxies: LOCAL });
-    const opened = await client(desk);
+    const harness = await openHarness({ trustedProxies: LOCAL });
+    const opened = await client(harness);
     const many = 'a:b\r\n'.repeat(2_500);
     opened.write(
       `GET /tocsin/v1/access HTTP/1.1\r\nHost: localhost\r\n${many}X-Forwarded-For: 10.0.0.1\r\n\r\n`,
@@ -563,8 +576,8 @@ describe('the address that counts', () => {
   });
 
   it('the header of other clients is ignored', async () => {
-    const desk = await openDesk({ web });
-    expect((await statuses(desk, (i) => `10.0.1.${i}`)).at(-1)).toBe(429);
+    const harness = await openHarness({ web });
+    expect((await statuses(harness, (i) => `10.0.1.${i}`)).at(-1)).toBe(429);
   });
 });
 
@@ -591,10 +604,13 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
   const secure = (
     limits: NonNullable<HttpOptions['connectionLimits']> = {},
     more: Partial<HttpOptions> = {},
-  ) => openDesk({ connectionLimits: limits, web: web(), ...more });
+  ) => openHarness({ connectionLimits: limits, web: web(), ...more });
 
-  const session = async (desk: Desk, options: object = {}): Promise<ClientHttp2Session> => {
-    const opened = connectHttp2(desk.url, { ca: certificate.cert, ...options });
+  const session = async (
+    harness: ApiHarness,
+    options: object = {},
+  ): Promise<ClientHttp2Session> => {
+    const opened = connectHttp2(harness.url, { ca: certificate.cert, ...options });
     opened.on('error', () => undefined);
     sessions.add(opened);
     await once(opened, 'connect');
@@ -625,37 +641,37 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
   };
 
   it('a handshake that never ends is aborted, also when it continues byte by byte', async () => {
-    const desk = await secure();
-    const silent = await client(desk);
-    const slow = await client(desk);
+    const harness = await secure();
+    const silent = await client(harness);
+    const slow = await client(harness);
     for (let i = 0; i < HTTP_LIMITS.headersTimeoutMs / 1_000 + 1; i++) {
       // The beginning of a record that announces 16 kB.
       slow.write(i === 0 ? '\x16\x03\x01\x40\x00\x01' : '\x00');
-      const http2 = await session(desk);
+      const http2 = await session(harness);
       expect((await ask(http2, '/-/healthy')).status).toBe(200);
       http2.destroy();
-      desk.clock.advance(1_000);
+      harness.clock.advance(1_000);
     }
     await soon(() => [silent.isClosed, slow.isClosed]).toEqual([true, true]);
     const line = 'tocsin_http_connections_closed_total{reason="handshake-timeout"}';
-    expect(await figure(await session(desk), line)).toBe(2);
+    expect(await figure(await session(harness), line)).toBe(2);
   });
 
   it('handshakes that never end make room for a push', async () => {
-    const desk = await secure({ connections: 4 }, { trustedProxies: LOCAL });
-    await clients(desk, 12);
-    expect((await ask(await session(desk), '/api/v2/alerts', ALERT)).status).toBe(200);
+    const harness = await secure({ connections: 4 }, { trustedProxies: LOCAL });
+    await clients(harness, 12);
+    expect((await ask(await session(harness), '/api/v2/alerts', ALERT)).status).toBe(200);
   });
 
   it('an idle session is closed to make room, one with a stream in progress is not', async () => {
-    const desk = await secure({ connections: 2 }, { trustedProxies: LOCAL });
-    const busy = await session(desk);
+    const harness = await secure({ connections: 2 }, { trustedProxies: LOCAL });
+    const busy = await session(harness);
     const pushing = busy.request({ ':path': '/api/v2/alerts', ':method': 'POST' });
     pushing.write(ALERT.slice(0, -1));
-    const unused = await session(desk);
+    const unused = await session(harness);
     const gone = closing(unused);
-    desk.clock.advance(HTTP_LIMITS.freshMs);
-    expect((await ask(await session(desk), '/-/healthy')).status).toBe(200);
+    harness.clock.advance(HTTP_LIMITS.freshMs);
+    expect((await ask(await session(harness), '/-/healthy')).status).toBe(200);
     await gone;
     pushing.end(ALERT.slice(-1));
     const [headers] = (await once(pushing, 'response')) as [Record<string, unknown>];
@@ -663,9 +679,9 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
   });
 
   it('when all sessions are busy a probe and a push are served, a list is not', async () => {
-    const desk = await secure({ connections: 2 }, { trustedProxies: LOCAL });
+    const harness = await secure({ connections: 2 }, { trustedProxies: LOCAL });
     for (let i = 0; i < 2; i++) {
-      const busy = await session(desk);
+      const busy = await session(harness);
       busy.request({ ':path': '/api/v2/alerts', ':method': 'POST' }).write('[');
       await new Promise((resolve) => busy.ping(resolve));
     }
@@ -674,7 +690,7 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
       ['/api/v2/alerts', ALERT, 200],
       ['/api/v2/alerts', undefined, 503],
     ] as const) {
-      const opened = await session(desk);
+      const opened = await session(harness);
       const gone = closing(opened);
       expect((await ask(opened, path, body)).status).toBe(status);
       await gone;
@@ -682,15 +698,15 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
   });
 
   it('a body that comes byte by byte ends its stream, and the session continues', async () => {
-    const desk = await secure();
-    const http2 = await session(desk);
+    const harness = await secure();
+    const http2 = await session(harness);
     const slow = http2.request({ ':path': '/api/v2/alerts', ':method': 'POST' });
     slow.on('error', () => undefined);
     const ended = once(slow, 'close');
     for (let i = 0; i <= HTTP_LIMITS.requestTimeoutMs / 1_000; i++) {
       if (!slow.destroyed) slow.write(' ');
       expect((await ask(http2, '/-/healthy')).status).toBe(200);
-      desk.clock.advance(1_000);
+      harness.clock.advance(1_000);
     }
     await ended;
     const line = 'tocsin_http_connections_closed_total{reason="request-timeout"}';
@@ -706,9 +722,9 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
   });
 
   it('streams that read nothing lose their place, and the session continues', async () => {
-    const desk = await secure();
+    const harness = await secure();
     await ask(
-      await session(desk),
+      await session(harness),
       '/api/v2/alerts',
       JSON.stringify(
         Array.from({ length: 20 }, (_, i) => ({
@@ -719,18 +735,18 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
     );
     // The client never opens the flow-control window of its streams, so the server may send
     // nothing.
-    const stuck = await session(desk, { settings: { initialWindowSize: 0 } });
+    const stuck = await session(harness, { settings: { initialWindowSize: 0 } });
     const streams = Array.from({ length: OF_ONE_CLIENT }, () =>
       stuck.request({ ':path': '/api/v2/alerts' }),
     );
     for (const stream of streams) stream.on('error', () => undefined);
     await Promise.all(streams.map((stream) => once(stream, 'response')));
-    const other = await session(desk);
+    const other = await session(harness);
     const asked = ask(other, '/api/v2/status');
     // The clock stops with the first free place, so that the read does not wait too long.
-    while ((await closed(desk, 'reader-for-room')) === 0) {
+    while ((await closed(harness, 'reader-for-room')) === 0) {
       await socketEvents(5);
-      desk.clock.advance(100);
+      harness.clock.advance(100);
     }
     expect((await asked).status).toBe(200);
     await soon(() => streams.some(({ destroyed }) => destroyed)).toBe(true);
@@ -738,14 +754,14 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
   });
 
   it('many streams of one session use no more than one connection may', async () => {
-    const desk = await secure();
-    const http2 = await session(desk);
+    const harness = await secure();
+    const http2 = await session(harness);
     const held = 'x'.repeat(200 * 1024);
     const streams = Array.from({ length: 8 }, () =>
       http2.request({ ':path': '/api/v2/alerts', ':method': 'POST' }),
     );
     for (const stream of streams) stream.on('error', () => undefined).write(held);
-    const other = await session(desk);
+    const other = await session(harness);
     const all = streams.length * held.length - HTTP_LIMITS.bytesOfEach;
     await soon(() => figure(other, 'tocsin_request_bytes_in_flight')).toBe(all);
     http2.destroy();
@@ -753,11 +769,11 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
   });
 
   it('bytes after the handshake that are not HTTP/2 end their connection', async () => {
-    const desk = await secure();
-    const http2 = await session(desk);
+    const harness = await secure();
+    const http2 = await session(harness);
     http2.socket.on('error', () => undefined);
     const { connect } = await import('node:tls');
-    const { hostname, port } = new URL(desk.url);
+    const { hostname, port } = new URL(harness.url);
     const broken = connect({
       host: hostname,
       port: Number(port),

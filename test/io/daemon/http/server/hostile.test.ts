@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 import { thorough } from '../../../../support/thorough.ts';
 
 const sockets: Socket[] = [];
@@ -14,8 +14,8 @@ afterEach(() => {
   for (const socket of sockets.splice(0)) socket.destroy();
 });
 
-async function rawConnection(desk: Desk): Promise<Socket> {
-  const { hostname, port } = new URL(desk.url);
+async function rawConnection(harness: ApiHarness): Promise<Socket> {
+  const { hostname, port } = new URL(harness.url);
   const socket = connect(Number(port), hostname);
   sockets.push(socket);
   socket.on('error', () => {});
@@ -38,8 +38,8 @@ async function untilClosed(socket: Socket): Promise<string> {
 
 describe('bodies', () => {
   it('a body whose Content-Length is too large is refused before it is read', async () => {
-    const desk = await openDesk();
-    const socket = await rawConnection(desk);
+    const harness = await openHarness();
+    const socket = await rawConnection(harness);
     socket.write(
       `POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${HTTP_LIMITS.bodyBytes + 1}\r\n\r\n`,
     );
@@ -48,8 +48,8 @@ describe('bodies', () => {
   });
 
   it('a body that grows too large is refused while it arrives', async () => {
-    const desk = await openDesk();
-    const socket = await rawConnection(desk);
+    const harness = await openHarness();
+    const socket = await rawConnection(harness);
     socket.write(
       'POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n',
     );
@@ -63,11 +63,11 @@ describe('bodies', () => {
   });
 
   it('a small body that unpacks to a large one is refused', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const bomb = gzipSync(Buffer.alloc(thorough(4, 1.25) * HTTP_LIMITS.bodyBytes, '['));
     expect(bomb.length).toBeLessThan(100_000);
     const headers = { 'content-encoding': 'gzip' };
-    const answer = await desk.request('/api/v2/alerts', { method: 'POST', headers, body: bomb });
+    const answer = await harness.request('/api/v2/alerts', { method: 'POST', headers, body: bomb });
     expect(answer.status).toBe(413);
   });
 
@@ -101,14 +101,14 @@ describe('bodies', () => {
     ],
     ['one key, again and again', `[{${'"a":1,'.repeat(1e5)}"a":1}]`, 'has more than 16384 values'],
   ])('%s is refused alone', async (_, body, message) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/alerts', body);
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/alerts', body);
     expect([400, answer.json()]).toEqual([answer.status, expect.stringContaining(message)]);
     // An invalid alert does not affect the valid ones.
     if (!body.endsWith(']')) return;
     const mixed = `${body.slice(0, -1)},{"labels":{"alertname":"Good"}}]`;
-    expect((await desk.post('/api/v2/alerts', mixed)).json()).toContain(`${message}`);
-    expect((await desk.get('/api/v2/alerts')).json()).toMatchObject([
+    expect((await harness.post('/api/v2/alerts', mixed)).json()).toContain(`${message}`);
+    expect((await harness.get('/api/v2/alerts')).json()).toMatchObject([
       { labels: { alertname: 'Good' } },
     ]);
   });
@@ -127,8 +127,8 @@ describe('bodies', () => {
       }),
     ],
   ])('too many %s are refused whole, and counted by the limit', async (_, path, body) => {
-    const desk = await openDesk();
-    const answer = await desk.request(path, {
+    const harness = await openHarness();
+    const answer = await harness.request(path, {
       method: 'POST',
       headers: { 'content-encoding': 'gzip' },
       body: gzipSync(body),
@@ -137,21 +137,23 @@ describe('bodies', () => {
     expect(answer.json()).toMatch(
       /^the body has more than \d+ (items|readings): split the request$/,
     );
-    expect(desk.node.view().index).toBe(1);
-    expect((await desk.get('/metrics')).text).toContain('tocsin_over_limit_total{limit="items"} 1');
+    expect(harness.node.view().index).toBe(1);
+    expect((await harness.get('/metrics')).text).toContain(
+      'tocsin_over_limit_total{limit="items"} 1',
+    );
   });
 
   it('a silence has the same limits of depth and size', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     for (const body of [
       '['.repeat(99) + ']'.repeat(99),
       `{"matchers":[${'{},'.repeat(HTTP_LIMITS.itemValues)}{}]}`,
       `{"comment":"${'x'.repeat(1024 * 1024)}"}`,
     ]) {
-      expect(await desk.post('/api/v2/silences', body)).toMatchObject({ status: 413 });
+      expect(await harness.post('/api/v2/silences', body)).toMatchObject({ status: 413 });
     }
     for (const body of ['', '{', '{} {}', '{},{}', '{}]']) {
-      const answer = await desk.post('/api/v2/silences', body);
+      const answer = await harness.post('/api/v2/silences', body);
       expect([answer.status, answer.json()]).toEqual([
         400,
         expect.stringContaining('the body is not JSON'),
@@ -160,11 +162,11 @@ describe('bodies', () => {
   });
 
   it('bodies that are too large together are refused for now, and a usual push is not', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const piece = 'x'.repeat(1024 * 1024);
     let answers = '';
     for (let n = 0; n < 4; n++) {
-      const socket = await rawConnection(desk);
+      const socket = await rawConnection(harness);
       socket.on('data', (chunk: Buffer) => (answers += chunk.toString()));
       socket.write(
         `POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${15 * piece.length}\r\n\r\n`,
@@ -173,19 +175,19 @@ describe('bodies', () => {
     }
     await expect.poll(() => answers).toMatch(/^HTTP\/1\.1 503 [^]*Retry-After: 1\r\n/i);
     const usual = Array.from({ length: 256 }, (_, i) => ({ labels: { alertname: `A${i}` } }));
-    expect(await desk.post('/api/v2/alerts', usual)).toMatchObject({ status: 200 });
-    const { text } = await desk.get('/metrics');
+    expect(await harness.post('/api/v2/alerts', usual)).toMatchObject({ status: 200 });
+    const { text } = await harness.get('/metrics');
     expect(text).toMatch(/tocsin_over_limit_total\{limit="bytes-in-flight"\} [1-9]/);
     for (const socket of sockets.splice(0)) socket.destroy();
     await expect
-      .poll(async () => (await desk.get('/metrics')).text)
+      .poll(async () => (await harness.get('/metrics')).text)
       .toContain('tocsin_request_bytes_in_flight 0');
   });
 
   it('what only claims to be gzip is a 400', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const headers = { 'content-encoding': 'gzip' };
-    const answer = await desk.request('/api/v2/alerts', { method: 'POST', headers, body: '[]' });
+    const answer = await harness.request('/api/v2/alerts', { method: 'POST', headers, body: '[]' });
     expect(answer.status).toBe(400);
     expect(answer.json()).toContain('the body cannot be read: incorrect header check');
   });
@@ -195,40 +197,40 @@ describe('bodies', () => {
     ['a link that is a number', { labels: { a: '1' }, generatorURL: 1 }],
     ['an annotation that is an object', { labels: { a: '1' }, annotations: { b: {} } }],
   ])('an alert with %s is refused before it is proposed', async (_, alert) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/api/v2/alerts', [alert]);
+    const harness = await openHarness();
+    const answer = await harness.post('/api/v2/alerts', [alert]);
     expect(answer.status).toBe(400);
     expect(answer.json()).toMatch(/\(alerts\[0\]\)$/);
-    expect(desk.node.view().index).toBe(1);
+    expect(harness.node.view().index).toBe(1);
   });
 });
 
 describe('connections', () => {
   it('a client that never ends its headers is disconnected', async () => {
-    const desk = await openDesk({ connectionLimits: { headersTimeoutMs: 200 } });
-    const socket = await rawConnection(desk);
+    const harness = await openHarness({ connectionLimits: { headersTimeoutMs: 200 } });
+    const socket = await rawConnection(harness);
     socket.write('GET /-/healthy HTTP/1.1\r\nHost: localhost\r\nX-Slow: ');
     expect(await untilClosed(socket)).toMatch(/^HTTP\/1\.1 408 /);
   });
 
   it('a client that never ends its body is disconnected', async () => {
-    const desk = await openDesk({
+    const harness = await openHarness({
       connectionLimits: { headersTimeoutMs: 200, requestTimeoutMs: 400 },
     });
-    const socket = await rawConnection(desk);
+    const socket = await rawConnection(harness);
     socket.write('POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\n[');
     await untilClosed(socket);
     // A pause of this process may take the probe beyond the short limits too.
-    await expect.poll(() => desk.get('/-/healthy')).toMatchObject({ status: 200 });
+    await expect.poll(() => harness.get('/-/healthy')).toMatchObject({ status: 200 });
   });
 
   it('a client that disconnects in the middle of its body has no effect on others', async () => {
-    const desk = await openDesk();
-    const socket = await rawConnection(desk);
+    const harness = await openHarness();
+    const socket = await rawConnection(harness);
     socket.write('POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\n[');
     socket.destroy();
-    expect(await desk.get('/-/healthy')).toMatchObject({ status: 200 });
-    expect(desk.logged).toEqual([]);
+    expect(await harness.get('/-/healthy')).toMatchObject({ status: 200 });
+    expect(harness.logged).toEqual([]);
   });
 
   it.each([
@@ -266,37 +268,37 @@ describe('connections', () => {
       404,
     ],
   ])('%s gets an answer', async (_, request, status) => {
-    const desk = await openDesk();
-    const socket = await rawConnection(desk);
+    const harness = await openHarness();
+    const socket = await rawConnection(harness);
     socket.write(request);
     expect(await untilClosed(socket)).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `));
   });
 
   it('close lets an answer in progress end', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     let proceed: () => void = () => {};
     const held = new Promise<void>((resolve) => (proceed = resolve));
-    const propose = desk.node.propose.bind(desk.node);
-    desk.node.propose = async (commands) => {
+    const propose = harness.node.propose.bind(harness.node);
+    harness.node.propose = async (commands) => {
       await held;
       return propose(commands);
     };
-    const posting = desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
+    const posting = harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
     await expect
-      .poll(async () => (await desk.get('/metrics')).text)
+      .poll(async () => (await harness.get('/metrics')).text)
       .toContain('tocsin_alerts_received_total 1');
-    const closing = desk.close();
+    const closing = harness.close();
     proceed();
     expect(await posting).toMatchObject({ status: 200 });
     await closing;
   });
 
   it('an internal error is a 500 without details, and a line in the log', async () => {
-    const desk = await openDesk();
-    desk.node.propose = () => Promise.reject(new Error('secret detail'));
-    const answer = await desk.post('/api/v2/alerts', [{ labels: { a: '1' } }]);
+    const harness = await openHarness();
+    harness.node.propose = () => Promise.reject(new Error('secret detail'));
+    const answer = await harness.post('/api/v2/alerts', [{ labels: { a: '1' } }]);
     expect(answer.status).toBe(500);
     expect(answer.text).not.toContain('secret');
-    expect(desk.logged).toEqual(['request failed']);
+    expect(harness.logged).toEqual(['request failed']);
   });
 });

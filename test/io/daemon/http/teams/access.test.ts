@@ -285,19 +285,19 @@ it('has a row for each route that a client with a credential can change somethin
 
 async function companyAfterLeo(): Promise<Company> {
   const company = await openCompany();
-  company.desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
-  company.desk.node.takesRequestedSteps();
+  company.harness.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+  company.harness.node.takesRequestedSteps();
   await company.ok('admin', 'POST /tocsin/v1/people/leo/leave', { successor: 'sam' });
   return company;
 }
 
 it.for(Object.entries(ROWS))('%s', async ([route, [group, prepare, status]]) => {
-  const { desk, ok, refused, send } = await companyAfterLeo();
+  const { harness, ok, refused, send } = await companyAfterLeo();
   const allowed: readonly Client[] = ALLOWED[group];
   const [outcomes, expected]: Record<string, unknown>[] = [{}, {}];
   for (const client of CLIENTS) {
     const attempt = await prepare?.((...args) => ok('admin', ...args), `of-${client}`);
-    desk.node.decide();
+    harness.node.decide();
     const params = [...(attempt?.params ?? [])];
     const request = route.replaceAll(/:\w+/g, () => params.shift() ?? '');
     if (allowed.includes(client)) {

@@ -6,7 +6,7 @@ import { readConfig } from '../../../../../src/io/config/read.ts';
 import { OPEN, type WebSettings } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { SESSION_COOKIE, sessionId } from '../../../../../src/io/daemon/http/sign-in/sessions.ts';
 import type { Scope } from '../../../../../src/io/base/ports/sign-in.ts';
-import { NOON, openDesk, type Answer } from '../harness.ts';
+import { NOON, openHarness, type ApiResponse } from '../harness.ts';
 
 const ISSUER = 'https://login.example.com';
 const LEAD: readonly Scope[] = ['read', 'silence', 'define'];
@@ -75,16 +75,16 @@ function headersOf(client: Client): Record<string, string> {
 
 /** gita, rita, leo and hugo are in payments, and sam is in search. hugo has the password of bob. */
 export async function openCompany() {
-  const desk = await openDesk({ web: webSettings() });
+  const harness = await openHarness({ web: webSettings() });
   const reload = (source: string): void => {
     const read = readConfig(source, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    desk.node.fold([{ kind: 'config', ...read.command }]);
+    harness.node.fold([{ kind: 'config', ...read.command }]);
   };
   /** `request` is `METHOD PATH`. A path without a leading slash is below `/tocsin/v1/definitions`. */
-  const send = (client: Client, request: string, body?: unknown): Promise<Answer> => {
+  const send = (client: Client, request: string, body?: unknown): Promise<ApiResponse> => {
     const [method = '', path = ''] = request.split(' ');
-    return desk.request(path.startsWith('/') ? path : `/tocsin/v1/definitions/${path}`, {
+    return harness.request(path.startsWith('/') ? path : `/tocsin/v1/definitions/${path}`, {
       method,
       headers: headersOf(client),
       body: JSON.stringify(body),
@@ -98,9 +98,9 @@ export async function openCompany() {
   };
   /** Like `send`, but the request must commit nothing. Returns the status and the text of the answer. */
   const refused = async (...args: Parameters<typeof send>): Promise<string> => {
-    const { index } = desk.node.view();
+    const { index } = harness.node.view();
     const answer = await send(...args);
-    expect(desk.node.view().index).toBe(index);
+    expect(harness.node.view().index).toBe(index);
     return `${answer.status} ${String(answer.json())}`;
   };
   reload(FILE);
@@ -114,9 +114,9 @@ export async function openCompany() {
   for (const [name, groups] of Object.entries(SESSIONS)) {
     const email = `${name}@example.com`;
     const user = { name: email, email, groups, endsAt: NOON + 3_600_000 };
-    desk.node.fold([{ kind: 'signIn', id: sessionId(name), issuer: ISSUER, ...user }]);
+    harness.node.fold([{ kind: 'signIn', id: sessionId(name), issuer: ISSUER, ...user }]);
   }
-  return { desk, ok, refused, reload, send };
+  return { harness, ok, refused, reload, send };
 }
 
 export type Company = Awaited<ReturnType<typeof openCompany>>;

@@ -7,7 +7,7 @@ import { readOwnPart } from '../../../../../src/io/config/sharding/own-part.ts';
 import { readWebFile } from '../../../../../src/io/config/web.ts';
 import { changesBetween } from '../../../../../src/io/replay/timeline/configuration-changes.ts';
 import { openVendorSite } from '../auth/vendor.ts';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 import { FILE, HOOK, openCompany, type Client } from './company.ts';
 
 const CHECK = { series: 'load.*', above: 5 };
@@ -55,12 +55,12 @@ describe('membership', () => {
   });
 
   it('by a group works if no grant names a group, and among hundreds of groups', async () => {
-    const { desk, signIn, vendor } = await openVendorSite(
+    const { harness, signIn, vendor } = await openVendorSite(
       "oidc: {issuer: 'https://login.example.com', client_id: toc-sin, client_secret_file: oidc.secret, grants: [{domain: example.com, scopes: [read]}]}",
       { metadata: { scopes_supported: ['openid', 'email', 'profile', 'groups'] } },
     );
     const read = readConfig(`${FILE}teams: [{name: payments, groups: [sre]}]`, { file: 'f' });
-    if (read.ok) desk.node.fold([{ kind: 'config', ...read.command }]);
+    if (read.ok) harness.node.fold([{ kind: 'config', ...read.command }]);
     const groups = [...Array.from({ length: 500 }, (_, i) => `group-${i}`), 'sre'];
 
     const idToken = { email: 'ana@example.com', email_verified: true };
@@ -98,8 +98,8 @@ describe('the key team', () => {
   });
 
   it('is checked again if the definition goes to another team before the commit', async () => {
-    const { desk, ok, send } = await openCompany();
-    const { node } = desk;
+    const { harness, ok, send } = await openCompany();
+    const { node } = harness;
     await ok('admin', 'PUT checks/Load', OWNED);
     const propose = node.propose.bind(node);
     let giving: Parameters<typeof propose>[0] = [];
@@ -124,10 +124,10 @@ describe('the key team', () => {
   });
 
   it('gives 503 and not 403 on a member that cannot catch up', async () => {
-    const { desk, ok, refused } = await openCompany();
+    const { harness, ok, refused } = await openCompany();
     await ok('admin', 'PUT checks/Load', OWNED);
     const noLeader = { ok: false, code: 'not-leader', message: 'no leader' } as const;
-    desk.node.linearizableRead = () => Promise.resolve(noLeader);
+    harness.node.linearizableRead = () => Promise.resolve(noLeader);
     expect(await refused('plainToken', 'PUT checks/Load', OWNED)).toMatch(/^503/);
   });
 
@@ -259,21 +259,24 @@ describe("Hosted Graphite's API", () => {
 
 describe('a cluster without teams', () => {
   it('says nothing of them', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const body = JSON.stringify(CHECK);
-    const put = await desk.request('/tocsin/v1/checks/Load', { method: 'PUT', body });
+    const put = await harness.request('/tocsin/v1/checks/Load', { method: 'PUT', body });
     for (const answer of [
       put,
-      await desk.get('/tocsin/v1/me'),
-      await desk.get('/tocsin/v1/access'),
+      await harness.get('/tocsin/v1/me'),
+      await harness.get('/tocsin/v1/access'),
     ])
       expect(answer.text).not.toContain('team');
   });
 
   it('refuses the first team until its upgrade is finalized', async () => {
-    const desk = await openDesk({}, {}, 10);
+    const harness = await openHarness({}, {}, 10);
     const put = (path: string, body: object) =>
-      desk.request(`/tocsin/v1/definitions/${path}`, { method: 'PUT', body: JSON.stringify(body) });
+      harness.request(`/tocsin/v1/definitions/${path}`, {
+        method: 'PUT',
+        body: JSON.stringify(body),
+      });
     expect((await put('people/ana', HOOK)).status).toBe(201);
     const answer = await put('teams/payments', { people: ['ana'] });
     expect([answer.status, answer.json()]).toEqual([409, expect.stringContaining('finalize')]);

@@ -6,7 +6,7 @@ import { ackUrlOf } from '../../../../../src/io/base/lib/ack-links.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { receiver, route } from '../../../../support/scenario-config.ts';
 import { rotation } from '../../../../support/schedules.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -34,14 +34,14 @@ async function paged(schedules: Config['schedules'] = [], notify = 'ana', reduce
     schedules,
     escalations: [{ name: 'ops', steps: [{ notify: [notify], waitMs: 10 * MINUTE }] }],
   };
-  const desk = await openDesk({}, model, reducers);
-  desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+  const harness = await openHarness({}, model, reducers);
+  harness.node.fold([{ kind: 'linkKey', key: 'the key' }]);
   const push = async (more = {}) => {
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' }, ...more }]);
-    desk.node.decide();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' }, ...more }]);
+    harness.node.decide();
   };
   const link = () => {
-    const { state } = desk.node.view();
+    const { state } = harness.node.view();
     const [id, row] = [...entries(state.notifications)]
       .filter(([, each]) => each.receiver === 'ana' && each.firing.length > 0)
       .reduce((a, b) => (a[1].decidedAt > b[1].decidedAt ? a : b));
@@ -50,19 +50,19 @@ async function paged(schedules: Config['schedules'] = [], notify = 'ana', reduce
   const headers = { 'content-type': 'application/x-www-form-urlencoded' };
   await push();
   return {
-    desk,
-    show: async () => (await desk.get(link())).text,
+    harness,
+    show: async () => (await harness.get(link())).text,
     submit: (fields: Record<string, string>) =>
-      desk.request(link(), {
+      harness.request(link(), {
         method: 'POST',
         headers,
         body: new URLSearchParams(fields).toString(),
       }),
-    acks: async () => (await desk.get('/tocsin/v1/acks')).json(),
+    acks: async () => (await harness.get('/tocsin/v1/acks')).json(),
     dip: async () => {
-      desk.clock.advance(2 * MINUTE);
-      await push({ endsAt: iso(desk.clock.now()) });
-      desk.clock.advance(2 * MINUTE);
+      harness.clock.advance(2 * MINUTE);
+      await push({ endsAt: iso(harness.clock.now()) });
+      harness.clock.advance(2 * MINUTE);
       await push();
     },
   };
@@ -128,12 +128,12 @@ it.for([
 ] as const)(
   'in reducer version %i, with an acknowledgement: %s, offers 09:00 first after three returns: %j',
   async ([reducers, isAcknowledged, expected]) => {
-    const { desk, dip, show, submit } = await paged([], 'ana', reducers);
+    const { harness, dip, show, submit } = await paged([], 'ana', reducers);
     if (isAcknowledged) await submit({});
     for (const isFirst of expected) {
       await dip();
       expect(buttonsOf(await show())[0]).toContain(isFirst ? 'until 09:00' : 'as ana');
-      expect((await desk.get('/tocsin/v1/alerts/details')).text.includes('keepsReturning')).toBe(
+      expect((await harness.get('/tocsin/v1/alerts/details')).text.includes('keepsReturning')).toBe(
         isFirst,
       );
     }
@@ -141,12 +141,12 @@ it.for([
 );
 
 it('keeps the end of an acknowledgement when only its comment is changed', async () => {
-  const { acks, desk, show, submit } = await paged();
+  const { acks, harness, show, submit } = await paged();
   const selectedIn = (page: string) => /<option value="([^"]*)" selected/.exec(page)?.[1] ?? '';
   expect(selectedIn((await submit({})).text)).toBe('');
   const until = morningOf(await show());
   await submit({ until });
-  desk.clock.advance(MINUTE);
+  harness.clock.advance(MINUTE);
   const page = await show();
   expect(page).toContain('until 09:00 tomorrow (unchanged)');
   expect(page).toMatch(/Acknowledged by \w+ until 09:00 tomorrow<\/h1>/);

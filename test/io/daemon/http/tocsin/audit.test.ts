@@ -11,7 +11,7 @@ import {
   type Scope,
   type WebSettings,
 } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
-import { NOON, openDesk, type Desk, WITH_BACKUP_KEY } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness, WITH_BACKUP_KEY } from '../harness.ts';
 
 /** bcrypt of `ann-pass`, at the lowest possible cost. */
 const ANN_HASH = '$2b$04$B1y7L2qTVnZ7mXgrwfn77OMd2sLWoZNL21UkJwEMm43GGDc6uVQVy';
@@ -28,10 +28,11 @@ const WEB: WebSettings = {
   ),
 };
 
-/** A desk with the reducer version of this build. */
-const open = (web?: WebSettings): Promise<Desk> => openDesk(web === undefined ? {} : { web });
+/** A harness with the reducer version of this build. */
+const open = (web?: WebSettings): Promise<ApiHarness> =>
+  openHarness(web === undefined ? {} : { web });
 
-async function silence(desk: Desk, headers: Record<string, string>, createdBy = 'bob') {
+async function silence(harness: ApiHarness, headers: Record<string, string>, createdBy = 'bob') {
   const body = JSON.stringify({
     matchers: [{ name: 'job', value: 'db', isRegex: false }],
     startsAt: new Date(NOON).toISOString(),
@@ -39,7 +40,7 @@ async function silence(desk: Desk, headers: Record<string, string>, createdBy = 
     createdBy,
     comment: '',
   });
-  const answer = await desk.request('/api/v2/silences', { method: 'POST', headers, body });
+  const answer = await harness.request('/api/v2/silences', { method: 'POST', headers, body });
   expect(answer).toMatchObject({ status: 200 });
   return (answer.json() as { silenceID: string }).silenceID;
 }
@@ -50,22 +51,26 @@ interface Audit {
   readonly next: number | null;
 }
 
-async function audit(desk: Desk, query = '', authorization = bearer('admin')): Promise<Audit> {
-  const answer = await desk.request(`/tocsin/v1/audit${query}`, { headers: { authorization } });
+async function audit(
+  harness: ApiHarness,
+  query = '',
+  authorization = bearer('admin'),
+): Promise<Audit> {
+  const answer = await harness.request(`/tocsin/v1/audit${query}`, { headers: { authorization } });
   expect(answer).toMatchObject({ status: 200 });
   return answer.json() as Audit;
 }
 
 describe('the recorded actor', () => {
   it('is the user, or the name of the token, and never a name that the client gives', async () => {
-    const desk = await open(WEB);
+    const harness = await open(WEB);
     const claims = { 'x-forwarded-for': '6.6.6.6', forwarded: 'for=6.6.6.6', from: 'root' };
-    const first = await silence(desk, { authorization: ANN, ...claims }, 'root');
-    const second = await silence(desk, { authorization: bearer('silence') }, 'ann');
+    const first = await silence(harness, { authorization: ANN, ...claims }, 'root');
+    const second = await silence(harness, { authorization: bearer('silence') }, 'ann');
     const headers = { authorization: bearer('admin') };
-    await desk.request(`/api/v2/silence/${first}`, { method: 'DELETE', headers });
+    await harness.request(`/api/v2/silence/${first}`, { method: 'DELETE', headers });
 
-    expect((await audit(desk)).events.slice(0, 3)).toEqual([
+    expect((await audit(harness)).events.slice(0, 3)).toEqual([
       {
         id: 4,
         index: 4,
@@ -92,10 +97,10 @@ describe('the recorded actor', () => {
   });
 
   it('is the address of the connection where no authentication is required', async () => {
-    const desk = await open();
+    const harness = await open();
     // Credentials that the node does not check prove nothing.
-    await silence(desk, { authorization: ANN, 'x-forwarded-for': '6.6.6.6' });
-    const [event] = (await audit(desk)).events;
+    await silence(harness, { authorization: ANN, 'x-forwarded-for': '6.6.6.6' });
+    const [event] = (await audit(harness)).events;
     expect(event).toMatchObject({
       actor: { kind: 'address', name: '127.0.0.1' },
       createdBy: 'bob',
@@ -104,24 +109,24 @@ describe('the recorded actor', () => {
 
   it('is the client that a trusted proxy names, and never one that the client names itself', async () => {
     const trustedProxies = [{ address: '127.0.0.1', prefix: 32 }];
-    const desk = await openDesk({ trustedProxies });
-    await silence(desk, { 'x-forwarded-for': '6.6.6.6, 198.51.100.7' });
-    const [event] = (await audit(desk)).events;
+    const harness = await openHarness({ trustedProxies });
+    await silence(harness, { 'x-forwarded-for': '6.6.6.6, 198.51.100.7' });
+    const [event] = (await audit(harness)).events;
     expect(event).toMatchObject({ actor: { kind: 'address', name: '198.51.100.7' } });
   });
 
   it('is recorded for a reload, a removal and a transfer', async () => {
-    const desk = await open(WEB);
+    const harness = await open(WEB);
     const headers = { authorization: ANN };
-    await desk.request('/-/reload', { method: 'POST', headers });
-    await desk.request('/tocsin/v1/members/n1', { method: 'DELETE', headers });
+    await harness.request('/-/reload', { method: 'POST', headers });
+    await harness.request('/tocsin/v1/members/n1', { method: 'DELETE', headers });
     for (const to of ['n1', null]) {
       const body = JSON.stringify({ to });
-      await desk.request('/tocsin/v1/leader', { method: 'POST', headers, body });
+      await harness.request('/tocsin/v1/leader', { method: 'POST', headers, body });
     }
     const actor = { kind: 'user', name: 'ann' };
-    expect(desk.reloads).toEqual([actor]);
-    expect(desk.node.changes).toEqual([
+    expect(harness.reloads).toEqual([actor]);
+    expect(harness.node.changes).toEqual([
       { op: 'remove', node: 'node-1', actor },
       { op: 'transfer', node: 'node-1', actor },
       { op: 'transfer', node: null, actor },
@@ -129,10 +134,10 @@ describe('the recorded actor', () => {
   });
 
   it('is recorded for a backup, which contains the secrets of the configuration', async () => {
-    const desk = await open(WEB);
+    const harness = await open(WEB);
     const headers = { authorization: bearer('admin'), ...WITH_BACKUP_KEY };
-    expect(await desk.request('/tocsin/v1/backup', { headers })).toMatchObject({ status: 200 });
-    expect((await audit(desk)).events[0]).toMatchObject({
+    expect(await harness.request('/tocsin/v1/backup', { headers })).toMatchObject({ status: 200 });
+    expect((await audit(harness)).events[0]).toMatchObject({
       action: 'backup',
       subject: 'node-1',
       actor: { kind: 'token', name: 'admin-bot' },
@@ -141,8 +146,8 @@ describe('the recorded actor', () => {
   });
 
   it('does not arise when a web page of another site makes a browser fetch a backup: the request is refused, although the browser would send the password', async () => {
-    const desk = await open(WEB);
-    const before = (await audit(desk)).events.length;
+    const harness = await open(WEB);
+    const before = (await audit(harness)).events.length;
     for (const page of [
       // `fetch` of a page, and an image in it, which sends no `Origin`.
       { origin: 'http://evil.example', 'sec-fetch-site': 'cross-site' },
@@ -151,18 +156,20 @@ describe('the recorded actor', () => {
       { 'sec-fetch-site': 'same-site' },
     ]) {
       const headers = { authorization: ANN, ...WITH_BACKUP_KEY, ...page };
-      expect(await desk.request('/tocsin/v1/backup', { headers })).toMatchObject({ status: 403 });
+      expect(await harness.request('/tocsin/v1/backup', { headers })).toMatchObject({
+        status: 403,
+      });
     }
-    expect((await audit(desk)).events).toHaveLength(before);
+    expect((await audit(harness)).events).toHaveLength(before);
     const headers = { authorization: ANN, ...WITH_BACKUP_KEY, 'sec-fetch-site': 'none' };
-    expect(await desk.request('/tocsin/v1/backup', { headers })).toMatchObject({ status: 200 });
+    expect(await harness.request('/tocsin/v1/backup', { headers })).toMatchObject({ status: 200 });
   });
 
   it('contains no secret: neither a password nor a token is recorded', async () => {
-    const desk = await open(WEB);
-    await silence(desk, { authorization: ANN });
-    await silence(desk, { authorization: bearer('silence') });
-    const kept = JSON.stringify(desk.node.view().state.audit);
+    const harness = await open(WEB);
+    await silence(harness, { authorization: ANN });
+    await silence(harness, { authorization: bearer('silence') });
+    const kept = JSON.stringify(harness.node.view().state.audit);
     expect(kept).toContain('silence-bot');
     for (const secret of [
       'ann-pass',
@@ -177,46 +184,46 @@ describe('the recorded actor', () => {
 
 describe('GET /tocsin/v1/audit', () => {
   it('needs the scope admin: it names users and addresses', async () => {
-    const desk = await open(WEB);
+    const harness = await open(WEB);
     for (const scope of ['read', 'push', 'silence']) {
       const headers = { authorization: bearer(scope) };
-      expect(await desk.request('/tocsin/v1/audit', { headers })).toMatchObject({ status: 403 });
+      expect(await harness.request('/tocsin/v1/audit', { headers })).toMatchObject({ status: 403 });
     }
-    expect((await audit(desk, '', ANN)).recording).toBe(true);
+    expect((await audit(harness, '', ANN)).recording).toBe(true);
   });
 
   it('shows the newest first, and the rest from `next` on', async () => {
-    const desk = await open();
-    for (let i = 0; i < 7; i++) await silence(desk, {}, `bob-${i}`);
+    const harness = await open();
+    for (let i = 0; i < 7; i++) await silence(harness, {}, `bob-${i}`);
     const seen: unknown[] = [];
     let query = '?limit=3';
     for (;;) {
-      const { events, next } = await audit(desk, query);
+      const { events, next } = await audit(harness, query);
       seen.push(...events.map(({ id }) => id));
       if (next === null) break;
       query = `?limit=3&before=${next}`;
     }
     expect(seen).toEqual([8, 7, 6, 5, 4, 3, 2, 1]);
-    expect((await audit(desk, '?before=1')).events).toEqual([]);
+    expect((await audit(harness, '?before=1')).events).toEqual([]);
   });
 
   it.each(['limit=0', 'limit=x', `limit=${HTTP_LIMITS.auditListed + 1}`, 'before=0', 'before=x'])(
     'refuses %s',
     async (query) => {
-      const desk = await open();
-      expect(await desk.get(`/tocsin/v1/audit?${query}`)).toMatchObject({ status: 400 });
+      const harness = await open();
+      expect(await harness.get(`/tocsin/v1/audit?${query}`)).toMatchObject({ status: 400 });
     },
   );
 
   it('says that nothing is recorded while members of an earlier build may be in the cluster', async () => {
-    const desk = await openDesk({}, {}, 2);
-    await silence(desk, {});
-    expect(await audit(desk)).toEqual({ recording: false, events: [], next: null });
+    const harness = await openHarness({}, {}, 2);
+    await silence(harness, {});
+    expect(await audit(harness)).toEqual({ recording: false, events: [], next: null });
   });
 
   it('is refused by a node that does not know what was committed', async () => {
-    const desk = await open();
-    desk.node.isReady = false;
-    expect(await desk.get('/tocsin/v1/audit')).toMatchObject({ status: 503 });
+    const harness = await open();
+    harness.node.isReady = false;
+    expect(await harness.get('/tocsin/v1/audit')).toMatchObject({ status: 503 });
   });
 });

@@ -16,7 +16,7 @@ const KEY = { file: '/data/backup.key', value: 'a'.repeat(64) };
 const SHOWN = { [BACKUP_KEY_HEADER]: KEY.value };
 
 /** An endless state, in parts of half a slice; counts the encoded parts. */
-function desk() {
+function harness() {
   const clock = new HandClock(0);
   const encoded = { bytes: 0 };
   function* endless(): Generator<Uint8Array> {
@@ -48,7 +48,7 @@ function desk() {
 
 describe('GET /tocsin/v1/backup', () => {
   it('encodes no more than the client reads', async () => {
-    const { encoded, get } = desk();
+    const { encoded, get } = harness();
     const answer = await get('127.0.0.1');
     const reader = answer.body?.getReader();
     for (let i = 0; i < 5; i++) await reader?.read();
@@ -57,7 +57,7 @@ describe('GET /tocsin/v1/backup', () => {
   });
 
   it('is recorded with its actor, and only when it is sent', async () => {
-    const { get, recorded } = desk();
+    const { get, recorded } = harness();
     await get('10.0.0.7');
     expect(recorded).toEqual([]);
     await get('127.0.0.1');
@@ -66,7 +66,7 @@ describe('GET /tocsin/v1/backup', () => {
   });
 
   it('makes one at a time, and the next one after a client has disconnected', async () => {
-    const { get } = desk();
+    const { get } = harness();
     const first = await get('::1');
     expect((await get('127.0.0.1')).status).toBe(503);
     await first.body?.cancel();
@@ -74,7 +74,7 @@ describe('GET /tocsin/v1/backup', () => {
   });
 
   it('disconnects a client that stops reading', async () => {
-    const { clock, get } = desk();
+    const { clock, get } = harness();
     const first = await get('::ffff:127.0.0.1');
     const reader = first.body?.getReader();
     await reader?.read();
@@ -89,7 +89,7 @@ describe('GET /tocsin/v1/backup', () => {
     ['another kind of proxy', '127.0.0.1', { ...SHOWN, via: '1.1 proxy' }],
     ['an unknown sender', '', SHOWN],
   ])('is refused to %s', async (_, address, headers) => {
-    const { encoded, get } = desk();
+    const { encoded, get } = harness();
     const answer = await get(address, headers);
     expect(answer.status).toBe(403);
     expect(await answer.json()).toContain('on the machine of the member');
@@ -97,7 +97,7 @@ describe('GET /tocsin/v1/backup', () => {
   });
 
   it('is refused to clients behind a proxy on this machine that adds no header', async () => {
-    const { encoded, get } = desk();
+    const { encoded, get } = harness();
     // By default nginx forwards a request with the headers of its client, from a loopback address.
     for (const headers of [
       {},

@@ -5,44 +5,44 @@ import { fingerprint } from '../../../../../src/commands/labels.ts';
 import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
 import type { CloseAnswer } from '../../../../../src/io/service/api/pages.ts';
 import { CLOSED_MAX } from '../../../../../src/io/service/actions/close.ts';
-import type { Desk } from '../harness.ts';
-import { deskWithIntakes, event, KEY } from './intake-desk.ts';
+import type { ApiHarness } from '../harness.ts';
+import { harnessWithIntakes, event, KEY } from './intake-harness.ts';
 
 const CLOSE = '/tocsin/v1/alerts/close';
 const PUSHED = fingerprint(['alertname', 'Pushed']);
 
-async function withThreeKinds(): Promise<Desk> {
-  const desk = await deskWithIntakes();
-  desk.node.fold([event('trigger', '4711')]);
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Pushed' } }]);
-  await desk.post('/tocsin/v1/pages', { to: 'ana', summary: 'help', author: 'ben' });
-  return desk;
+async function withThreeKinds(): Promise<ApiHarness> {
+  const harness = await harnessWithIntakes();
+  harness.node.fold([event('trigger', '4711')]);
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Pushed' } }]);
+  await harness.post('/tocsin/v1/pages', { to: 'ana', summary: 'help', author: 'ben' });
+  return harness;
 }
 
-const firing = async (desk: Desk) =>
-  (await desk.get('/tocsin/v1/alerts/details')).json() as readonly AlertDetails[];
+const firing = async (harness: ApiHarness) =>
+  (await harness.get('/tocsin/v1/alerts/details')).json() as readonly AlertDetails[];
 
 test('closes what the details call closable, and says which alerts go on firing', async () => {
-  const desk = await withThreeKinds();
-  const closable = (await firing(desk)).filter(({ canClose }) => canClose);
+  const harness = await withThreeKinds();
+  const closable = (await firing(harness)).filter(({ canClose }) => canClose);
   expect(new Set(closable.map(({ intake }) => intake))).toEqual(new Set(['zabbix', undefined]));
 
-  const answer = await desk.post(CLOSE, { filter: '{alertname=~".+"}', author: 'ana' });
+  const answer = await harness.post(CLOSE, { filter: '{alertname=~".+"}', author: 'ana' });
 
   expect(answer.json()).toEqual({
     closed: closable.map((each) => each.fingerprint),
     notClosed: [{ fingerprint: PUSHED, reason: expect.stringContaining('its sender resolves it') }],
     notClosedCount: 1,
   });
-  expect(await firing(desk)).toMatchObject([{ fingerprint: PUSHED }]);
-  const { events } = (await desk.get('/tocsin/v1/audit')).json() as { events: unknown[] };
+  expect(await firing(harness)).toMatchObject([{ fingerprint: PUSHED }]);
+  const { events } = (await harness.get('/tocsin/v1/audit')).json() as { events: unknown[] };
   expect(events).toContainEqual(
     expect.objectContaining({ action: 'closeAlert', createdBy: 'ana' }),
   );
 });
 
 test('says why it closes nothing', async () => {
-  const desk = await withThreeKinds();
+  const harness = await withThreeKinds();
   for (const [body, status, text] of [
     [{ alerts: [PUSHED], author: 'ana' }, 409, 'acknowledge or silence the alert'],
     [{ alerts: ['0'.repeat(16)], author: 'ana' }, 404, 'is firing'],
@@ -50,25 +50,25 @@ test('says why it closes nothing', async () => {
     [{ filter: '{}', author: 'ana' }, 400, 'no matcher'],
     [{ author: 'ana' }, 400, 'exactly one'],
   ] as const)
-    expect(await desk.post(CLOSE, body)).toMatchObject({
+    expect(await harness.post(CLOSE, body)).toMatchObject({
       status,
       text: expect.stringContaining(text),
     });
-  expect(await firing(desk)).toHaveLength(3);
+  expect(await firing(harness)).toHaveLength(3);
 });
 
 test('closes more alerts than one entry holds, but nothing of a request beyond the limit', async () => {
-  const desk = await deskWithIntakes(`{name: zabbix, key: ${KEY}, max_open: 20000}`);
+  const harness = await harnessWithIntakes(`{name: zabbix, key: ${KEY}, max_open: 20000}`);
   const ids = Array.from({ length: CLOSED_MAX + 1 }, (_, i) => String(i));
-  desk.node.fold([
+  harness.node.fold([
     { ...event('trigger', ''), events: ids.flatMap((id) => event('trigger', id).events) },
   ]);
 
-  const all = await desk.post(CLOSE, { filter: '{intake="zabbix"}', author: 'ana' });
-  const some = await desk.post(CLOSE, { filter: '{intake_id=~"..."}', author: 'ana' });
+  const all = await harness.post(CLOSE, { filter: '{intake="zabbix"}', author: 'ana' });
+  const some = await harness.post(CLOSE, { filter: '{intake_id=~"..."}', author: 'ana' });
 
   expect(all).toMatchObject({ status: 400, text: expect.stringContaining('add a matcher') });
   expect((some.json() as CloseAnswer).closed).toHaveLength(900);
-  const intake = await desk.get('/tocsin/v1/intakes/zabbix');
+  const intake = await harness.get('/tocsin/v1/intakes/zabbix');
   expect(intake.json()).toMatchObject({ status: { open: ids.length - 900 } });
 });

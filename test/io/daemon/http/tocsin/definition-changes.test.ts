@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig, whyUnstorable } from '../../../../../src/io/config/read.ts';
-import { RULES } from '../../../../../src/projections/state/rules.ts';
+import { FOLD_RULES } from '../../../../../src/projections/state/fold-rules.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { config, receiver } from '../../../../support/scenario-config.ts';
 import { define, put as putModel } from '../../../../support/scenario-definitions.ts';
-import { openDesk, type Answer, type Desk } from '../harness.ts';
+import { openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 const FILE = `
 global: {smtp_from: a@example.test, smtp_smarthost: '127.0.0.1:25'}
@@ -14,22 +14,22 @@ checks: [{name: Disk, series: 'disk.*', above: 90}]
 `;
 const LOAD = { series: 'load.*', above: 8 };
 
-function apply(desk: Desk, source: string): void {
+function apply(harness: ApiHarness, source: string): void {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
+  harness.node.fold([{ kind: 'config', ...read.command }]);
 }
 
 async function open(reducers = REDUCERS_MAX) {
-  const desk = await openDesk({}, {}, reducers);
-  apply(desk, FILE);
+  const harness = await openHarness({}, {}, reducers);
+  apply(harness, FILE);
   const send =
     (method: string) =>
-    (path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> =>
-      desk.request(`/tocsin/v1/${path}`, { method, headers, body: JSON.stringify(body) });
+    (path: string, body?: unknown, headers: Record<string, string> = {}): Promise<ApiResponse> =>
+      harness.request(`/tocsin/v1/${path}`, { method, headers, body: JSON.stringify(body) });
   const stored = (list: 'receivers' | 'monitors'): string =>
-    JSON.stringify(desk.node.view().state.config?.command.config[list]);
-  return { desk, stored, get: send('GET'), put: send('PUT'), remove: send('DELETE') };
+    JSON.stringify(harness.node.view().state.config?.command.config[list]);
+  return { harness, stored, get: send('GET'), put: send('PUT'), remove: send('DELETE') };
 }
 
 describe('PUT and DELETE', () => {
@@ -76,7 +76,7 @@ describe('PUT and DELETE', () => {
 
   test('exclude is refused until the upgrade is finalized', async () => {
     const excluding = { ...LOAD, exclude: ['load.b'] };
-    const { put } = await open(RULES.exclusions.since - 1);
+    const { put } = await open(FOLD_RULES.exclusions.since - 1);
     for (const body of [excluding, { ...excluding, value: 'avg(series, 1m)' }]) {
       const early = await put('checks/Load', body);
       expect([early.status, early.json()]).toEqual([
@@ -91,7 +91,7 @@ describe('PUT and DELETE', () => {
   });
 
   test('400 names the key and changes nothing', async () => {
-    const { desk, put } = await open();
+    const { harness, put } = await open();
     const key = 'k'.repeat(20);
     const large = { matchers: ['a=~"b{1000}"'] };
     const beat = { interval: '1m', grace: '1m' };
@@ -99,7 +99,7 @@ describe('PUT and DELETE', () => {
     await put('heartbeats/first', { ...beat, key });
     await put('receivers/a', {});
     await put('receivers/b', { fallback: 'a', deliver_within: '1m' });
-    const { index } = desk.node.view();
+    const { index } = harness.node.view();
     const cases: readonly (readonly [string, unknown, RegExp])[] = [
       ['checks/C', [], /JSON object/],
       ['checks/C', { ...LOAD, above: '8' }, /^above: "8" is text/],
@@ -127,7 +127,7 @@ describe('PUT and DELETE', () => {
       const answer = await put(path, body);
       expect([answer.status, answer.json()]).toEqual([400, expect.stringMatching(message)]);
     }
-    expect(desk.node.view().index).toBe(index);
+    expect(harness.node.view().index).toBe(index);
   });
 
   test('any text is a name, and a label may be called like a setting', async () => {
@@ -141,9 +141,9 @@ describe('PUT and DELETE', () => {
 });
 
 test('a follower that is behind catches up before it refuses', async () => {
-  const { desk, put } = await open();
-  desk.node.linearizableRead = () => {
-    desk.node.fold([define(putModel(receiver('web')))]);
+  const { harness, put } = await open();
+  harness.node.linearizableRead = () => {
+    harness.node.fold([define(putModel(receiver('web')))]);
     return Promise.resolve(null);
   };
   expect((await put('checks/Load', { ...LOAD, routes: [{ receiver: 'web' }] })).status).toBe(201);
@@ -158,7 +158,7 @@ test('a file can have more routes and time intervals than an earlier member deco
   for (const list of lists) {
     const command = { origin: '', source: '', externalUrl: null, config: { ...config(), ...list } };
     expect(whyUnstorable(command)).toBeNull();
-    expect(RULES.longLists.usedBy({ kind: 'config', ...command })).toBe(true);
+    expect(FOLD_RULES.longLists.usedBy({ kind: 'config', ...command })).toBe(true);
   }
 });
 
@@ -189,7 +189,7 @@ describe('secrets', () => {
 });
 
 test('the export gives the same models in the file', async () => {
-  const { desk, get, put } = await open();
+  const { harness, get, put } = await open();
   expect((await get('definitions')).text).toBe('');
   const odd = ['on', 'null', '~', '007', '*a', "it's", 'a: b #c', 'a\nb', '\u0085\u007f', ''];
   const annotations = Object.fromEntries(odd.map((text, i) => [`${text}${i}`, text]));
@@ -202,13 +202,13 @@ test('the export gives the same models in the file', async () => {
   await put('time_intervals/night', {
     time_intervals: [{ times: [{ start_time: '00:00', end_time: '06:00' }] }],
   });
-  const { defined: _, ...before } = desk.node.view().state.config?.command.config ?? {};
-  expect(desk.node.view().state.definitions.size).toBe(6);
+  const { defined: _, ...before } = harness.node.view().state.config?.command.config ?? {};
+  expect(harness.node.view().state.definitions.size).toBe(6);
   const head = FILE.replace(/^(receivers|checks):.*$/gm, '');
   const exported = (await get('definitions')).text
     .replace('receivers:\n', '$&  - {name: team}\n')
     .replace('checks:\n', "$&  - {name: Disk, series: 'disk.*', above: 90}\n");
-  apply(desk, head + exported);
-  expect(desk.node.view().state.config?.command.config).toEqual(before);
+  apply(harness, head + exported);
+  expect(harness.node.view().state.config?.command.config).toEqual(before);
   expect((await get('definitions')).text).toBe('');
 });

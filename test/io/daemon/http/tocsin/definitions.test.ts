@@ -14,39 +14,39 @@ import { readConfig } from '../../../../../src/io/config/read.ts';
 import { stateChanges } from '../../../../../src/io/daemon/http/tocsin/state-changes.ts';
 import { evaluationLines } from '../../../../../src/io/base/lib/text/evaluation-text.ts';
 import { Captured } from '../../../cli/recording.ts';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 import { inProcess } from '../../../../system/blackbox/in-process.ts';
 
 const BASE = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 
-function apply(desk: Desk, source: string): void {
+function apply(harness: ApiHarness, source: string): void {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
+  harness.node.fold([{ kind: 'config', ...read.command }]);
 }
 
-async function deskWith(sections: string, base = BASE): Promise<Desk> {
-  const desk = await openDesk();
-  apply(desk, base + sections);
-  return desk;
+async function harnessWith(sections: string, base = BASE): Promise<ApiHarness> {
+  const harness = await openHarness();
+  apply(harness, base + sections);
+  return harness;
 }
 
-const read = async (desk: Desk, path: string): Promise<unknown> =>
-  (await desk.get(`/tocsin/v1${path}`)).json();
+const read = async (harness: ApiHarness, path: string): Promise<unknown> =>
+  (await harness.get(`/tocsin/v1${path}`)).json();
 
-const send = (desk: Desk, ...lines: readonly string[]) =>
-  desk.post('/tocsin/v1/observations', lines.join('\n'));
+const send = (harness: ApiHarness, ...lines: readonly string[]) =>
+  harness.post('/tocsin/v1/observations', lines.join('\n'));
 
-function pass(desk: Desk, seconds: number): void {
-  desk.clock.advance(seconds * 1_000);
-  desk.node.fold([{ kind: 'clock' }]);
+function pass(harness: ApiHarness, seconds: number): void {
+  harness.clock.advance(seconds * 1_000);
+  harness.node.fold([{ kind: 'clock' }]);
 }
 
-const instances = async (desk: Desk, query: string) =>
-  instancesSchema.parse(await read(desk, `/instances?check=${query}`));
+const instances = async (harness: ApiHarness, query: string) =>
+  instancesSchema.parse(await read(harness, `/instances?check=${query}`));
 
-const explained = async (desk: Desk, matchers: string) =>
-  explanationSchema.parse(await read(desk, `/explain?alert=${encodeURIComponent(matchers)}`));
+const explained = async (harness: ApiHarness, matchers: string) =>
+  explanationSchema.parse(await read(harness, `/explain?alert=${encodeURIComponent(matchers)}`));
 
 const RATIO = `
   - name: ErrorRatio
@@ -68,25 +68,25 @@ const counters = (n: number) => [
 ];
 
 /** Sends the counters of the rounds `first` to `last`, 10 s apart. */
-async function sendRounds(desk: Desk, first: number, last: number): Promise<void> {
+async function sendRounds(harness: ApiHarness, first: number, last: number): Promise<void> {
   for (let n = first; n <= last; n++) {
-    if (n > 0) pass(desk, 9);
-    await send(desk, ...counters(n));
+    if (n > 0) pass(harness, 9);
+    await send(harness, ...counters(n));
     // An instance is evaluated at most once a second.
-    pass(desk, 1);
+    pass(harness, 1);
   }
 }
 
 /** The instances are no longer young, and `eu` is pending. */
-async function ratioDesk(): Promise<Desk> {
-  const desk = await deskWith(`checks:${RATIO}`);
-  await sendRounds(desk, 0, 3);
-  return desk;
+async function ratioHarness(): Promise<ApiHarness> {
+  const harness = await harnessWith(`checks:${RATIO}`);
+  await sendRounds(harness, 0, 3);
+  return harness;
 }
 
 describe('definitions', () => {
   it('are as they were written, with numbers and flags, and without secrets', async () => {
-    const desk = await deskWith(
+    const harness = await harnessWith(
       `
 checks:
   - name: disk / full
@@ -107,8 +107,8 @@ receivers:
       - {url_file: hook, send_resolved: no, max_alerts: 1_000, http_config: {basic_auth: {username: u, password: hunter2-hunter2}}}
 `,
     );
-    const version = desk.node.view().state.config?.index;
-    expect(await read(desk, `/checks/${encodeURIComponent('disk / full')}`)).toEqual({
+    const version = harness.node.view().state.config?.index;
+    expect(await read(harness, `/checks/${encodeURIComponent('disk / full')}`)).toEqual({
       name: 'disk / full',
       owner: 'file',
       version,
@@ -132,19 +132,22 @@ receivers:
       max_alerts: 1_000,
       http_config: { basic_auth: { username: 'u', password: '<secret>' } },
     };
-    expect(await read(desk, '/receivers')).toMatchObject([
+    expect(await read(harness, '/receivers')).toMatchObject([
       { definition: { webhook_configs: [webhook] }, status: {} },
     ]);
-    expect(await read(desk, '/heartbeats/backup')).toMatchObject({
+    expect(await read(harness, '/heartbeats/backup')).toMatchObject({
       definition: { key: '<secret>' },
       status: { state: 'new', lastPingAt: null, dueAt: new Date(NOON + 3_600_000).toISOString() },
     });
     const url = 'http://ann:<secret>@127.0.0.1:1/?token=<secret>';
-    expect(await read(desk, '/monitors')).toMatchObject([
+    expect(await read(harness, '/monitors')).toMatchObject([
       { definition: { http: { url, expect_status: [204] } }, status: { problem: null } },
     ]);
-    expect(await read(desk, '/time_intervals')).toMatchObject([{ name: 'old' }, { name: '404' }]);
-    const absent = await desk.get('/tocsin/v1/time_intervals/day');
+    expect(await read(harness, '/time_intervals')).toMatchObject([
+      { name: 'old' },
+      { name: '404' },
+    ]);
+    const absent = await harness.get('/tocsin/v1/time_intervals/day');
     expect([absent.status, absent.json()]).toEqual([404, 'time interval not found: day']);
   });
 
@@ -154,28 +157,28 @@ receivers:
   - {name: Cpu, series: 'a.*', above: 1, severity: high}
   - {name: Cpu, series: {x: 'a.*', y: 'a.one'}, when: 'sum(x) > y * 9'}
 `;
-    const desk = await deskWith(checks);
+    const harness = await harnessWith(checks);
     const counts = async () =>
-      ((await read(desk, '/checks')) as DefinitionItem<'checks'>[]).map(
+      ((await read(harness, '/checks')) as DefinitionItem<'checks'>[]).map(
         ({ status: { firing, pending, series } }) => [series, pending, firing],
       );
-    await send(desk, 'a.one 2', 'a.two 0', 'b.one 5');
+    await send(harness, 'a.one 2', 'a.two 0', 'b.one 5');
     expect(await counts()).toEqual([
       [2, 1, 0],
       [2, 0, 1],
       [2, 0, 0],
     ]);
-    expect(await read(desk, '/checks/Cpu')).toMatchObject({ definition: { severity: 'low' } });
-    expect((await instances(desk, 'Cpu&position=1')).instances[0]?.state).toBe('firing');
-    pass(desk, 2);
-    const ids = Int32Array.of(desk.node.seriesId('a.two'));
-    desk.node.fold([{ kind: 'forgetSeries', ids, knownUntil: desk.clock.now() }]);
+    expect(await read(harness, '/checks/Cpu')).toMatchObject({ definition: { severity: 'low' } });
+    expect((await instances(harness, 'Cpu&position=1')).instances[0]?.state).toBe('firing');
+    pass(harness, 2);
+    const ids = Int32Array.of(harness.node.seriesId('a.two'));
+    harness.node.fold([{ kind: 'forgetSeries', ids, knownUntil: harness.clock.now() }]);
     expect(await counts()).toEqual([
       [1, 1, 0],
       [1, 0, 1],
       [1, 0, 0],
     ]);
-    apply(desk, `${BASE}checks: [{name: Other, series: '*.one', below: 0}]`);
+    apply(harness, `${BASE}checks: [{name: Other, series: '*.one', below: 0}]`);
     expect(await counts()).toEqual([[2, 0, 0]]);
   });
 });
@@ -194,21 +197,21 @@ describe('a check that matches nothing', () => {
     ['db.one.disk.free;dc=*', ['db.one.disk.free']],
     ['queue.*.depth', []],
   ])('%s suggests %j', async (pattern, nearest) => {
-    const desk = await deskWith(`checks: [{name: Typo, series: '${pattern}', above: 90}]`);
+    const harness = await harnessWith(`checks: [{name: Typo, series: '${pattern}', above: 90}]`);
     await send(
-      desk,
+      harness,
       'servers.a.cpu 97',
       'servers.a.load 1',
       'db.one.disk.free 1',
       'requests;dc=eu 1',
     );
-    expect(await read(desk, '/checks/Typo')).toMatchObject({
+    expect(await read(harness, '/checks/Typo')).toMatchObject({
       status: { series: 0, unmatched: [{ input: 'series', pattern, nearest }] },
     });
   });
 
   it('stands out in explain, the metrics, definition ls and status, as does a failing monitor', async () => {
-    const desk = await deskWith(`
+    const harness = await harnessWith(`
 delivery_failures: {receiver: team}
 monitors: [{name: site, http: {url: 'http://127.0.0.1:1/'}}]
 checks:
@@ -217,17 +220,19 @@ checks:
   - {name: Fine, series: 'servers.*.cpu', below: 0}
 `);
     const failing = { name: 'site', type: 'http', polls: 1, failures: 1, problem: 'status 502' };
-    desk.monitors = [{ ...failing, dropped: [], shared: null }];
+    harness.monitors = [{ ...failing, dropped: [], shared: null }];
     const results = [{ monitor: 'site', part: '', problem: failing.problem }];
-    desk.node.fold([{ kind: 'polls', node: 'n1', results }]);
-    desk.metrics.watchMonitors(() => desk.monitors);
-    await send(desk, 'servers.a.cpu 97');
-    expect((await explained(desk, 'alertname=HighCpu')).hint).toBe(
+    harness.node.fold([{ kind: 'polls', node: 'n1', results }]);
+    harness.metrics.watchMonitors(() => harness.monitors);
+    await send(harness, 'servers.a.cpu 97');
+    expect((await explained(harness, 'alertname=HighCpu')).hint).toBe(
       'The check HighCpu matches nothing with sevrers.*.cpu; nearest series: servers.a.cpu',
     );
-    expect((await explained(desk, 'alertname=Half')).hint).toContain('other (input b)');
-    expect((await explained(desk, 'alertname=HihgCpu')).hint).toMatch(/^No check.*mean HighCpu\?$/);
-    const { text } = await desk.get('/metrics');
+    expect((await explained(harness, 'alertname=Half')).hint).toContain('other (input b)');
+    expect((await explained(harness, 'alertname=HihgCpu')).hint).toMatch(
+      /^No check.*mean HighCpu\?$/,
+    );
+    const { text } = await harness.get('/metrics');
     expect(text.match(/^tocsin_(checks?_unmatched|monitors?_failing).*/gm)).toEqual([
       'tocsin_checks_unmatched 2',
       'tocsin_check_unmatched{check="HighCpu"} 1',
@@ -236,7 +241,7 @@ checks:
       'tocsin_monitor_failing{monitor="site"} 1',
     ]);
     const io = { stdout: new Captured(), stderr: new Captured(), finish: () => undefined };
-    const flags = ['--url', desk.url, '--timeout', '1m'];
+    const flags = ['--url', harness.url, '--timeout', '1m'];
     await definitionCommand(io).parseAsync(['ls', '-o', 'wide', ...flags], { from: 'user' });
     expect(io.stdout.lines.join('\n')).toMatch(
       /HighCpu +file +\d+ +MATCHES NOTHING .*servers\.a\.cpu/,
@@ -245,7 +250,7 @@ checks:
       /Fine +file +\d+ +ok +1 series, 0 pending, 0 firing/,
     );
     expect(io.stdout.lines.join('\n')).toMatch(/site +file +\d+ +FAILING +status 502/);
-    await status({ url: desk.url, timeout: 60_000, output: 'table' }, io);
+    await status({ url: harness.url, timeout: 60_000, output: 'table' }, io);
     expect(io.stderr.lines).toEqual([
       'warning: 2 checks match nothing: HighCpu, Half (see tocsin definition ls checks)',
       'warning: 1 monitor fails: site (see tocsin definition ls monitors)',
@@ -255,19 +260,19 @@ checks:
 
 describe('series and instances', () => {
   it('are searched and paged over several pages of the state, the urgent ones first', async () => {
-    const desk = await deskWith(`checks:
+    const harness = await harnessWith(`checks:
   - {name: Plain, series: 'h.*.cpu', above: 90, for: 1m}
   - {name: Window, series: 'h.*.cpu', value: 'avg(series, 5m)', above: 90, for: 1m}
 `);
     const nameOf = (i: number) => `h.${String(i).padStart(4, '0')}.cpu`;
     await send(
-      desk,
+      harness,
       ...Array.from({ length: 2_500 }, (_, i) => `${nameOf(2_499 - i)} ${i === 7 ? 95 : 1}`),
     );
-    pass(desk, 60);
-    await send(desk, `${nameOf(1)} 999`, `${nameOf(2_492)} 95`, 'other 1');
+    pass(harness, 60);
+    await send(harness, `${nameOf(1)} 999`, `${nameOf(2_492)} 95`, 'other 1');
     for (const check of ['Plain', 'Window']) {
-      const { count, instances: first } = await instances(desk, `${check}&limit=4`);
+      const { count, instances: first } = await instances(harness, `${check}&limit=4`);
       expect([count, ...first.map(({ name, state }) => `${name} ${state}`)]).toEqual([
         2_500,
         'h.2492.cpu firing',
@@ -276,41 +281,44 @@ describe('series and instances', () => {
         'h.0002.cpu ok',
       ]);
       expect(first[1]?.levels[0]?.firesAt).toBe(new Date(NOON + 120_000).toISOString());
-      const later = await instances(desk, `${check}&offset=1500&limit=1`);
+      const later = await instances(harness, `${check}&offset=1500&limit=1`);
       expect(later.instances.map(({ name }) => name)).toEqual([nameOf(1_499)]);
-      expect((await instances(desk, `${check}&search=H.249`)).count).toBe(10);
+      expect((await instances(harness, `${check}&search=H.249`)).count).toBe(10);
     }
     expect(
-      seriesSearchSchema.parse(await read(desk, '/series?match=h.<n>.cpu&search=00&limit=1')),
+      seriesSearchSchema.parse(await read(harness, '/series?match=h.<n>.cpu&search=00&limit=1')),
     ).toEqual({
       count: 142,
       series: [nameOf(0)],
       watchedBy: [['Plain', 'Window']],
       nearest: [],
     });
-    expect(await read(desk, '/series?match=oth<x>r')).toMatchObject({ series: ['other'] });
-    expect(await read(desk, '/series?match=other<x>')).toMatchObject({ count: 0 });
-    expect(await read(desk, '/series?match=ohter')).toMatchObject({ count: 0, nearest: ['other'] });
+    expect(await read(harness, '/series?match=oth<x>r')).toMatchObject({ series: ['other'] });
+    expect(await read(harness, '/series?match=other<x>')).toMatchObject({ count: 0 });
+    expect(await read(harness, '/series?match=ohter')).toMatchObject({
+      count: 0,
+      nearest: ['other'],
+    });
     for (const bad of [
       '/series?match=a.{b',
       '/series?limit=0',
       '/instances',
       '/pending?filter=(',
     ]) {
-      expect(await desk.get(`/tocsin/v1${bad}`)).toMatchObject({ status: 400 });
+      expect(await harness.get(`/tocsin/v1${bad}`)).toMatchObject({ status: 400 });
     }
   });
 
   it('say why they fire or do not', async () => {
-    const desk = await ratioDesk();
-    const { instances: all } = await instances(desk, 'ErrorRatio');
+    const harness = await ratioHarness();
+    const { instances: all } = await instances(harness, 'ErrorRatio');
     expect(all.map(({ name, text }) => `${name}: ${text}`)).toEqual([
       `dc=eu: pending, fires at ${new Date(NOON + 90_000).toISOString()} if the breach lasts: 0.2 is above 0.05`,
       'dc=ap: does not fire: no value, because total has no series (no_data: keep)',
       'dc=us: does not fire: 0.5 is above 0.05, but `rate(total, 5m) > 1` is false',
     ]);
-    await sendRounds(desk, 4, 9);
-    const { alerts, checks } = await explained(desk, 'alertname=ErrorRatio');
+    await sendRounds(harness, 4, 9);
+    const { alerts, checks } = await explained(harness, 'alertname=ErrorRatio');
     const origin = alerts[0]?.origin;
     expect(origin).toMatchObject({ kind: 'expression', series: '', limits: { high: 0.05 } });
     const at = new Date(NOON + 90_000).toISOString();
@@ -330,33 +338,33 @@ describe('series and instances', () => {
   });
 
   it('name stale readings, a cooldown, keep_firing_for and N of M', async () => {
-    const desk = await deskWith(`checks:
+    const harness = await harnessWith(`checks:
   - {name: Flaps, series: a, above: 1, cooldown: 1h, keep_firing_for: 1m, stale_after: 5m}
   - {name: Counts, series: a, above: 1, for: 3 of 5}
 `);
-    const textOf = async (check: string) => (await instances(desk, check)).instances[0]?.text;
-    await send(desk, 'a 2');
+    const textOf = async (check: string) => (await instances(harness, check)).instances[0]?.text;
+    await send(harness, 'a 2');
     expect(await textOf('Counts')).toBe(
       'pending: 2 is above 1; 1 of the last 5 readings in breach, and it takes 3',
     );
-    expect(await read(desk, '/pending')).toMatchObject({
+    expect(await read(harness, '/pending')).toMatchObject({
       pending: [
         { state: 'pending', firesAt: null, text: expect.stringMatching(/further readings/) },
       ],
     });
-    await send(desk, 'a 0');
+    await send(harness, 'a 0');
     expect(await textOf('Flaps')).toMatch(/^firing: 0 is not above 1; keep_firing_for ends at /);
-    pass(desk, 60);
-    await send(desk, 'a 2');
+    pass(harness, 60);
+    await send(harness, 'a 2');
     expect(await textOf('Flaps')).toMatch(/^pending, .*; cooldown ends at /);
-    pass(desk, 301);
+    pass(harness, 301);
     expect(await textOf('Flaps')).toContain('of series is older than stale_after (5m)');
   });
 });
 
 describe('pending alerts', () => {
   it('are shown by tocsin alert ls --pending', async () => {
-    const { url } = await ratioDesk();
+    const { url } = await ratioHarness();
     const list = (matcher: string) =>
       inProcess('alert', 'ls', '--pending', matcher, '--url', url, '--timeout', '1m');
 
@@ -365,22 +373,22 @@ describe('pending alerts', () => {
   });
 
   it('of levels are listed, counted and announced, and API v2 has none', async () => {
-    const desk = await ratioDesk();
-    const { pending } = pendingListSchema.parse(await read(desk, '/pending?filter=dc%3Deu'));
+    const harness = await ratioHarness();
+    const { pending } = pendingListSchema.parse(await read(harness, '/pending?filter=dc%3Deu'));
     expect(pending).toMatchObject([
       { kind: 'expression', labels: { severity: 'warning' }, value: 0.2 },
     ]);
-    expect(await read(desk, '/pending?filter=dc%3Dus')).toEqual({ count: 0, pending: [] });
-    expect((await desk.get('/api/v2/alerts')).json()).toEqual([]);
-    expect((await desk.get('/metrics')).text).toContain('tocsin_alerts{state="pending"} 1');
+    expect(await read(harness, '/pending?filter=dc%3Dus')).toEqual({ count: 0, pending: [] });
+    expect((await harness.get('/api/v2/alerts')).json()).toEqual([]);
+    expect((await harness.get('/metrics')).text).toContain('tocsin_alerts{state="pending"} 1');
     expect(
-      (await explained(desk, pending[0]?.fingerprint ?? '')).pending[0]?.evaluation?.value,
+      (await explained(harness, pending[0]?.fingerprint ?? '')).pending[0]?.evaluation?.value,
     ).toBe(0.2);
-    const before = desk.node.view().state;
-    await send(desk, 'web.ap.a.errors 5');
-    expect(stateChanges(before, desk.node.view().state).pending).toBe(false);
-    await sendRounds(desk, 4, 9);
-    expect(stateChanges(before, desk.node.view().state).pending).toBe(true);
+    const before = harness.node.view().state;
+    await send(harness, 'web.ap.a.errors 5');
+    expect(stateChanges(before, harness.node.view().state).pending).toBe(false);
+    await sendRounds(harness, 4, 9);
+    expect(stateChanges(before, harness.node.view().state).pending).toBe(true);
   });
 
   it('of rules are listed once for each label set, and explain names their rule', async () => {
@@ -404,11 +412,13 @@ describe('pending alerts', () => {
       rules,
     };
     const monitor = { name: 'prom', intervalMs: 30_000, timeoutMs: 1_000, settings: '{}' };
-    const desk = await openDesk(
+    const harness = await openHarness(
       {},
       { monitors: [{ ...monitor, type: 'prometheus', ruleGroups: [group] }] },
     );
-    expect((await explained(desk, 'alertname=Down')).hint).toContain('has not been evaluated yet');
+    expect((await explained(harness, 'alertname=Down')).hint).toContain(
+      'has not been evaluated yet',
+    );
     const evaluate = (previousAt: number): void => {
       const appeared = [{ labels: ['alertname', 'Down'], annotations: [], value: '7' }];
       const results = rules.map((each, i) => ({
@@ -420,24 +430,24 @@ describe('pending alerts', () => {
         vanished: [],
         hasMore: false,
       }));
-      const at = desk.clock.now();
-      desk.node.fold([
+      const at = harness.clock.now();
+      harness.node.fold([
         { kind: 'evaluation', group: id, at, previousAt, isAnswered: true, results },
       ]);
     };
-    const before = desk.node.view().state;
+    const before = harness.node.view().state;
     evaluate(0);
-    expect(stateChanges(before, desk.node.view().state).pending).toBe(true);
-    expect(await read(desk, '/pending')).toMatchObject({
+    expect(stateChanges(before, harness.node.view().state).pending).toBe(true);
+    expect(await read(harness, '/pending')).toMatchObject({
       count: 1,
       pending: [{ kind: 'rule', value: 7, firesAt: new Date(NOON + 30_000).toISOString() }],
     });
-    const { text } = await desk.get('/metrics');
+    const { text } = await harness.get('/metrics');
     expect(text).toContain('tocsin_alerts{state="pending"} 1');
     expect(text).toContain('tocsin_rule_failing{rule="Down"} 1');
-    pass(desk, 30);
+    pass(harness, 30);
     evaluate(NOON);
-    expect((await explained(desk, 'alertname=Down')).alerts[0]?.origin).toMatchObject({
+    expect((await explained(harness, 'alertname=Down')).alerts[0]?.origin).toMatchObject({
       kind: 'rule',
       series: '',
       text: expect.stringMatching(/^Its value is 7\. The rule Down .*: up == 0$/),
@@ -445,20 +455,20 @@ describe('pending alerts', () => {
   });
 
   it('include deferred levels and heartbeats', async () => {
-    const desk = await deskWith(`max_alerts: 1
+    const harness = await harnessWith(`max_alerts: 1
 heartbeats: [{name: sync, interval: 10s, grace: 1s}]
 checks: [{name: Load, series: '*', above: {warning: 1}}]
 `);
-    await send(desk, 'a 2');
-    await send(desk, 'b 2');
-    pass(desk, 12);
-    const { pending } = pendingListSchema.parse(await read(desk, '/pending'));
+    await send(harness, 'a 2');
+    await send(harness, 'b 2');
+    pass(harness, 12);
+    const { pending } = pendingListSchema.parse(await read(harness, '/pending'));
     expect(pending.map(({ check, limit, series }) => [check, series, limit])).toEqual([
       ['Load', 'b', 'max_alerts'],
       ['sync', '', 'max_alerts'],
     ]);
-    expect((await desk.get('/metrics')).text).toContain('tocsin_alerts{state="deferred"} 2');
-    expect((await explained(desk, 'alertname=sync')).pending).toMatchObject([
+    expect((await harness.get('/metrics')).text).toContain('tocsin_alerts{state="deferred"} 2');
+    expect((await explained(harness, 'alertname=sync')).pending).toMatchObject([
       { kind: 'heartbeat' },
     ]);
   });

@@ -9,9 +9,9 @@ import { alertCommand } from '../../../../../src/io/cli/client/alert.ts';
 import { seriesCommand } from '../../../../../src/io/cli/client/series.ts';
 import { urgentAlertLines } from '../../../../../src/io/cli/client/urgent-alerts.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { rowsOf } from '../../../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
 import { Captured } from '../../../cli/recording.ts';
-import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 const MINUTE = 60_000;
 const time = (minutes: number): string => new Date(NOON + minutes * MINUTE).toISOString();
@@ -20,50 +20,53 @@ const SINGLE = "series: '*.disk', above: {critical: 90}";
 const NAMED = "series: {disk: '<host>.disk', size: '<host>.size'}, value: disk * size, above: 90";
 const TOTAL = "series: {disk: 'a.*'}, value: max(disk), above: 90";
 
-function deskWith(check: string, reducers?: number): Promise<Desk> {
+function harnessWith(check: string, reducers?: number): Promise<ApiHarness> {
   const text = `route: {receiver: team}\nreceivers: [{name: team}]\nchecks: [{name: Full, ${check}}]`;
   const read = readConfig(text, { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  return openDesk({}, read.command.config, reducers);
+  return openHarness({}, read.command.config, reducers);
 }
 
-async function report(desk: Desk, values: Readonly<Record<string, number>>): Promise<void> {
+async function report(
+  harness: ApiHarness,
+  values: Readonly<Record<string, number>>,
+): Promise<void> {
   const readings = Object.entries(values).map(([series, value]) => ({ series, value }));
-  expect((await desk.post('/tocsin/v1/observations', readings)).status).toBe(200);
+  expect((await harness.post('/tocsin/v1/observations', readings)).status).toBe(200);
 }
 
-function wait(desk: Desk, minutes: number): void {
+function wait(harness: ApiHarness, minutes: number): void {
   for (let i = 0; i < minutes; i++) {
-    desk.clock.advance(MINUTE);
-    desk.node.fold([{ kind: 'clock' }]);
+    harness.clock.advance(MINUTE);
+    harness.node.fold([{ kind: 'clock' }]);
   }
 }
 
 /** The host `a` reports a full disk at noon, and then leaves. The host `b` is healthy. It is now 12:20. */
-async function afterHostLeft(check: string): Promise<Desk> {
-  const desk = await deskWith(check);
-  await report(desk, { 'a.disk': 95, 'a.size': 1, 'b.disk': 5, 'b.size': 1 });
-  wait(desk, 20);
-  return desk;
+async function afterHostLeft(check: string): Promise<ApiHarness> {
+  const harness = await harnessWith(check);
+  await report(harness, { 'a.disk': 95, 'a.size': 1, 'b.disk': 5, 'b.size': 1 });
+  wait(harness, 20);
+  return harness;
 }
 
-async function firing(desk: Desk): Promise<readonly AlertDetails[]> {
-  return (await desk.get('/tocsin/v1/alerts/details')).json() as readonly AlertDetails[];
+async function firing(harness: ApiHarness): Promise<readonly AlertDetails[]> {
+  return (await harness.get('/tocsin/v1/alerts/details')).json() as readonly AlertDetails[];
 }
 
-const forget = (desk: Desk, body: object): Promise<Answer> =>
-  desk.post('/tocsin/v1/series/forget', { author: 'ana', ...body });
+const forget = (harness: ApiHarness, body: object): Promise<ApiResponse> =>
+  harness.post('/tocsin/v1/series/forget', { author: 'ana', ...body });
 
-const seriesOf = (desk: Desk): readonly string[] =>
-  Array.from(rowsOf(desk.node.view().state.series), ([, name]) => name);
+const seriesOf = (harness: ApiHarness): readonly string[] =>
+  Array.from(rowsOf(harness.node.view().state.series), ([, name]) => name);
 
-async function run(desk: Desk, args: readonly string[], typed?: string): Promise<string> {
+async function run(harness: ApiHarness, args: readonly string[], typed?: string): Promise<string> {
   const io = { stdout: new Captured(), stderr: new Captured(), codes: [] as number[] };
   const finish = (code: number): void => void io.codes.push(code);
   const stdin = Object.assign(new PassThrough().end(typed), { isTTY: typed !== undefined });
   const command =
     args[0] === 'ls' ? alertCommand({ ...io, finish }) : seriesCommand({ ...io, finish }, stdin);
-  await command.parseAsync([...args, '--url', desk.url], { from: 'user' });
+  await command.parseAsync([...args, '--url', harness.url], { from: 'user' });
   return `${io.stdout.text}${io.stderr.text}exit ${io.codes.join()}`;
 }
 
@@ -75,70 +78,70 @@ describe.each([
   ['a total', TOTAL, 0, ['b.disk', 'b.size']],
 ])('the alert of %s', (_, check, minute, remaining) => {
   it('says since when it has had no data, from stale_after until its series reports again', async () => {
-    const desk = await deskWith(check);
-    await report(desk, { 'a.disk': 95, 'a.size': 1 });
-    wait(desk, 10);
-    expect((await firing(desk)).map(({ noDataSince }) => noDataSince)).toEqual([undefined]);
-    wait(desk, 6);
+    const harness = await harnessWith(check);
+    await report(harness, { 'a.disk': 95, 'a.size': 1 });
+    wait(harness, 10);
+    expect((await firing(harness)).map(({ noDataSince }) => noDataSince)).toEqual([undefined]);
+    wait(harness, 6);
     const noDataSince = time(minute);
-    expect(await firing(desk)).toMatchObject([{ noDataSince }]);
-    const explained = await desk.get('/tocsin/v1/explain?alert=alertname%3DFull');
+    expect(await firing(harness)).toMatchObject([{ noDataSince }]);
+    const explained = await harness.get('/tocsin/v1/explain?alert=alertname%3DFull');
     expect(explained.json()).toMatchObject({ alerts: [{ noDataSince }] });
-    expect(await run(desk, ['ls', '-o', 'wide'])).toMatch(
+    expect(await run(harness, ['ls', '-o', 'wide'])).toMatch(
       new RegExp(`NO-DATA-SINCE.*\\n.*Z +${noDataSince}`),
     );
-    expect(await urgentAlertLines({ url: desk.url, timeout: 5_000 })).toContain(
+    expect(await urgentAlertLines({ url: harness.url, timeout: 5_000 })).toContain(
       `firing: Full (no data since ${noDataSince}) (see tocsin alert ls)`,
     );
-    await report(desk, { 'a.disk': 96 });
-    expect((await firing(desk)).map((each) => each.noDataSince)).toEqual([undefined]);
+    await report(harness, { 'a.disk': 96 });
+    expect((await firing(harness)).map((each) => each.noDataSince)).toEqual([undefined]);
   });
 
   it('ends when its own series are forgotten, and fires anew when they return', async () => {
-    const desk = await afterHostLeft(check);
-    const alert = (await firing(desk))[0]?.fingerprint;
-    expect((await forget(desk, { alert })).json()).toMatchObject({
+    const harness = await afterHostLeft(check);
+    const alert = (await firing(harness))[0]?.fingerprint;
+    expect((await forget(harness, { alert })).json()).toMatchObject({
       series: 4 - remaining.length,
       endedCount: 1,
       ended: [{ fingerprint: alert }],
       warnings: [],
     });
-    expect(seriesOf(desk)).toEqual(remaining);
-    wait(desk, 12);
-    expect(await firing(desk)).toEqual([]);
-    await report(desk, { 'a.disk': 95, 'a.size': 1 });
-    wait(desk, 2);
-    expect(await firing(desk)).toMatchObject([{ fingerprint: alert }]);
-    expect((await forget(desk, { alert })).text).toContain('still gets data');
+    expect(seriesOf(harness)).toEqual(remaining);
+    wait(harness, 12);
+    expect(await firing(harness)).toEqual([]);
+    await report(harness, { 'a.disk': 95, 'a.size': 1 });
+    wait(harness, 2);
+    expect(await firing(harness)).toMatchObject([{ fingerprint: alert }]);
+    expect((await forget(harness, { alert })).text).toContain('still gets data');
   });
 });
 
 it('a plain check takes the time from the timestamp of the last point', async () => {
-  const desk = await deskWith(PLAIN);
+  const harness = await harnessWith(PLAIN);
   for (const minute of [0, 1, 2]) {
-    await desk.post('/tocsin/v1/observations', `a.disk 95 ${NOON / 1_000 + 60 * minute}`);
-    wait(desk, 1);
+    await harness.post('/tocsin/v1/observations', `a.disk 95 ${NOON / 1_000 + 60 * minute}`);
+    wait(harness, 1);
   }
-  wait(desk, 20);
-  expect(await firing(desk)).toMatchObject([{ noDataSince: time(2) }]);
+  wait(harness, 20);
+  expect(await firing(harness)).toMatchObject([{ noDataSince: time(2) }]);
 });
 
 it('a series that instances share neither counts as data of an alert, nor is forgotten with it', async () => {
-  const desk = await afterHostLeft(
+  const harness = await afterHostLeft(
     "series: {disk: '<host>.disk', size: b.size}, value: disk * size, above: 90",
   );
-  await report(desk, { 'b.size': 1 });
-  await forget(desk, { alert: (await firing(desk))[0]?.fingerprint });
-  expect(seriesOf(desk)).toEqual(['a.size', 'b.disk', 'b.size']);
+  await report(harness, { 'b.size': 1 });
+  await forget(harness, { alert: (await firing(harness))[0]?.fingerprint });
+  expect(seriesOf(harness)).toEqual(['a.size', 'b.disk', 'b.size']);
 });
 
 it('the command says what it forgot and which alerts ended, and the audit says who did it', async () => {
-  const desk = await afterHostLeft("series: '*.disk', missing: 5m");
-  expect(await run(desk, ['forget', 'a.*', '--author', 'ana'])).toMatch(
+  const harness = await afterHostLeft("series: '*.disk', missing: 5m");
+  expect(await run(harness, ['forget', 'a.*', '--author', 'ana'])).toMatch(
     /^forgot 2 series, and ended 1 alert:\n {2}Full.*a\.disk.*\nexit 0$/,
   );
-  expect(await firing(desk)).toHaveLength(1);
-  const events = Array.from(rowsOf(desk.node.view().state.audit), ([, event]) => event);
+  expect(await firing(harness)).toHaveLength(1);
+  const events = Array.from(rowsOf(harness.node.view().state.audit), ([, event]) => event);
   expect(events.at(-1)).toMatchObject({
     action: 'forgetSeries',
     subject: 'a.*',
@@ -149,12 +152,12 @@ it('the command says what it forgot and which alerts ended, and the audit says w
 });
 
 it('the command says that nothing matches, and that a series still reports', async () => {
-  const desk = await afterHostLeft(PLAIN);
-  expect(await run(desk, ['forget', 'a.dsk'])).toMatch(
+  const harness = await afterHostLeft(PLAIN);
+  expect(await run(harness, ['forget', 'a.dsk'])).toMatch(
     /no series matches a.dsk; similar series: a.disk.*\nexit 1/,
   );
-  await report(desk, { 'b.disk': 5 });
-  expect(await run(desk, ['forget', 'b.*'])).toMatch(
+  await report(harness, { 'b.disk': 5 });
+  expect(await run(harness, ['forget', 'b.*'])).toMatch(
     /^forgot 2 series, and ended no alert\nwarning: b.disk had a reading in the last 10m.*\nexit 0/,
   );
 });
@@ -168,39 +171,39 @@ it.each([
 ])(
   'a pattern that matches every series, with the flags %j and the answer %j',
   async (flags, typed, text, left) => {
-    const desk = await afterHostLeft(PLAIN);
-    expect(await run(desk, ['forget', '*.*', ...flags], typed)).toMatch(text);
-    expect(seriesOf(desk)).toHaveLength(left);
+    const harness = await afterHostLeft(PLAIN);
+    expect(await run(harness, ['forget', '*.*', ...flags], typed)).toMatch(text);
+    expect(seriesOf(harness)).toHaveLength(left);
   },
 );
 
 it('a series that a check requires is kept', async () => {
-  const desk = await afterHostLeft('series: a.disk, missing: 5m');
-  const answer = forgottenSchema.parse((await forget(desk, { match: 'a.*' })).json());
+  const harness = await afterHostLeft('series: a.disk, missing: 5m');
+  const answer = forgottenSchema.parse((await forget(harness, { match: 'a.*' })).json());
   expect(answer).toMatchObject({ series: 1, endedCount: 0 });
   expect(answer.warnings).toEqual([expect.stringContaining('a.disk cannot be forgotten')]);
-  expect((await forget(desk, { match: 'a.disk' })).status).toBe(409);
+  expect((await forget(harness, { match: 'a.disk' })).status).toBe(409);
 });
 
 it('forgets more series than fit into one command', async () => {
-  const desk = await afterHostLeft(PLAIN);
+  const harness = await afterHostLeft(PLAIN);
   const count = LIMITS.forgottenPerCommand + 5;
   const names = Array.from({ length: count }, (_, i) => `h${i}.disk`);
-  await report(desk, Object.fromEntries(names.map((name, i) => [name, i % 41 === 33 ? 95 : 5])));
-  const answer = forgottenSchema.parse((await forget(desk, { match: 'h*.disk' })).json());
+  await report(harness, Object.fromEntries(names.map((name, i) => [name, i % 41 === 33 ? 95 : 5])));
+  const answer = forgottenSchema.parse((await forget(harness, { match: 'h*.disk' })).json());
   expect([answer.series, answer.endedCount, answer.ended.length]).toEqual([count, 200, 100]);
-  expect(seriesOf(desk)).toHaveLength(4);
+  expect(seriesOf(harness)).toHaveLength(4);
 });
 
 it('a command that comes late leaves alone the series that has taken over an id', async () => {
-  const desk = await afterHostLeft(PLAIN);
-  const ids = Int32Array.of(desk.node.seriesId('a.disk'));
-  await forget(desk, { match: 'a.disk' });
-  await report(desk, { 'c.disk': 95 });
-  expect(desk.node.seriesId('c.disk')).toBe(ids[0]);
+  const harness = await afterHostLeft(PLAIN);
+  const ids = Int32Array.of(harness.node.seriesId('a.disk'));
+  await forget(harness, { match: 'a.disk' });
+  await report(harness, { 'c.disk': 95 });
+  expect(harness.node.seriesId('c.disk')).toBe(ids[0]);
   const byHand = { subject: 'a.disk', generation: 0, author: 'ben', actor: null };
-  desk.node.fold([{ kind: 'forgetSeries', ids, knownUntil: desk.clock.now(), byHand }]);
-  expect(seriesOf(desk)).toContain('c.disk');
+  harness.node.fold([{ kind: 'forgetSeries', ids, knownUntil: harness.clock.now(), byHand }]);
+  expect(seriesOf(harness)).toContain('c.disk');
 });
 
 it.each([
@@ -211,17 +214,17 @@ it.each([
   [{ match: 'a.*', author: ' ' }, 400, 'author is empty'],
   [{ alert: 'f' }, 404, 'no firing alert'],
 ])('refuses %j', async (body, status, words) => {
-  const desk = await afterHostLeft(PLAIN);
-  expect(await forget(desk, body)).toMatchObject({
+  const harness = await afterHostLeft(PLAIN);
+  expect(await forget(harness, body)).toMatchObject({
     status,
     text: expect.stringContaining(words) as string,
   });
 });
 
 it('a cluster whose upgrade is not finalized refuses', async () => {
-  const desk = await deskWith(PLAIN, 9);
-  await report(desk, { 'a.disk': 95 });
-  const { status, text } = await forget(desk, { match: 'a.disk' });
+  const harness = await harnessWith(PLAIN, 9);
+  await report(harness, { 'a.disk': 95 });
+  const { status, text } = await forget(harness, { match: 'a.disk' });
   expect([status, text]).toEqual([409, expect.stringContaining('tocsin members finalize')]);
 });
 
@@ -229,11 +232,11 @@ describe('a host whose series have paths of different depths', () => {
   const [DISK, LOAD, TAGGED] = ['c.web-7.df.free', 'c.web-7.load.load.short', 'c.web-7.up;dc=a'];
   const OTHER = 'c.web-70.df.free';
 
-  async function withHost(): Promise<Desk> {
-    const desk = await deskWith(PLAIN);
-    await report(desk, { [DISK]: 1, [LOAD]: 1, [TAGGED]: 1, [OTHER]: 1 });
-    wait(desk, 20);
-    return desk;
+  async function withHost(): Promise<ApiHarness> {
+    const harness = await harnessWith(PLAIN);
+    await report(harness, { [DISK]: 1, [LOAD]: 1, [TAGGED]: 1, [OTHER]: 1 });
+    wait(harness, 20);
+    return harness;
   }
 
   it.each([
@@ -246,11 +249,11 @@ describe('a host whose series have paths of different depths', () => {
   });
 
   it('is forgotten by one command, which asks before it forgets every series', async () => {
-    const desk = await withHost();
-    expect(await run(desk, ['forget', '--recursive', 'c'])).toContain('nothing was forgotten');
-    expect(await run(desk, ['forget', '--recursive', 'c.web-7'])).toBe(
+    const harness = await withHost();
+    expect(await run(harness, ['forget', '--recursive', 'c'])).toContain('nothing was forgotten');
+    expect(await run(harness, ['forget', '--recursive', 'c.web-7'])).toBe(
       'forgot 3 series, and ended no alert\nexit 0',
     );
-    expect(seriesOf(desk)).toEqual([OTHER]);
+    expect(seriesOf(harness)).toEqual([OTHER]);
   });
 });

@@ -11,25 +11,28 @@ import { problemsOf } from '../../../../../src/io/web/views/definitions/editor/p
 import { faultOf } from '../../../../../src/io/web/views/definitions/forms/faults.ts';
 import { proposalOf, withValue } from '../../../../../src/io/web/views/definitions/forms/values.ts';
 import { override } from '../../../../support/schedules.ts';
-import { NOON, openDesk, type Answer } from '../harness.ts';
+import { NOON, openHarness, type ApiResponse } from '../harness.ts';
 
 const EMPTY = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 const HOOK = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
 const ROTATION = { people: ['ann', ['ann', 'ben']], start: '2020-01-06T09:00', shift: '1d' };
 
 async function open(source = EMPTY) {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
-  const put = (path: string, body: unknown): Promise<Answer> =>
-    desk.request(`/tocsin/v1/definitions/${path}`, { method: 'PUT', body: JSON.stringify(body) });
+  harness.node.fold([{ kind: 'config', ...read.command }]);
+  const put = (path: string, body: unknown): Promise<ApiResponse> =>
+    harness.request(`/tocsin/v1/definitions/${path}`, {
+      method: 'PUT',
+      body: JSON.stringify(body),
+    });
   const define = async (path: string, body: unknown): Promise<void> => {
     const answer = await put(path, body);
     if (answer.status > 201) throw new Error(answer.text);
   };
-  const setup = async (): Promise<unknown> => (await desk.get('/tocsin/v1/setup')).json();
-  return { desk, put, define, setup };
+  const setup = async (): Promise<unknown> => (await harness.get('/tocsin/v1/setup')).json();
+  return { harness, put, define, setup };
 }
 
 /** Returns the field at a path of keys. The items of lists and maps need no step in the path. */
@@ -42,8 +45,8 @@ function fieldAt(form: FormField | undefined, ...keys: readonly string[]): FormF
 
 describe('a form', () => {
   test.each(FORM_KINDS)('for %s has a field for each key of the schema', async (kind) => {
-    const { desk } = await open();
-    const form = (await desk.get(`/tocsin/v1/forms/${kind}`)).json() as FormField;
+    const { harness } = await open();
+    const form = (await harness.get(`/tocsin/v1/forms/${kind}`)).json() as FormField;
     // The API refuses keys that name a file, and a hint of null removes a field.
     const keys = Object.keys(formsOf(kind)[0]?.properties ?? {}).filter(
       (key) => !key.endsWith('_file') && HINTS[kind].keys?.[key] !== null,
@@ -59,19 +62,19 @@ describe('a form', () => {
     ['escalations', 'ack_timeout'],
     ['schedules', 'announce'],
   ])('for %s omits %s until the upgrade is finalized', async (kind, key) => {
-    const desk = await openDesk({}, {}, 10);
+    const harness = await openHarness({}, {}, 10);
     const keysOf = async () =>
-      ((await desk.get(`/tocsin/v1/forms/${kind}`)).json() as FormField).fields?.map(
+      ((await harness.get(`/tocsin/v1/forms/${kind}`)).json() as FormField).fields?.map(
         (each) => each.key,
       );
     expect(await keysOf()).toContain('name');
     expect(await keysOf()).not.toContain(key);
-    desk.node.fold([{ kind: 'reducers', version: 11 }]);
+    harness.node.fold([{ kind: 'reducers', version: 11 }]);
     expect(await keysOf()).toContain(key);
   });
 
   test('exists only for some kinds, and the error lists them', async () => {
-    const answer = await (await open()).desk.get('/tocsin/v1/forms/constructor');
+    const answer = await (await open()).harness.get('/tocsin/v1/forms/constructor');
     expect([answer.status, answer.text]).toEqual([404, expect.stringContaining('people')]);
   });
 
@@ -120,7 +123,7 @@ describe('a form', () => {
   });
 
   test('proposes values that the server accepts once the names are filled in', async () => {
-    const { define, desk } = await open();
+    const { define, harness } = await open();
     const proposed = (kind: (typeof FORM_KINDS)[number], ...path: (string | number)[]) => {
       const named = withValue(proposalOf(formOf(kind), new Date(NOON)), ['name'], undefined);
       return path.length === 0 ? named : withValue(named, path, 'ann');
@@ -129,7 +132,7 @@ describe('a form', () => {
     await define('heartbeats/backup', proposed('heartbeats'));
     await define('schedules/primary', proposed('schedules', 'rotations', 0, 'people', 0));
     await define('escalations/ops', proposed('escalations', 'steps', 0, 'notify', 0));
-    expect((await desk.get('/tocsin/v1/on-call')).json()).toMatchObject({
+    expect((await harness.get('/tocsin/v1/on-call')).json()).toMatchObject({
       schedules: [{ name: 'primary', peopleOnCall: ['ann'] }],
     });
   });
@@ -151,27 +154,27 @@ describe('the preview of a schedule', () => {
   const preview = '/tocsin/v1/schedule-preview';
 
   test('has the shifts that the saved schedule has, with its overrides, and writes nothing', async () => {
-    const { define, desk } = await open();
+    const { define, harness } = await open();
     const schedule = { name: 'primary', location: 'Europe/Berlin', rotations: [ROTATION] };
     const [from, to] = [new Date(NOON).toISOString(), new Date(NOON + 4e8).toISOString()];
     await define('people/ann', HOOK);
     await define('people/ben', HOOK);
     await define('schedules/primary', schedule);
-    desk.node.fold([override('o1', 'ben', NOON, NOON + 600_000)]);
-    const saved = await desk.get(`/tocsin/v1/schedules/primary/shifts?from=${from}&to=${to}`);
-    const { index } = desk.node.view();
+    harness.node.fold([override('o1', 'ben', NOON, NOON + 600_000)]);
+    const saved = await harness.get(`/tocsin/v1/schedules/primary/shifts?from=${from}&to=${to}`);
+    const { index } = harness.node.view();
     expect(saved.json()).toContainEqual(expect.objectContaining({ people: ['ben'] }));
-    expect((await desk.post(preview, { schedule, from, to })).json()).toEqual(saved.json());
-    expect(desk.node.view().index).toBe(index);
+    expect((await harness.post(preview, { schedule, from, to })).json()).toEqual(saved.json());
+    expect(harness.node.view().index).toBe(index);
   });
 
   test('passes over the person who is on call in a draft that it backs up', async () => {
-    const { define, desk } = await open();
+    const { define, harness } = await open();
     for (const name of ['ann', 'ben']) await define(`people/${name}`, HOOK);
     const schedule = { rotations: [{ ...ROTATION, people: ['ann', 'ben'] }] };
     const backedUp = { name: 'primary', rotations: [{ ...ROTATION, people: ['ann'] }] };
 
-    const shifts = (await desk.post(preview, { schedule, backedUp })).json() as {
+    const shifts = (await harness.post(preview, { schedule, backedUp })).json() as {
       person: string;
     }[];
 
@@ -184,17 +187,17 @@ describe('the preview of a schedule', () => {
     [{ schedule: { rotations: [ROTATION] } }, 'rotations[0].people[0]'],
     [{ schedule: {}, from: 'soon' }, 'from'],
   ])('refuses %j', async (body, text) => {
-    const answer = await (await open()).desk.post(preview, body);
+    const answer = await (await open()).harness.post(preview, body);
     expect([answer.status, answer.text]).toEqual([400, expect.stringContaining(text)]);
   });
 });
 
 describe('the test of a draft', () => {
   test('is refused like a PUT if the draft is invalid, or would read a file', async () => {
-    const { desk, put } = await open();
+    const { harness, put } = await open();
     for (const item of [{ url: 'nonsense' }, { url_file: 'hook.url' }, { url: '<secret>' }]) {
       const definition = { webhook_configs: [item] };
-      const tested = await desk.post('/tocsin/v1/receivers/x/test', { definition });
+      const tested = await harness.post('/tocsin/v1/receivers/x/test', { definition });
       expect([tested.status, tested.text]).toEqual([
         400,
         (await put('receivers/x', definition)).text,
@@ -205,12 +208,12 @@ describe('the test of a draft', () => {
 
 describe('the facts for the setup', () => {
   test('say that nobody can be notified until a route leads to a channel', async () => {
-    const { define, desk, setup } = await open();
+    const { define, harness, setup } = await open();
     expect(await setup()).toMatchObject({ canNotify: false, receiver: null, hasSeries: false });
     await define('people/ann', HOOK);
     await define('escalations/ops', { steps: [{ notify: ['ann'] }] });
     await define('checks/Unheard', { series: 'a', above: 1 });
-    await desk.post('/tocsin/v1/observations', 'a 0');
+    await harness.post('/tocsin/v1/observations', 'a 0');
     expect(await setup()).toMatchObject({
       canNotify: false,
       person: 'ann',
@@ -245,19 +248,19 @@ test('a new policy gets no ack_timeout by default if the file has one, or before
   expect(await (await open()).setup()).toMatchObject({ omittedKeys: ['interactive'] });
   const { setup } = await open(`${EMPTY}ack_timeout: 2h`);
   expect(await setup()).toMatchObject({ omittedKeys: ['ack_timeout', 'interactive'] });
-  const upgraded = await openDesk({}, {}, 10);
+  const upgraded = await openHarness({}, {}, 10);
   expect((await upgraded.get('/tocsin/v1/setup')).json()).toMatchObject({
     omittedKeys: expect.arrayContaining(['ack_timeout', 'announce', 'bundle', 'login']),
   });
 });
 
 test('the setup knows of paging, of a pushed alert, and of a page that was answered and closed', async () => {
-  const { define, desk, setup } = await open();
+  const { define, harness, setup } = await open();
   await define('people/ann', HOOK);
   await define('escalations/ops', { steps: [{ notify: ['ann'] }] });
   await define('subscriptions/db', { matchers: ['team="db"'], escalation: 'ops' });
   const page = { to: 'ann', summary: 'test', author: 'ann' };
-  const { fingerprint } = (await desk.post('/tocsin/v1/pages', page)).json() as {
+  const { fingerprint } = (await harness.post('/tocsin/v1/pages', page)).json() as {
     fingerprint: string;
   };
   expect(await setup()).toMatchObject({
@@ -266,9 +269,9 @@ test('the setup knows of paging, of a pushed alert, and of a page that was answe
     pushedAlert: null,
   });
 
-  await desk.post('/tocsin/v1/acks', { alerts: [fingerprint], author: 'ann' });
-  await desk.request(`/tocsin/v1/pages/${fingerprint}`, { method: 'DELETE' });
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
+  await harness.post('/tocsin/v1/acks', { alerts: [fingerprint], author: 'ann' });
+  await harness.request(`/tocsin/v1/pages/${fingerprint}`, { method: 'DELETE' });
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
   await define('subscriptions/all', { matchers: ['severity="critical"'], escalation: 'ops' });
   expect(await setup()).toMatchObject({
     answeredPage: { author: 'ann', isInMessage: false },

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ImportRequest } from '../../../../../src/io/service/api/import.ts';
 import { partsOf } from '../../../../../src/io/cli/client/import-parts.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const PATH = '/tocsin/v1/import';
 const LATER = NOON + 3_600_000;
@@ -29,9 +29,9 @@ const notification = (i: number, alerts: number) => ({
 });
 
 async function answersTo(request: ImportRequest): Promise<readonly unknown[]> {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const answers: unknown[] = [];
-  for (const part of partsOf(request)) answers.push((await desk.post(PATH, part)).json());
+  for (const part of partsOf(request)) answers.push((await harness.post(PATH, part)).json());
   return answers;
 }
 
@@ -58,20 +58,20 @@ describe('an import', () => {
     [8, { startsAt: '2020-01-02T03:04:05.678Z', updatedAt: '2021-01-01T00:00:00.000Z' }],
     [7, { startsAt: new Date(NOON).toISOString(), updatedAt: new Date(NOON).toISOString() }],
   ])('by version %i of the fold gives a silence the times %j', async (version, times) => {
-    const desk = await openDesk({}, {}, version);
+    const harness = await openHarness({}, {}, version);
     const theirs = { startsAt: '2020-01-02T03:04:05.678Z', updatedAt: '2021-01-01T00:00:00Z' };
-    await desk.post(PATH, { silences: [{ ...silence(0), ...theirs }] });
-    const shown = (await desk.get('/api/v2/silence/silence-0')).json() as object;
+    await harness.post(PATH, { silences: [{ ...silence(0), ...theirs }] });
+    const shown = (await harness.get('/api/v2/silence/silence-0')).json() as object;
     expect(shown).toMatchObject({ ...times, status: { state: 'active' } });
     // An edit that repeats the start keeps the id.
-    const edited = await desk.post('/api/v2/silences', { ...shown, comment: 'longer' });
+    const edited = await harness.post('/api/v2/silences', { ...shown, comment: 'longer' });
     expect(edited.json()).toEqual({ silenceID: 'silence-0' });
   });
 
   it('names the first item that is malformed', async () => {
-    const desk = await openDesk();
+    const harness = await openHarness();
     const notifications = [notification(0, 1), { ...notification(1, 0), firing: ['x', 'y'] }];
-    const answer = await desk.post(PATH, { notifications });
+    const answer = await harness.post(PATH, { notifications });
     expect(answer.status).toBe(400);
     expect(answer.json()).toBe('notifications.1.firing.0: must be 16 hexadecimal digits');
   });

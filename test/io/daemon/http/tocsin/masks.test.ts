@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { lacksLinkKey } from '../../../../../src/projections/alerting/on-call/acks.ts';
 import { get } from '../../../../../src/projections/state/store/table.ts';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 
 interface Channel {
   url: string;
@@ -14,27 +14,27 @@ interface Channel {
 
 /** A cluster in which the API owns `kind`/ed, whose webhooks are `channels`. A short URL stands for `http://h/URL`. */
 async function open(kind: string, channels: readonly Channel[], key = 'k'.repeat(72)) {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const read = readConfig('{route: {receiver: team}, receivers: [{name: team}]}', { file: 'f' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
+  harness.node.fold([{ kind: 'config', ...read.command }]);
   const path = `/tocsin/v1/definitions/${kind}/ed`;
   const save = (...list: readonly Channel[]) => {
     const urlOf = (url: string) => (/^\w+$/.test(url) ? `http://h/${url}` : url);
     const body = { webhook_configs: list.map((each) => ({ ...each, url: urlOf(each.url) })) };
-    return desk.request(path, { method: 'PUT', body: JSON.stringify(body) });
+    return harness.request(path, { method: 'PUT', body: JSON.stringify(body) });
   };
   await save(...channels);
-  expect(lacksLinkKey(desk.node.view().state)).toBe(true);
-  desk.node.fold([{ kind: 'linkKey', key }]);
+  expect(lacksLinkKey(harness.node.view().state)).toBe(true);
+  harness.node.fold([{ kind: 'linkKey', key }]);
   const stored = () => {
-    const { text = '' } = get(desk.node.view().state.definitions, `${kind}/ed`) ?? {};
+    const { text = '' } = get(harness.node.view().state.definitions, `${kind}/ed`) ?? {};
     return JSON.parse(text.replaceAll('http://h/', '')).webhook_configs as Channel[];
   };
   const exported = async (query = '') =>
-    parse((await desk.request(`/tocsin/v1/definitions${query}`, {})).text)[kind][0]
+    parse((await harness.request(`/tocsin/v1/definitions${query}`, {})).text)[kind][0]
       .webhook_configs as [Channel, Channel, Channel];
-  return { desk, exported, path, save, stored };
+  return { harness, exported, path, save, stored };
 }
 
 const [A, B, C] = [{ url: 'A' }, { url: 'B' }, { url: 'C' }];
@@ -119,11 +119,11 @@ describe('a tagged mask', () => {
   });
 
   test('is shown for a receiver only on request', async () => {
-    const { desk, exported, path } = await open('receivers', [A, B]);
+    const { harness, exported, path } = await open('receivers', [A, B]);
     expect(await exported()).toEqual([PLAIN, PLAIN]);
-    expect((await desk.request(path, {})).text).not.toContain('<secret ');
+    expect((await harness.request(path, {})).text).not.toContain('<secret ');
     const [a] = await exported('?tagged=true');
-    expect((await desk.request(`${path}?tagged=true`, {})).text).toContain(a.url);
+    expect((await harness.request(`${path}?tagged=true`, {})).text).toContain(a.url);
   });
 });
 

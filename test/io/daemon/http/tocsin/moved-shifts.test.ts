@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { movedShiftWarnings } from '../../../../../src/io/service/queries/on-call/moved-shifts.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/steps.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const FILE = {
   route: { receiver: 'team' },
@@ -34,22 +34,22 @@ function commandOf(source: string) {
 }
 
 async function open(...rotations: object[]) {
-  const desk = await openDesk();
-  desk.node.fold([{ kind: 'config', ...commandOf(JSON.stringify(FILE)) }]);
+  const harness = await openHarness();
+  harness.node.fold([{ kind: 'config', ...commandOf(JSON.stringify(FILE)) }]);
   /** Saves a definition, and returns the warnings. */
   const save = async (body: unknown, path = 'schedules/primary'): Promise<readonly string[]> => {
     const init = { method: 'PUT', body: JSON.stringify(body) };
-    const answer = await desk.request(`/tocsin/v1/definitions/${path}`, init);
+    const answer = await harness.request(`/tocsin/v1/definitions/${path}`, init);
     if (answer.status > 201) throw new Error(answer.text);
     return (answer.json() as { warnings?: string[] }).warnings ?? [];
   };
   const preview = async (definition: object, kind = 'schedules', name = 'primary') =>
     (
-      await desk.post('/tocsin/v1/on-call-preview', { kind, name, definition })
+      await harness.post('/tocsin/v1/on-call-preview', { kind, name, definition })
     ).json() as OnCallPreview;
   await save(onlyOn('tuesday'), 'time_intervals/days');
   await save(scheduleOf(...rotations));
-  return { desk, preview, save };
+  return { harness, preview, save };
 }
 
 describe('a definition', () => {
@@ -238,11 +238,11 @@ describe('the dry run', () => {
   });
 
   test('finds the ended rotations by the clock of the schedule, and writes nothing', async () => {
-    const { desk, preview } = await open(ROTATION);
-    const { index } = desk.node.view();
+    const { harness, preview } = await open(ROTATION);
+    const { index } = harness.node.view();
     const ends = ['13:30', '12:30'].map((time) => ({ ...ROTATION, end: `2024-03-05T${time}` }));
     expect((await preview(scheduleOf(...ends))).endedRotations).toEqual([1]);
-    expect(desk.node.view().index).toBe(index);
+    expect(harness.node.view().index).toBe(index);
   });
 
   test('says what is wrong with a request', async () => {

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { TOCSIN_API } from '../../../../../src/io/service/api/operation.ts';
 import { OPERATIONS } from '../../../../../src/io/service/api/operations.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 const NEED_NOTHING = [
   '/access',
@@ -25,10 +25,12 @@ const NEED_NOTHING = [
 const NEED_A_STATE = ['/configurations', '/intakes/{name}/last-body'];
 
 /** Returns the sorted paths of the operations with this method that say that the node is not ready, and of the others. */
-async function ask(desk: Desk, method: string) {
+async function ask(harness: ApiHarness, method: string) {
   const paths = { refused: [] as string[], answered: [] as string[] };
   for (const { path } of OPERATIONS.filter((each) => each.method === method)) {
-    const response = await fetch(desk.url + TOCSIN_API + path.replaceAll(/[{}]/g, ''), { method });
+    const response = await fetch(harness.url + TOCSIN_API + path.replaceAll(/[{}]/g, ''), {
+      method,
+    });
     const isRefused = response.status === 503 && (await response.text()).includes('is not ready');
     if (!response.bodyUsed) await response.body?.cancel();
     paths[isRefused ? 'refused' : 'answered'].push(path);
@@ -37,19 +39,21 @@ async function ask(desk: Desk, method: string) {
 }
 
 test('a node that is not ready answers only the reads that need no complete state', async () => {
-  const desk = await openDesk();
-  desk.node.isReady = false;
-  expect((await ask(desk, 'GET')).answered).toEqual([...NEED_NOTHING, ...NEED_A_STATE].toSorted());
-  expect((await ask(desk, 'POST')).refused).toEqual([]);
+  const harness = await openHarness();
+  harness.node.isReady = false;
+  expect((await ask(harness, 'GET')).answered).toEqual(
+    [...NEED_NOTHING, ...NEED_A_STATE].toSorted(),
+  );
+  expect((await ask(harness, 'POST')).refused).toEqual([]);
 });
 
 test('a node without any state also refuses the lookups that work without a leader', async () => {
-  const desk = await openDesk();
-  const view = desk.node.view();
-  desk.node.isReady = false;
-  desk.node.view = () => ({ ...view, state: { ...view.state, config: null } });
-  expect((await ask(desk, 'GET')).answered).toEqual(NEED_NOTHING);
-  expect((await ask(desk, 'POST')).refused).toEqual([
+  const harness = await openHarness();
+  const view = harness.node.view();
+  harness.node.isReady = false;
+  harness.node.view = () => ({ ...view, state: { ...view.state, config: null } });
+  expect((await ask(harness, 'GET')).answered).toEqual(NEED_NOTHING);
+  expect((await ask(harness, 'POST')).refused).toEqual([
     '/intakes/{name}/preview',
     '/me/channels/test',
     '/receivers/{name}/test',

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { fingerprint } from '../../../../../src/commands/labels.ts';
-import { MINUTE, onCall } from '../../../../projections/on-call/desk.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { MINUTE, onCall } from '../../../../projections/on-call/scenario.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const [NOTES, REASSIGN] = ['/tocsin/v1/alerts/notes', '/tocsin/v1/alerts/reassign'];
 const ABOUT = { alerts: [fingerprint(['alertname', 'A'])], author: 'ana' };
@@ -11,7 +11,7 @@ const to = (name: string) => [{ notify: [name], waitMs: 10 * MINUTE }];
 
 async function firing() {
   const base = onCall();
-  const desk = await openDesk(
+  const harness = await openHarness(
     {},
     {
       ...base,
@@ -24,24 +24,27 @@ async function firing() {
       ],
     },
   );
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
-  desk.node.decide();
-  return { desk, details: async () => (await desk.get('/tocsin/v1/alerts/details')).json()[0] };
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
+  harness.node.decide();
+  return {
+    harness,
+    details: async () => (await harness.get('/tocsin/v1/alerts/details')).json()[0],
+  };
 }
 
 it('shows notes and the reassignment in the details, and leaves the annotations alone', async () => {
-  const { desk, details } = await firing();
-  expect((await desk.post(NOTES, { ...ABOUT, text: '<b>first</b>' })).json()).toEqual({
+  const { harness, details } = await firing();
+  expect((await harness.post(NOTES, { ...ABOUT, text: '<b>first</b>' })).json()).toEqual({
     noted: ABOUT.alerts,
   });
-  const answer = await desk.post(REASSIGN, {
+  const answer = await harness.post(REASSIGN, {
     filter: 'alertname=A',
     author: 'cy',
     to: 'pay',
     comment: 'yours',
   });
   expect(answer.json()).toEqual({ reassigned: ABOUT.alerts, to: 'pay', notifies: ['ben'] });
-  desk.node.decide();
+  harness.node.decide();
   expect(await details()).toMatchObject({
     notes: [
       { author: 'ana', text: '<b>first</b>' },
@@ -51,14 +54,14 @@ it('shows notes and the reassignment in the details, and leaves the annotations 
     policies: ['pay'],
     escalation: { name: 'pay', step: 1, paging: ['ben'] },
   });
-  expect((await desk.get('/api/v2/alerts')).json()[0].annotations).toEqual({});
+  expect((await harness.get('/api/v2/alerts')).json()[0].annotations).toEqual({});
 });
 
 it('reassigns an inhibited alert only together with its inhibitor', async () => {
   const base = onCall();
   const severity = (value: string) => [{ name: 'severity', op: '=' as const, value }];
   const rule = { sourceMatchers: severity('critical'), targetMatchers: severity('warning') };
-  const desk = await openDesk(
+  const harness = await openHarness(
     {},
     {
       ...base,
@@ -69,8 +72,8 @@ it('reassigns an inhibited alert only together with its inhibitor', async () => 
   const alerts = ['warning', 'critical'].map((each) => ({
     labels: { alertname: 'A', severity: each },
   }));
-  await desk.post('/api/v2/alerts', alerts);
-  const reassign = (filter: string) => desk.post(REASSIGN, { filter, author: 'ana', to: 'pay' });
+  await harness.post('/api/v2/alerts', alerts);
+  const reassign = (filter: string) => harness.post(REASSIGN, { filter, author: 'ana', to: 'pay' });
   expect((await reassign('severity=warning')).status).toBe(409);
   expect((await reassign('alertname=A')).json().reassigned).toHaveLength(2);
 });
@@ -84,20 +87,20 @@ it.for([
   [REASSIGN, { to: 'quiet' }, 409, 'low urgency'],
   [REASSIGN, { to: 'nobody' }, 409, 'reaches nobody'],
 ] as const)('refuses %s with %j, and changes nothing', async ([path, body, status, words]) => {
-  const { desk } = await firing();
-  const { index } = desk.node.view();
-  const answer = await desk.post(path, { ...ABOUT, comment: 'lost?', ...body });
+  const { harness } = await firing();
+  const { index } = harness.node.view();
+  const answer = await harness.post(path, { ...ABOUT, comment: 'lost?', ...body });
   expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
-  expect(desk.node.view().index).toBe(index);
+  expect(harness.node.view().index).toBe(index);
 });
 
 it('takes a note on an alert that has just resolved, although nothing waits for its return', async () => {
-  const { desk } = await firing();
-  await desk.post('/tocsin/v1/acks', ABOUT);
-  await desk.post('/api/v2/alerts', [
+  const { harness } = await firing();
+  await harness.post('/tocsin/v1/acks', ABOUT);
+  await harness.post('/api/v2/alerts', [
     { labels: { alertname: 'A' }, endsAt: new Date(NOON).toISOString() },
   ]);
-  const answer = await desk.post(NOTES, {
+  const answer = await harness.post(NOTES, {
     filter: 'alertname=A',
     author: 'ana',
     text: 'a restart',
@@ -106,16 +109,16 @@ it('takes a note on an alert that has just resolved, although nothing waits for 
 });
 
 it('does not reassign a silenced alert', async () => {
-  const { desk } = await firing();
+  const { harness } = await firing();
   const matchers = [{ name: 'alertname', value: 'A', isRegex: false }];
   const [startsAt, endsAt] = [NOON, NOON + MINUTE].map((at) => new Date(at).toISOString());
-  await desk.post('/api/v2/silences', {
+  await harness.post('/api/v2/silences', {
     matchers,
     startsAt,
     endsAt,
     createdBy: 'ana',
     comment: 'wait',
   });
-  const answer = await desk.post(REASSIGN, { ...ABOUT, to: 'pay' });
+  const answer = await harness.post(REASSIGN, { ...ABOUT, to: 'pay' });
   expect([answer.status, answer.text]).toEqual([409, expect.stringContaining('is silenced')]);
 });

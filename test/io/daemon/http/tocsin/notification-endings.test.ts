@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { NotificationAnswer } from '../../../../../src/io/service/api/notifications.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 
 const FILE = `route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1m}
 receivers: [{name: team, webhook_configs: [{url: 'http://127.0.0.1:9/'}]}]`;
@@ -12,40 +12,40 @@ receivers: [{name: team, webhook_configs: [{url: 'http://127.0.0.1:9/'}]}]`;
 it('tells an alert that has expired from an alert that has recovered', async () => {
   const read = readConfig(FILE, { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const desk = await openDesk();
-  desk.node.fold([{ kind: 'config', ...read.command }]);
+  const harness = await openHarness();
+  harness.node.fold([{ kind: 'config', ...read.command }]);
   const pass = (ms: number): void => {
-    desk.clock.advance(ms);
-    desk.node.fold([{ kind: 'clock' }]);
-    desk.node.decide();
-    for (const [notification, { status }] of entries(desk.node.view().state.notifications)) {
+    harness.clock.advance(ms);
+    harness.node.fold([{ kind: 'clock' }]);
+    harness.node.decide();
+    for (const [notification, { status }] of entries(harness.node.view().state.notifications)) {
       if (status !== 'owed') continue;
       const about = { notification, try: 1 };
       const answer = { result: 'delivered', status: 200, detail: '', tookMs: 1 } as const;
-      desk.node.fold([{ kind: 'attempt', ...about, node: 'n1' }]);
-      desk.node.fold([{ kind: 'outcome', ...about, ...answer }]);
+      harness.node.fold([{ kind: 'attempt', ...about, node: 'n1' }]);
+      harness.node.fold([{ kind: 'outcome', ...about, ...answer }]);
     }
   };
   const endings = async (): Promise<unknown> => {
-    const rows = (await desk.get('/tocsin/v1/notifications')).json() as NotificationAnswer[];
+    const rows = (await harness.get('/tocsin/v1/notifications')).json() as NotificationAnswer[];
     const ends = rows.filter(({ reason }) => reason === 'all alerts resolved');
     return Object.fromEntries(ends.map((row) => [row.groupLabels['alertname'], row.endings]));
   };
   const [down, well] = ['Down', 'Well'].map((alertname) => ({ labels: { alertname } }));
-  await desk.post('/api/v2/alerts', [down, well]);
+  await harness.post('/api/v2/alerts', [down, well]);
   pass(1_000);
-  await desk.post('/api/v2/alerts', [
-    { ...well, endsAt: new Date(desk.clock.now()).toISOString() },
+  await harness.post('/api/v2/alerts', [
+    { ...well, endsAt: new Date(harness.clock.now()).toISOString() },
   ]);
   pass(6 * 60_000);
   expect(await endings()).toEqual({ Down: { expired: 1 }, Well: undefined });
 
   // The alert fires again and recovers. That is no evidence for the earlier notification.
-  desk.clock.advance(1_000);
-  await desk.post('/api/v2/alerts', [down]);
-  desk.clock.advance(1_000);
-  await desk.post('/api/v2/alerts', [
-    { ...down, endsAt: new Date(desk.clock.now()).toISOString() },
+  harness.clock.advance(1_000);
+  await harness.post('/api/v2/alerts', [down]);
+  harness.clock.advance(1_000);
+  await harness.post('/api/v2/alerts', [
+    { ...down, endsAt: new Date(harness.clock.now()).toISOString() },
   ]);
   expect(await endings()).toMatchObject({ Down: { ended: 1 } });
 });

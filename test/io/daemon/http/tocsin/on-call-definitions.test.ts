@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
-import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 const FILE = `
 route: {receiver: team}
@@ -21,23 +21,23 @@ const PAGE = { steps: [{ notify: ['primary'], wait: '5m' }, { notify: ['office']
 const LOAD = { series: 'load.*', above: 8, routes: [{ escalation: 'page' }] };
 
 /** Folds a file, and returns whether the fold applied it. */
-function apply(desk: Desk, source: string): boolean {
+function apply(harness: ApiHarness, source: string): boolean {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
-  expect([...faultsOfDefinitions(desk.node.view().state)]).toEqual([]);
-  return desk.node.view().state.config?.command.source === source;
+  harness.node.fold([{ kind: 'config', ...read.command }]);
+  expect([...faultsOfDefinitions(harness.node.view().state)]).toEqual([]);
+  return harness.node.view().state.config?.command.source === source;
 }
 
 async function open(reducers = REDUCERS_MAX) {
-  const desk = await openDesk({}, {}, reducers);
-  apply(desk, FILE);
+  const harness = await openHarness({}, {}, reducers);
+  apply(harness, FILE);
   const send =
     (method: string) =>
-    (path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> =>
-      desk.request(`/tocsin/v1/${path}`, { method, headers, body: JSON.stringify(body) });
+    (path: string, body?: unknown, headers: Record<string, string> = {}): Promise<ApiResponse> =>
+      harness.request(`/tocsin/v1/${path}`, { method, headers, body: JSON.stringify(body) });
   const [get, put, remove] = [send('GET'), send('PUT'), send('DELETE')];
-  return { desk, get, put, remove, post: send('POST') };
+  return { harness, get, put, remove, post: send('POST') };
 }
 
 /** Opens a cluster in which the API owns a person, a schedule, a policy, and a check that uses them. */
@@ -48,11 +48,11 @@ async function openWithAll() {
     const answer = await api.put(`definitions/${path}`, body);
     expect([answer.status, answer.json()]).toMatchObject([201, { owner: 'api' }]);
   }
-  expect([...faultsOfDefinitions(api.desk.node.view().state)]).toEqual([]);
+  expect([...faultsOfDefinitions(api.harness.node.view().state)]).toEqual([]);
   return api;
 }
 
-const outcome = (answer: Answer): unknown => [answer.status, answer.json()];
+const outcome = (answer: ApiResponse): unknown => [answer.status, answer.json()];
 const refusal = (status: number, text: string): unknown => [status, expect.stringContaining(text)];
 
 describe('people, schedules and escalations', () => {
@@ -75,7 +75,7 @@ describe('people, schedules and escalations', () => {
   });
 
   test('have versions, and a person keeps the secrets that a PUT leaves masked', async () => {
-    const { desk, get, put } = await openWithAll();
+    const { harness, get, put } = await openWithAll();
     const read = await get('definitions/people/ann');
     const { definition } = read.json() as { definition: object };
     expect(JSON.stringify(definition)).toContain('<secret>');
@@ -83,7 +83,7 @@ describe('people, schedules and escalations', () => {
     const edited = { ...definition, resolved_contract: 'unless_muted' };
     expect((await put('definitions/people/ann', edited, ifMatch)).status).toBe(200);
     expect((await put('definitions/people/ann', edited, ifMatch)).status).toBe(412);
-    expect(JSON.stringify(desk.node.view().state.config?.command.config)).toContain('hunter2');
+    expect(JSON.stringify(harness.node.view().state.config?.command.config)).toContain('hunter2');
     for (const path of ['definitions', 'definitions/people', 'audit'])
       expect((await get(path)).text).not.toContain('hunter2');
     expect((await get('audit')).text).toContain('people/ann');
@@ -117,7 +117,7 @@ describe('people, schedules and escalations', () => {
   });
 
   test('cannot be deleted while something uses them', async () => {
-    const { desk, remove } = await openWithAll();
+    const { harness, remove } = await openWithAll();
     const chain = [
       ['people/ann', 'the person "ann" is used by the schedule "primary"'],
       ['schedules/primary', 'the schedule "primary" is used by the policy "page"'],
@@ -128,22 +128,22 @@ describe('people, schedules and escalations', () => {
     expect((await remove('definitions/receivers/ann')).status).toBe(404);
     for (const path of ['checks/Load', ...chain.map(([each]) => each).toReversed()])
       expect((await remove(`definitions/${path}`)).status).toBe(200);
-    expect([...faultsOfDefinitions(desk.node.view().state)]).toEqual([]);
+    expect([...faultsOfDefinitions(harness.node.view().state)]).toEqual([]);
   });
 
   test('a person whom an override puts on call cannot be deleted until it ends', async () => {
-    const { desk, post, put, remove } = await open();
+    const { harness, post, put, remove } = await open();
     await put('definitions/people/ann', ANN);
     const [startsAt, endsAt] = [NOON, NOON + 60_000].map((at) => new Date(at).toISOString());
     const override = { person: 'ann', startsAt, endsAt, author: 'fay' };
     expect((await post('schedules/office/overrides', override)).status).toBeLessThan(300);
     expect(outcome(await remove('definitions/people/ann'))).toEqual(refusal(409, 'override'));
-    desk.clock.advance(61_000);
+    harness.clock.advance(61_000);
     expect((await remove('definitions/people/ann')).status).toBe(200);
   });
 
   test('are renamed with their references, their secrets and their overrides', async () => {
-    const { desk, get, post, put } = await openWithAll();
+    const { harness, get, post, put } = await openWithAll();
     await put('definitions/people/ann', { ...ANN, email: 'ann@example.test' });
     const endsAt = new Date(NOON + 60_000).toISOString();
     await post('schedules/primary/overrides', { person: 'ann', endsAt, author: 'fay' });
@@ -162,8 +162,8 @@ describe('people, schedules and escalations', () => {
     expect((await get('on-call')).json()).toMatchObject({
       schedules: [{}, { overrides: [{ person: 'people/ann 2', ignored: false }] }],
     });
-    expect(JSON.stringify(desk.node.view().state.config?.command.config)).toContain('hunter2');
-    expect([...faultsOfDefinitions(desk.node.view().state)]).toEqual([]);
+    expect(JSON.stringify(harness.node.view().state.config?.command.config)).toContain('hunter2');
+    expect([...faultsOfDefinitions(harness.node.view().state)]).toEqual([]);
   });
 
   test('follow the rename of a receiver, as a fallback and in a step', async () => {
@@ -197,24 +197,28 @@ describe('people, schedules and escalations', () => {
   });
 
   test('a reload keeps them, unless it removes what they use or takes one of their names', async () => {
-    const { desk, get } = await openWithAll();
-    expect(apply(desk, FILE.replaceAll('office', 'desk'))).toBe(false);
-    expect(apply(desk, FILE.replaceAll('fay', 'gil'))).toBe(false);
-    expect(apply(desk, FILE.replace('{name: team}', '{name: team}, {name: primary}'))).toBe(false);
-    expect(apply(desk, FILE.replace(/escalations.*/, ''))).toBe(true);
+    const { harness, get } = await openWithAll();
+    expect(apply(harness, FILE.replaceAll('office', 'desk'))).toBe(false);
+    expect(apply(harness, FILE.replaceAll('fay', 'gil'))).toBe(false);
+    expect(apply(harness, FILE.replace('{name: team}', '{name: team}, {name: primary}'))).toBe(
+      false,
+    );
+    expect(apply(harness, FILE.replace(/escalations.*/, ''))).toBe(true);
     const exported = parse((await get('definitions')).text) as object;
     expect(Object.keys(exported)).toEqual(['checks', 'people', 'schedules', 'escalations']);
     expect((await get('definitions/escalations')).json()).toMatchObject([{ name: 'page' }]);
   });
 
   test('two people cannot have one identity, whoever owns them', async () => {
-    const { desk, put } = await open();
+    const { harness, put } = await open();
     const ann = { ...ANN, email: 'ann@example.test' };
     await put('definitions/people/ann', ann);
     expect((await put('definitions/people/ann', ann)).status).toBe(200);
     const twin = await put('definitions/people/bob', { ...ANN, email: 'Ann@example.test' });
     expect(outcome(twin)).toEqual(refusal(400, 'have the same email'));
-    expect(apply(desk, FILE.replace('name: fay,', `name: fay, email: ${ann.email},`))).toBe(false);
+    expect(apply(harness, FILE.replace('name: fay,', `name: fay, email: ${ann.email},`))).toBe(
+      false,
+    );
   });
 
   test('get the warnings that a file would get', async () => {

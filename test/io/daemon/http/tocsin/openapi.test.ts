@@ -19,7 +19,7 @@ import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { check, heartbeat, receiver } from '../../../../support/scenario-config.ts';
 import { calendarLink, override, PEOPLE, rotation } from '../../../../support/schedules.ts';
 import { intake } from '../../../connectors/intakes/fixtures.ts';
-import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -36,12 +36,12 @@ time_intervals: [{name: night}]
 `;
 
 /** Firing, silenced and pending alerts, notifications, a monitor, an audit event. */
-async function busyDesk(): Promise<Desk> {
+async function busyHarness(): Promise<ApiHarness> {
   const checks = [
     check({ series: 'servers.*.cpu' }),
     check({ name: 'Slow', series: 'disks.*', for: '5m' }),
   ];
-  const desk = await openDesk(
+  const harness = await openHarness(
     {},
     {
       checks,
@@ -63,7 +63,7 @@ async function busyDesk(): Promise<Desk> {
     REDUCERS_MAX,
     SOURCE,
   );
-  desk.monitors = [
+  harness.monitors = [
     {
       name: 'graphite',
       type: 'graphite',
@@ -74,7 +74,7 @@ async function busyDesk(): Promise<Desk> {
       shared: { monitor: 'other', series: 'a.b' },
     },
   ];
-  await desk.post('/api/v2/silences', {
+  await harness.post('/api/v2/silences', {
     matchers: [{ name: 'alertname', value: 'Quiet', isRegex: false }],
     startsAt: new Date(NOON).toISOString(),
     endsAt: new Date(NOON + 600_000).toISOString(),
@@ -82,30 +82,30 @@ async function busyDesk(): Promise<Desk> {
     comment: 'planned',
     annotations: { ticket: '7' },
   });
-  await desk.post('/api/v2/alerts', [
+  await harness.post('/api/v2/alerts', [
     { labels: { alertname: 'Loud' } },
     { labels: { alertname: 'Quiet' } },
   ]);
-  await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99\ndisks.b 99');
-  desk.clock.advance(30_000);
-  desk.node.decide();
-  const notification = `${desk.node.view().index}.0`;
-  desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
-  await desk.post('/tocsin/v1/acks', { alerts: [LOUD], author: 'ann' });
+  await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99\ndisks.b 99');
+  harness.clock.advance(30_000);
+  harness.node.decide();
+  const notification = `${harness.node.view().index}.0`;
+  harness.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
+  await harness.post('/tocsin/v1/acks', { alerts: [LOUD], author: 'ann' });
   const absence = { person: 'ben', startsAt: NOON + 600_000, endsAt: NOON + 900_000 };
   const away = {
     ...override('a1', 'cy', absence.startsAt, absence.endsAt),
     schedule: ABSENCES,
     absence,
   };
-  desk.node.fold([override('o1', 'cy', NOON, NOON + 600_000), away, calendarLink('l1')]);
+  harness.node.fold([override('o1', 'cy', NOON, NOON + 600_000), away, calendarLink('l1')]);
   const terms = { cluster: '', periodMs: 15_000, refreshMs: 1, settleMs: 1, shards: ['b'] };
-  desk.node.fold([{ kind: 'sender', sender: 'b', signal: 'alive', terms }]);
-  desk.node.fold([{ kind: 'page', labels: PAGE, to: 'ben', summary: 'help', author: 'ann' }]);
+  harness.node.fold([{ kind: 'sender', sender: 'b', signal: 'alive', terms }]);
+  harness.node.fold([{ kind: 'page', labels: PAGE, to: 'ben', summary: 'help', author: 'ann' }]);
   const user = { issuer: 'http://127.0.0.1:1', name: 'ann', email: null, groups: [] };
-  desk.node.fold([{ kind: 'signIn', id: 's1', ...user, endsAt: NOON + 600_000 }]);
-  desk.node.takesRequestedSteps();
-  return desk;
+  harness.node.fold([{ kind: 'signIn', id: 's1', ...user, endsAt: NOON + 600_000 }]);
+  harness.node.takesRequestedSteps();
+  return harness;
 }
 
 const DEFINED = {
@@ -220,10 +220,10 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'GET /explain': { path: `/explain?alert=${encodeURIComponent('{alertname=~".+"}')}` },
 };
 
-function ask(desk: Desk, { method, path }: Operation): Promise<Answer> {
+function ask(harness: ApiHarness, { method, path }: Operation): Promise<ApiResponse> {
   const request = REQUESTS[`${method} ${path}`] ?? { path };
   const body = request.body === undefined ? {} : { body: JSON.stringify(request.body) };
-  return desk.request(`/tocsin/v1${request.path}`, { method, ...body });
+  return harness.request(`/tocsin/v1${request.path}`, { method, ...body });
 }
 
 /** Fails for a field that the schema does not have, too: parsing leaves it out. */
@@ -233,15 +233,15 @@ function expectToBe(schema: z.ZodType, answer: unknown): void {
 
 describe('/tocsin/v1/openapi.json', () => {
   it('has each route of the server, and no other', async () => {
-    const desk = await openDesk({ prefix: '/ops' });
-    const document = (await desk.get('/ops/tocsin/v1/openapi.json')).json() as {
+    const harness = await openHarness({ prefix: '/ops' });
+    const document = (await harness.get('/ops/tocsin/v1/openapi.json')).json() as {
       readonly servers: unknown;
       readonly paths: Readonly<Record<string, Json>>;
     };
     const documented = Object.entries(document.paths).flatMap(([path, methods]) =>
       Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
     );
-    const served = desk
+    const served = harness
       .routes()
       .filter((route) => route.includes(' /tocsin/v1'))
       .map((route) => route.replaceAll(/:(\w+)/g, '{$1}'));
@@ -251,8 +251,8 @@ describe('/tocsin/v1/openapi.json', () => {
   });
 
   it('refers only to schemas that it has, and names each operation once', async () => {
-    const desk = await openDesk();
-    const { text, json } = await desk.get('/tocsin/v1/openapi.json');
+    const harness = await openHarness();
+    const { text, json } = await harness.get('/tocsin/v1/openapi.json');
     const { components } = json() as { components: { schemas: Json } };
     const named = [...text.matchAll(/"\$ref":"#\/components\/schemas\/(\w+)"/g)].map(
       ([, id]) => id,
@@ -273,19 +273,19 @@ describe('/tocsin/v1/openapi.json', () => {
   it.each(withJson.map((each) => [`${each.method} ${each.path}`, each] as const))(
     '%s answers as its schema says',
     async (_, operation) => {
-      const desk = await busyDesk();
+      const harness = await busyHarness();
       const put = OPERATIONS.find(
         ({ method, path }) =>
           method === 'PUT' && path === operation.path.replace(/\/(?:rename|dependents)$/, ''),
       );
-      if (put !== undefined) expect(await ask(desk, put)).toMatchObject({ status: 201 });
-      if (operation.path.endsWith('/withdraw')) await ask(desk, API.acks.note);
+      if (put !== undefined) expect(await ask(harness, put)).toMatchObject({ status: 201 });
+      if (operation.path.endsWith('/withdraw')) await ask(harness, API.acks.note);
       if (operation.path.endsWith('/leave'))
-        await desk.request('/tocsin/v1/definitions/people/own', {
+        await harness.request('/tocsin/v1/definitions/people/own', {
           method: 'PUT',
           body: JSON.stringify(DEFINED.people),
         });
-      const answer = await ask(desk, operation);
+      const answer = await ask(harness, operation);
       expect(answer).toMatchObject({ status: 200 });
       expectToBe(operation.answer['application/json'] ?? z.never(), answer.json());
     },
@@ -294,9 +294,9 @@ describe('/tocsin/v1/openapi.json', () => {
 
 describe('the types of API v2 that our own clients use', () => {
   it('are those of the answers', async () => {
-    const desk = await busyDesk();
+    const harness = await busyHarness();
     const read = async (path: string): Promise<unknown> =>
-      (await desk.get(`/api/v2${path}`)).json();
+      (await harness.get(`/api/v2${path}`)).json();
     const alerts = await read('/alerts');
     expect(alerts).toHaveLength(4);
     expectToBe(z.array(alertSchema), alerts);
@@ -305,7 +305,7 @@ describe('the types of API v2 that our own clients use', () => {
     expect(silences).toMatchObject([{ annotations: { ticket: '7' } }]);
     expectToBe(z.array(silenceSchema), silences);
     expectToBe(clusterStatusSchema, await read('/status'));
-    const posted = await desk.post('/api/v2/silences', {
+    const posted = await harness.post('/api/v2/silences', {
       matchers: [{ name: 'a', value: 'b', isRegex: false }],
       startsAt: new Date(NOON).toISOString(),
       endsAt: new Date(NOON + 600_000).toISOString(),

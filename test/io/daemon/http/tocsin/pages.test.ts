@@ -8,32 +8,32 @@ import {
   type OpenedPage,
   type PageList,
 } from '../../../../../src/io/service/api/pages.ts';
-import { onCall } from '../../../../projections/on-call/desk.ts';
+import { onCall } from '../../../../projections/on-call/scenario.ts';
 import { receiver } from '../../../../support/scenario-config.ts';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const NEXT = '/tocsin/v1/escalations/next';
 const PAGES = '/tocsin/v1/pages';
 const A = fingerprint(['alertname', 'A']);
 const PAGE = { to: 'ben', summary: 'help', author: 'dee' };
 
-/** The schedule `primary` has nobody, because its rotation starts after the time of the desk. */
+/** The schedule `primary` has nobody, because its rotation starts after the time of the harness. */
 const MODEL = onCall({
   escalations: [
     { name: 'ops', steps: ['ana', 'ben'].map((name) => ({ notify: [name], waitMs: 600_000 })) },
   ],
 });
 
-async function firing(model: Partial<Config> = MODEL, reducers?: number): Promise<Desk> {
-  const desk = await openDesk({}, model, reducers);
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
-  desk.node.decide();
-  desk.node.takesRequestedSteps();
-  return desk;
+async function firing(model: Partial<Config> = MODEL, reducers?: number): Promise<ApiHarness> {
+  const harness = await openHarness({}, model, reducers);
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
+  harness.node.decide();
+  harness.node.takesRequestedSteps();
+  return harness;
 }
 
-const silence = (desk: Desk) =>
-  desk.post('/api/v2/silences', {
+const silence = (harness: ApiHarness) =>
+  harness.post('/api/v2/silences', {
     matchers: [{ name: 'alertname', value: '.+', isRegex: true }],
     startsAt: new Date(NOON).toISOString(),
     endsAt: new Date(NOON + 600_000).toISOString(),
@@ -43,13 +43,13 @@ const silence = (desk: Desk) =>
 
 describe('POST /escalations/next', () => {
   it('ends the acknowledgement, and answers with the step that was taken', async () => {
-    const desk = await firing();
-    await desk.post('/tocsin/v1/acks', { alerts: [A], author: 'ana' });
-    const answer = await desk.post(NEXT, { filter: '{alertname="A"}', author: 'ana' });
+    const harness = await firing();
+    await harness.post('/tocsin/v1/acks', { alerts: [A], author: 'ana' });
+    const answer = await harness.post(NEXT, { filter: '{alertname="A"}', author: 'ana' });
     expect(answer.json()).toMatchObject([{ escalation: 'ops', round: 1, step: 2 }]);
-    expect(answer.json()).toEqual((await desk.get('/tocsin/v1/escalations')).json());
-    expect((await desk.get('/tocsin/v1/acks')).json()).toEqual([]);
-    expect((await desk.get('/tocsin/v1/audit?limit=1')).json()).toMatchObject({
+    expect(answer.json()).toEqual((await harness.get('/tocsin/v1/escalations')).json());
+    expect((await harness.get('/tocsin/v1/acks')).json()).toEqual([]);
+    expect((await harness.get('/tocsin/v1/audit?limit=1')).json()).toMatchObject({
       events: [{ action: 'escalate', createdBy: 'ana' }],
     });
   });
@@ -58,7 +58,7 @@ describe('POST /escalations/next', () => {
     const muted = await firing();
     await silence(muted);
     const good = { alerts: [A], author: 'ana' };
-    for (const [desk, body, status, text] of [
+    for (const [harness, body, status, text] of [
       [muted, { alerts: [A] }, 400, 'author'],
       [muted, { ...good, filter: '{a="b"}' }, 400, 'exactly one'],
       [muted, { ...good, alerts: ['0'.repeat(16)] }, 404, 'is firing'],
@@ -66,7 +66,7 @@ describe('POST /escalations/next', () => {
       [await firing({ receivers: [receiver('team')] }), good, 404, 'policy'],
       [await firing(MODEL, 8), good, 409, 'finalize'],
     ] as const) {
-      const answer = await desk.post(NEXT, body);
+      const answer = await harness.post(NEXT, body);
       expect([answer.status, answer.json()]).toEqual([status, expect.stringContaining(text)]);
     }
   });
@@ -74,11 +74,11 @@ describe('POST /escalations/next', () => {
 
 describe('/pages', () => {
   it('opens, lists, explains and closes a page, and closes no other alert', async () => {
-    const desk = await firing();
-    const opened = (await desk.post(PAGES, PAGE)).json() as OpenedPage;
+    const harness = await firing();
+    const opened = (await harness.post(PAGES, PAGE)).json() as OpenedPage;
     expect(opened.course).toMatchObject({ notifies: ['ben'], next: null });
-    desk.node.decide();
-    expect((await desk.get(PAGES)).json()).toMatchObject({
+    harness.node.decide();
+    expect((await harness.get(PAGES)).json()).toMatchObject({
       pages: [
         {
           ...PAGE,
@@ -87,13 +87,13 @@ describe('/pages', () => {
         },
       ],
     });
-    expect((await desk.get(`/tocsin/v1/explain?alert=${opened.fingerprint}`)).json()).toMatchObject(
-      {
-        alerts: [{ groups: [{ policy: 'ben', blocker: { kind: 'queued' } }] }],
-      },
-    );
+    expect(
+      (await harness.get(`/tocsin/v1/explain?alert=${opened.fingerprint}`)).json(),
+    ).toMatchObject({
+      alerts: [{ groups: [{ policy: 'ben', blocker: { kind: 'queued' } }] }],
+    });
     const close = async (key: string) =>
-      (await desk.request(`${PAGES}/${key}`, { method: 'DELETE' })).status;
+      (await harness.request(`${PAGES}/${key}`, { method: 'DELETE' })).status;
     const { fingerprint: key } = opened;
     expect([await close(A), await close(key), await close(key)]).toEqual([404, 200, 404]);
   });
@@ -104,10 +104,10 @@ describe('/pages', () => {
       waitMs: 300_000,
     }));
     const escalations = [{ name: 'ops', steps }, { name: 'later', steps, urgency: 'low' } as const];
-    const desk = await firing(onCall({ escalations }));
+    const harness = await firing(onCall({ escalations }));
 
-    const { targets } = (await desk.get(`${PAGES}?courses=true`)).json() as PageList;
-    const opened = (await desk.post(PAGES, { ...PAGE, to: 'ops' })).json() as OpenedPage;
+    const { targets } = (await harness.get(`${PAGES}?courses=true`)).json() as PageList;
+    const opened = (await harness.post(PAGES, { ...PAGE, to: 'ops' })).json() as OpenedPage;
 
     expect(
       Object.fromEntries(targets.map(({ course, name }) => [name, course?.text])),
@@ -121,27 +121,27 @@ describe('/pages', () => {
   });
 
   it('lists a page before a newer warning, with its owner', async () => {
-    const desk = await firing();
-    await desk.post(PAGES, PAGE);
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'B', severity: 'warning' } }]);
+    const harness = await firing();
+    await harness.post(PAGES, PAGE);
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'B', severity: 'warning' } }]);
 
-    const first = await desk.get('/tocsin/v1/alerts?first=1&owners=true');
+    const first = await harness.get('/tocsin/v1/alerts?first=1&owners=true');
 
     expect(first.json()).toMatchObject([{ labels: { to: 'ben' }, policies: ['ben'], teams: [] }]);
-    expect((await desk.get('/api/v2/alerts')).text).not.toContain('policies');
+    expect((await harness.get('/api/v2/alerts')).text).not.toContain('policies');
   });
 
   it('warns if nobody is on call, or if the page is muted', async () => {
-    const desk = await firing();
-    expect((await desk.post(PAGES, { ...PAGE, to: 'primary' })).text).toContain(
+    const harness = await firing();
+    expect((await harness.post(PAGES, { ...PAGE, to: 'primary' })).text).toContain(
       'nobody is on call',
     );
-    await silence(desk);
-    expect((await desk.post(PAGES, PAGE)).text).toContain('mutes the page');
+    await silence(harness);
+    expect((await harness.post(PAGES, PAGE)).text).toContain('mutes the page');
   });
 
   it('refuses a bad body, a receiver, a page beyond the limit, and a page before the upgrade', async () => {
-    const desk = await firing();
+    const harness = await firing();
     for (const [change, text] of [
       [{ to: 'team' }, 'use one of ops, primary, ana'],
       [{ to: '__proto__' }, 'not a person'],
@@ -149,12 +149,12 @@ describe('/pages', () => {
       [{ summary: 'x'.repeat(1_025) }, 'summary is too long'],
       [{ author: undefined }, 'author'],
     ] as const) {
-      const answer = await desk.post(PAGES, { ...PAGE, ...change });
+      const answer = await harness.post(PAGES, { ...PAGE, ...change });
       expect([answer.status, answer.json()]).toEqual([400, expect.stringContaining(text)]);
     }
     const ids = Array.from({ length: PAGES_MAX }, (_, id) => String(id));
-    desk.node.fold(ids.map((id) => ({ kind: 'page', labels: ['id', id], ...PAGE })));
-    expect((await desk.post(PAGES, PAGE)).status).toBe(429);
+    harness.node.fold(ids.map((id) => ({ kind: 'page', labels: ['id', id], ...PAGE })));
+    expect((await harness.post(PAGES, PAGE)).status).toBe(429);
     expect((await (await firing(MODEL, 8)).post(PAGES, PAGE)).status).toBe(409);
   });
 });

@@ -7,37 +7,37 @@ import { status } from '../../../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { Captured } from '../../../cli/recording.ts';
 import { override } from '../../../../support/schedules.ts';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:9/'}]";
 
 type LabelSet = Readonly<Record<string, string>>;
 
-async function open(text: string, ...alerts: readonly LabelSet[]): Promise<Desk> {
+async function open(text: string, ...alerts: readonly LabelSet[]): Promise<ApiHarness> {
   const read = readConfig(text, { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const desk = await openDesk();
-  desk.node.fold([{ kind: 'config', ...read.command }]);
+  const harness = await openHarness();
+  harness.node.fold([{ kind: 'config', ...read.command }]);
   const posted = alerts.map((labels) => ({ labels }));
-  if (posted.length > 0) await desk.post('/api/v2/alerts', posted);
-  return desk;
+  if (posted.length > 0) await harness.post('/api/v2/alerts', posted);
+  return harness;
 }
 
-async function detailsOf(desk: Desk, query = ''): Promise<readonly AlertDetails[]> {
-  return (await desk.get(`/tocsin/v1/alerts/details${query}`)).json() as readonly AlertDetails[];
+async function detailsOf(harness: ApiHarness, query = ''): Promise<readonly AlertDetails[]> {
+  return (await harness.get(`/tocsin/v1/alerts/details${query}`)).json() as readonly AlertDetails[];
 }
 
-async function summaryOf(desk: Desk): Promise<ReachingNobody | undefined> {
-  const answer = await desk.get('/tocsin/v1/attention');
+async function summaryOf(harness: ApiHarness): Promise<ReachingNobody | undefined> {
+  const answer = await harness.get('/tocsin/v1/attention');
   return (answer.json() as { reachingNobody?: ReachingNobody }).reachingNobody;
 }
 
 /** Returns what the row of the only alert says, after checking that the summary agrees with it. */
-async function verdictOf(desk: Desk): Promise<'reached' | 'dropped' | 'lost'> {
-  const rows = await detailsOf(desk);
+async function verdictOf(harness: ApiHarness): Promise<'reached' | 'dropped' | 'lost'> {
+  const rows = await detailsOf(harness);
   expect(rows).toHaveLength(1);
   const found = rows[0]?.reachesNobody;
-  expect((await summaryOf(desk))?.count).toBe(found?.isOnPurpose === false ? 1 : undefined);
+  expect((await summaryOf(harness))?.count).toBe(found?.isOnPurpose === false ? 1 : undefined);
   if (found === undefined) return 'reached';
   return found.isOnPurpose ? 'dropped' : 'lost';
 }
@@ -99,8 +99,8 @@ describe('a route to a receiver without integrations', () => {
     ['pager', 'alertname=A', 'warning', 'lost'],
     ['db-team', 'env=dev', 'info', 'lost'],
   ])('to %s by %s, an alert of severity %s is %s', async (receiver, matcher, severity, verdict) => {
-    const desk = await open(routed(matcher, receiver), { alertname: 'A', env: 'dev', severity });
-    expect(await verdictOf(desk)).toBe(verdict);
+    const harness = await open(routed(matcher, receiver), { alertname: 'A', env: 'dev', severity });
+    expect(await verdictOf(harness)).toBe(verdict);
   });
 
   it.each([
@@ -124,12 +124,12 @@ receivers: [{name: team}, {name: void}]`;
   });
 
   it('loses the alert of a check, although the own route of a check selects by name', async () => {
-    const desk = await open(`route: {receiver: main}
+    const harness = await open(`route: {receiver: main}
 receivers: [{name: main, ${HOOK}}, {name: attic}]
 checks: [{name: Hot, series: a, above: 1, routes: [{receiver: attic}]}]`);
-    await desk.post('/tocsin/v1/observations', 'a 2');
-    expect(await verdictOf(desk)).toBe('lost');
-    expect(await summaryOf(desk)).toMatchObject({
+    await harness.post('/tocsin/v1/observations', 'a 2');
+    expect(await verdictOf(harness)).toBe('lost');
+    expect(await summaryOf(harness)).toMatchObject({
       source: { kind: 'checks', name: 'Hot' },
       matchers: null,
     });
@@ -138,24 +138,24 @@ checks: [{name: Hot, series: a, above: 1, routes: [{receiver: attic}]}]`);
   it('says nothing of an alert that is silenced, inhibited or resolved', async () => {
     const text = `${KUBE_PROMETHEUS}
 inhibit_rules: [{source_matchers: [alertname = Watchdog], target_matchers: [alertname = B]}]`;
-    const desk = await open(text, { alertname: 'A' }, { alertname: 'B' }, { alertname: 'C' });
-    expect(await summaryOf(desk)).toMatchObject({ count: 3 });
+    const harness = await open(text, { alertname: 'A' }, { alertname: 'B' }, { alertname: 'C' });
+    expect(await summaryOf(harness)).toMatchObject({ count: 3 });
     const [startsAt, endsAt] = [NOON, NOON + 60_000].map((at) => new Date(at).toISOString());
     const matchers = [{ name: 'alertname', value: 'A', isRegex: false }];
-    await desk.post('/api/v2/silences', {
+    await harness.post('/api/v2/silences', {
       matchers,
       startsAt,
       endsAt,
       createdBy: 'a',
       comment: 'c',
     });
-    desk.clock.advance(1_000);
-    await desk.post('/api/v2/alerts', [
+    harness.clock.advance(1_000);
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'Watchdog' } },
       { labels: { alertname: 'C' }, startsAt, endsAt: startsAt },
     ]);
-    expect(await summaryOf(desk)).toBeUndefined();
-    expect(await detailsOf(desk, '?reachesNobody=true')).toEqual([]);
+    expect(await summaryOf(harness)).toBeUndefined();
+    expect(await detailsOf(harness, '?reachesNobody=true')).toEqual([]);
   });
 });
 
@@ -179,18 +179,18 @@ escalations: [{name: ops, ${policy}}]`;
   });
 
   it('reaches nobody while nobody is on call, in the summary, the filter and the gauge', async () => {
-    const desk = await open(withPolicy('steps: [{notify: [later]}]'), { severity: 'critical' });
-    expect(await summaryOf(desk)).toMatchObject({
+    const harness = await open(withPolicy('steps: [{notify: [later]}]'), { severity: 'critical' });
+    expect(await summaryOf(harness)).toMatchObject({
       policy: 'ops',
       emptySchedule: 'later',
       matchers: null,
     });
-    expect(await detailsOf(desk, '?reachesNobody=true')).toMatchObject([
+    expect(await detailsOf(harness, '?reachesNobody=true')).toMatchObject([
       { receiversWithoutChannel: ['null'] },
     ]);
-    expect((await desk.get('/metrics')).text).toContain('\ntocsin_alerts_reaching_nobody 1\n');
-    desk.node.fold([{ ...override('o1', 'ben', NOON, NOON + 60_000), schedule: 'later' }]);
-    expect(await verdictOf(desk)).toBe('reached');
+    expect((await harness.get('/metrics')).text).toContain('\ntocsin_alerts_reaching_nobody 1\n');
+    harness.node.fold([{ ...override('o1', 'ben', NOON, NOON + 60_000), schedule: 'later' }]);
+    expect(await verdictOf(harness)).toBe('reached');
   });
 
   it('needs nobody on call for an alert that is acknowledged, or that a channel gets', async () => {
@@ -203,18 +203,18 @@ escalations: [{name: ops, ${policy}}]`;
   });
 
   it('reaches the person of an override', async () => {
-    const desk = await open(withPolicy('urgency: low, steps: [{notify: [later]}]'), { a: 'b' });
-    desk.node.fold([{ ...override('o1', 'ben', NOON, NOON + 60_000), schedule: 'later' }]);
-    expect(await verdictOf(desk)).toBe('reached');
+    const harness = await open(withPolicy('urgency: low, steps: [{notify: [later]}]'), { a: 'b' });
+    harness.node.fold([{ ...override('o1', 'ben', NOON, NOON + 60_000), schedule: 'later' }]);
+    expect(await verdictOf(harness)).toBe('reached');
   });
 
   it.each([
     ['ana', 'reached'],
     ['ops', 'lost'],
   ])('a page by hand to %s is %s', async (to, verdict) => {
-    const desk = await open(withPolicy('steps: [{notify: [room]}]'));
-    await desk.post('/tocsin/v1/pages', { to, summary: 'help', author: 'ben' });
-    expect(await verdictOf(desk)).toBe(verdict);
+    const harness = await open(withPolicy('steps: [{notify: [room]}]'));
+    await harness.post('/tocsin/v1/pages', { to, summary: 'help', author: 'ben' });
+    expect(await verdictOf(harness)).toBe(verdict);
   });
 });
 
@@ -226,15 +226,17 @@ describe('the alerts that reach nobody', () => {
     { alertname: 'Down', severity: 'critical', host: 'b' },
   ];
 
-  async function printedStatus({ url }: Desk): Promise<readonly [exitCode: number, text: string]> {
+  async function printedStatus({
+    url,
+  }: ApiHarness): Promise<readonly [exitCode: number, text: string]> {
     const io = { stdout: new Captured(), stderr: new Captured() };
     const code = await status({ url, timeout: 60_000, output: 'table' }, io);
     return [code, io.stdout.text + io.stderr.text];
   }
 
   it('are counted, and named with the most urgent first', async () => {
-    const desk = await open(KUBE_PROMETHEUS, ...ALERTS);
-    expect(await summaryOf(desk)).toEqual({
+    const harness = await open(KUBE_PROMETHEUS, ...ALERTS);
+    expect(await summaryOf(harness)).toEqual({
       count: 3,
       alerts: { count: 2, names: ['Down', 'Busy'] },
       receiver: 'Critical',
@@ -243,19 +245,21 @@ describe('the alerts that reach nobody', () => {
       hasCritical: true,
       matchers: '{severity="critical"}',
     });
-    expect(await detailsOf(desk, '?reachesNobody=true')).toHaveLength(3);
-    expect((await desk.get('/tocsin/v1/alerts/details?reachesNobody=maybe')).status).toBe(400);
-    expect((await desk.get('/metrics')).text).toContain('\ntocsin_alerts_reaching_nobody 3\n');
-    expect((await desk.get('/status')).text).toContain('3 alerts reach nobody.');
+    expect(await detailsOf(harness, '?reachesNobody=true')).toHaveLength(3);
+    expect((await harness.get('/tocsin/v1/alerts/details?reachesNobody=maybe')).status).toBe(400);
+    expect((await harness.get('/metrics')).text).toContain('\ntocsin_alerts_reaching_nobody 3\n');
+    expect((await harness.get('/status')).text).toContain('3 alerts reach nobody.');
   });
 
   it('get a proposed subscription that leaves the alerts of other routes alone', async () => {
-    const desk = await open(routed('team=db', 'db'), { team: 'db', severity: 'critical' });
-    expect(await summaryOf(desk)).toMatchObject({ matchers: '{team="db", severity="critical"}' });
+    const harness = await open(routed('team=db', 'db'), { team: 'db', severity: 'critical' });
+    expect(await summaryOf(harness)).toMatchObject({
+      matchers: '{team="db", severity="critical"}',
+    });
   });
 
   it('get a proposed subscription that takes only what another subscription leaves out', async () => {
-    const desk = await open('route: {receiver: db}\nreceivers: [{name: db}]', {
+    const harness = await open('route: {receiver: db}\nreceivers: [{name: db}]', {
       team: 'db',
       severity: 'critical',
     });
@@ -263,8 +267,10 @@ describe('the alerts that reach nobody', () => {
       matchers: ['severity="critical"', 'team!="db"'],
       receiver: 'db',
     });
-    await desk.request('/tocsin/v1/definitions/subscriptions/most', { method: 'PUT', body });
-    expect(await summaryOf(desk)).toMatchObject({ matchers: '{severity="critical", team="db"}' });
+    await harness.request('/tocsin/v1/definitions/subscriptions/most', { method: 'PUT', body });
+    expect(await summaryOf(harness)).toMatchObject({
+      matchers: '{severity="critical", team="db"}',
+    });
   });
 
   it.each([
@@ -273,11 +279,11 @@ describe('the alerts that reach nobody', () => {
     ['team', 'lost'],
   ])('with a subscription to %s, are %s at once', async (receiver, verdict) => {
     const receivers = `[{name: team}, {name: ignore}, {name: chat, ${HOOK}}]`;
-    const desk = await open(`route: {receiver: team}\nreceivers: ${receivers}`, ALERTS[2] ?? {});
-    const body = JSON.stringify({ matchers: [(await summaryOf(desk))?.matchers], receiver });
+    const harness = await open(`route: {receiver: team}\nreceivers: ${receivers}`, ALERTS[2] ?? {});
+    const body = JSON.stringify({ matchers: [(await summaryOf(harness))?.matchers], receiver });
     const path = '/tocsin/v1/definitions/subscriptions/critical';
-    expect((await desk.request(path, { method: 'PUT', body })).status).toBe(201);
-    expect(await verdictOf(desk)).toBe(verdict);
+    expect((await harness.request(path, { method: 'PUT', body })).status).toBe(201);
+    expect(await verdictOf(harness)).toBe(verdict);
   });
 
   it('come first in tocsin status, whose exit code stays 0', async () => {
@@ -288,15 +294,15 @@ describe('the alerts that reach nobody', () => {
   });
 
   it('are named as no longer reported after they have expired, unlike alerts that have recovered', async () => {
-    const desk = await open(KUBE_PROMETHEUS, { alertname: 'Down' }, { alertname: 'Well' });
-    desk.clock.advance(1_000);
-    const endsAt = new Date(desk.clock.now()).toISOString();
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Well' }, endsAt }]);
-    desk.clock.advance(6 * 60_000);
-    desk.node.fold([{ kind: 'clock' }]);
-    const [, text] = await printedStatus(desk);
+    const harness = await open(KUBE_PROMETHEUS, { alertname: 'Down' }, { alertname: 'Well' });
+    harness.clock.advance(1_000);
+    const endsAt = new Date(harness.clock.now()).toISOString();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Well' }, endsAt }]);
+    harness.clock.advance(6 * 60_000);
+    harness.node.fold([{ kind: 'clock' }]);
+    const [, text] = await printedStatus(harness);
     expect(text).toContain('1 alert is no longer reported by its sender: Down\n');
-    expect((await desk.get('/status')).text).toContain('1 alert is no longer reported');
+    expect((await harness.get('/status')).text).toContain('1 alert is no longer reported');
   });
 
   it('do not include Watchdog, so that tocsin status stays calm', async () => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const FILE = `
 route: {receiver: team}
@@ -16,22 +16,22 @@ const PROBE = { http: { url: 'http://127.0.0.1:1/' } };
 
 /** Opens a cluster in which the API owns `definitions`, which are given by their paths. */
 async function open(definitions: Readonly<Record<string, object>>, file = FILE) {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const read = readConfig(file, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
+  harness.node.fold([{ kind: 'config', ...read.command }]);
   const send = (method: string, path: string, body?: unknown) =>
-    desk.request(`/tocsin/v1/${path}`, { method, body: JSON.stringify(body) });
+    harness.request(`/tocsin/v1/${path}`, { method, body: JSON.stringify(body) });
   for (const [path, body] of Object.entries(definitions)) {
     const { status, text } = await send('PUT', `definitions/${path}`, body);
     expect([status, text]).toEqual([201, text]);
   }
   return {
-    desk,
+    harness,
     send,
     rename: async (path: string, name: string): Promise<string> => {
       const { status, text } = await send('POST', `definitions/${path}/rename`, { name });
-      expect([...faultsOfDefinitions(desk.node.view().state)]).toEqual([]);
+      expect([...faultsOfDefinitions(harness.node.view().state)]).toEqual([]);
       if (status !== 200)
         return `${status} ${JSON.stringify(JSON.parse(text)).replaceAll('\\"', '"')}`;
       return ['renamed', ...((JSON.parse(text) as { warnings?: string[] }).warnings ?? [])].join(
@@ -71,15 +71,15 @@ describe('a rename', () => {
 
   test('of a heartbeat keeps its key and its last ping', async () => {
     const key = 'a-key-that-nobody-can-guess';
-    const { desk, rename, send } = await open({
+    const { harness, rename, send } = await open({
       'heartbeats/job': { interval: '1h', grace: '1m', key },
     });
-    expect((await desk.get(`/ping/${key}`)).status).toBe(200);
+    expect((await harness.get(`/ping/${key}`)).status).toBe(200);
     expect(await rename('heartbeats/job', 'export')).toBe('renamed');
     expect((await send('GET', 'heartbeats/export')).json()).toMatchObject({
       status: { state: 'up' },
     });
-    expect((await desk.get(`/ping/${key}`)).status).toBe(200);
+    expect((await harness.get(`/ping/${key}`)).status).toBe(200);
   });
 
   test('of a check changes the matchers that name it, and no others', async () => {
@@ -142,12 +142,12 @@ describe('a pattern', () => {
   });
 
   test('that also matches a series of another sender refuses the rename until it has both names', async () => {
-    const { desk, rename, send } = await open({
+    const { harness, rename, send } = await open({
       'monitors/shop': PROBE,
       'checks/Watch': { series: 'shop.*', below: 1 },
     });
     const readings = [{ series: 'shop.orders', value: 3 }];
-    expect((await desk.post('/tocsin/v1/observations', readings)).status).toBe(200);
+    expect((await harness.post('/tocsin/v1/observations', readings)).status).toBe(200);
     expect(await rename('monitors/shop', 'store')).toMatch(/^409 .*the series shop\.orders/);
     await send('PUT', 'checks/Watch', { series: '{shop,store}.*', below: 1 });
     expect(await rename('monitors/shop', 'store')).toBe('renamed');
@@ -194,9 +194,9 @@ describe('a matcher', () => {
   ])(
     'for a name that %s shares refuses the rename until it has both names',
     async (other, more) => {
-      const { desk, rename, send } = await open({ ...SHARED, ...more });
+      const { harness, rename, send } = await open({ ...SHARED, ...more });
       if (other.includes('client'))
-        await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Full' } }]);
+        await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Full' } }]);
       expect(await rename('checks/Full', 'Disk')).toContain(
         `alerts of ${other}: first change it to alertname=~"Full|Disk"`,
       );
@@ -255,8 +255,8 @@ describe('a matcher', () => {
   });
 
   test('of a silence refuses the rename until the silence ends', async () => {
-    const { desk, rename } = await open({ 'intakes/zabbix': { key: KEY } });
-    const posted = await desk.post('/api/v2/silences', {
+    const { harness, rename } = await open({ 'intakes/zabbix': { key: KEY } });
+    const posted = await harness.post('/api/v2/silences', {
       matchers: [{ name: 'intake', value: 'zabbix', isRegex: false }],
       startsAt: new Date(NOON).toISOString(),
       endsAt: new Date(NOON + 3_600_000).toISOString(),
@@ -267,17 +267,17 @@ describe('a matcher', () => {
     expect(await rename('intakes/zabbix', 'nms')).toContain(
       `the silence ${silenceID} has the matcher`,
     );
-    await desk.request(`/api/v2/silence/${silenceID}`, { method: 'DELETE' });
+    await harness.request(`/api/v2/silence/${silenceID}`, { method: 'DELETE' });
     expect(await rename('intakes/zabbix', 'nms')).toBe('renamed');
   });
 });
 
 test('a rename says which firing alerts have lost their policy', async () => {
-  const { desk, rename } = await open({
+  const { harness, rename } = await open({
     'intakes/zabbix': { key: KEY },
     'escalations/urgent': { steps: [{ notify: ['fay'] }] },
     'subscriptions/mine': { matchers: ['intake=~"zab.*"'], escalation: 'urgent' },
   });
-  await desk.post(`/in/webhook/${KEY}`, { alert_uid: '1', title: 'Down' });
+  await harness.post(`/in/webhook/${KEY}`, { alert_uid: '1', title: 'Down' });
   expect(await rename('intakes/zabbix', 'nms')).toContain('no policy escalates 1 firing alert');
 });

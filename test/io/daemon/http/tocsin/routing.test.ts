@@ -6,7 +6,7 @@ import type { RoutingAnswer, TakenRoute } from '../../../../../src/io/service/ap
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { lostPolicies } from '../../../../../src/io/web/views/definitions/editor/lost-policies.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const hook = (name: string): string =>
   `{name: ${name}, webhook_configs: [{url: 'http://127.0.0.1:1/hunter2-${name}'}]}`;
@@ -29,25 +29,28 @@ escalations:
 checks: [{name: OfFile, series: a, above: 1, routes: [{receiver: db}]}]
 `;
 
-async function open(): Promise<Desk> {
+async function open(): Promise<ApiHarness> {
   const read = readConfig(FILE, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const desk = await openDesk({}, read.command.config);
+  const harness = await openHarness({}, read.command.config);
   const put = (path: string, body: object) =>
-    desk.request(`/tocsin/v1/definitions/${path}`, { method: 'PUT', body: JSON.stringify(body) });
+    harness.request(`/tocsin/v1/definitions/${path}`, {
+      method: 'PUT',
+      body: JSON.stringify(body),
+    });
   await put('escalations/own', { steps: [{ notify: ['ben'] }] });
   await put('checks/OfApi', { series: 'b', above: 1, routes: [{ escalation: 'own' }] });
-  return desk;
+  return harness;
 }
 
-const routingOf = async (desk: Desk) =>
-  (await desk.get('/tocsin/v1/routing')).json() as RoutingAnswer;
-const ask = (desk: Desk, labels: readonly string[]) =>
-  desk.get(
+const routingOf = async (harness: ApiHarness) =>
+  (await harness.get('/tocsin/v1/routing')).json() as RoutingAnswer;
+const ask = (harness: ApiHarness, labels: readonly string[]) =>
+  harness.get(
     `/tocsin/v1/routing/match?${labels.map((each) => `label=${encodeURIComponent(each)}`).join('&')}`,
   );
-const match = async (desk: Desk, ...labels: readonly string[]) =>
-  (await ask(desk, labels)).json() as readonly TakenRoute[];
+const match = async (harness: ApiHarness, ...labels: readonly string[]) =>
+  (await ask(harness, labels)).json() as readonly TakenRoute[];
 
 it('lists the tree, then the own routes, and who is on call in each step', async () => {
   const routing = await routingOf(await open());
@@ -74,25 +77,25 @@ it.for([
   ['alertname=A', 'host=db1', 'note=a=b, "c"'],
   ['alertname=A', 'host=db1', 'env=test', 'severity=critical'],
 ])('names the routes of the groups that a pushed alert joins (%#)', async (labels) => {
-  const desk = await open();
-  const taken = await match(desk, ...labels);
+  const harness = await open();
+  const taken = await match(harness, ...labels);
   const pairs = labels.map((each) => each.split(/=(.*)/, 2));
-  await desk.post('/api/v2/alerts', [{ labels: Object.fromEntries(pairs) as object }]);
-  const groups = [...entries(desk.node.view().state.groups)].map(([, { route }]) => route);
+  await harness.post('/api/v2/alerts', [{ labels: Object.fromEntries(pairs) as object }]);
+  const groups = [...entries(harness.node.view().state.groups)].map(([, { route }]) => route);
   expect(taken.map(({ id }) => id)).toEqual(groups.sort((a, b) => a - b));
 });
 
 it('uses the own routes of the check that alertname names', async () => {
-  const desk = await open();
-  expect(await match(desk, 'alertname=OfApi', 'severity=critical')).toMatchObject([
+  const harness = await open();
+  expect(await match(harness, 'alertname=OfApi', 'severity=critical')).toMatchObject([
     { ownRouteOf: 'OfApi', escalation: 'own', group: { alertname: 'OfApi' } },
   ]);
-  expect(await match(desk, 'alertname=OfFile')).toMatchObject([{ ownRouteOf: 'OfFile' }]);
+  expect(await match(harness, 'alertname=OfFile')).toMatchObject([{ ownRouteOf: 'OfFile' }]);
 });
 
 it('says what would mute the alert, and which integration fails', async () => {
-  const desk = await open();
-  await desk.post('/api/v2/silences', {
+  const harness = await open();
+  await harness.post('/api/v2/silences', {
     matchers: [{ name: 'env', value: 'test', isRegex: false }],
     startsAt: new Date(NOON).toISOString(),
     endsAt: new Date(NOON + 3_600_000).toISOString(),
@@ -100,26 +103,26 @@ it('says what would mute the alert, and which integration fails', async () => {
     comment: 'tests',
   });
   const causes = async (...labels: string[]) =>
-    (await match(desk, ...labels)).map(({ mutedBy }) => mutedBy.map(({ kind }) => kind));
+    (await match(harness, ...labels)).map(({ mutedBy }) => mutedBy.map(({ kind }) => kind));
   expect(await causes('audit=yes', 'host=db1')).toEqual([['interval'], []]);
   expect(await causes('env=test')).toEqual([['silence']]);
 
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
-  desk.node.decide();
-  const [[notification = ''] = []] = entries(desk.node.view().state.notifications);
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
+  harness.node.decide();
+  const [[notification = ''] = []] = entries(harness.node.view().state.notifications);
   const about = { notification, try: 1 };
-  desk.node.fold([{ kind: 'attempt', ...about, node: 'n1' }]);
-  desk.node.fold([
+  harness.node.fold([{ kind: 'attempt', ...about, node: 'n1' }]);
+  harness.node.fold([
     { kind: 'outcome', ...about, result: 'retry', status: 503, detail: 'busy', tookMs: 1 },
   ]);
-  const failing = (await routingOf(desk)).recipients.flatMap((each) => each.failing);
+  const failing = (await routingOf(harness)).recipients.flatMap((each) => each.failing);
   expect(failing).toMatchObject([{ receiver: 'chat', reason: '503' }]);
 });
 
 it('refuses a label without a name, and a label that is given twice', async () => {
-  const desk = await open();
+  const harness = await open();
   for (const labels of [['critical'], ['=a'], ['a=1', 'a=2']])
-    expect([labels, (await ask(desk, labels)).status]).toEqual([labels, 400]);
+    expect([labels, (await ask(harness, labels)).status]).toEqual([labels, 400]);
 });
 
 describe('the policies that a check loses by its own routes', () => {
@@ -147,10 +150,10 @@ describe('the policies that a check loses by its own routes', () => {
     [', routes: [{receiver: db}]', ['ops']],
     [', routes: [{receiver: db, continue: true}]', []],
   ])('a subscription is lost like a route of the tree: %j', async ([keys, lost]) => {
-    const desk = await open();
+    const harness = await open();
     const body = JSON.stringify({ matchers: ['team="web"'], escalation: 'ops' });
-    await desk.request('/tocsin/v1/definitions/subscriptions/web', { method: 'PUT', body });
+    await harness.request('/tocsin/v1/definitions/subscriptions/web', { method: 'PUT', body });
     const check = parse(`{name: New, series: a, above: 1, labels: {team: web}${keys}}`);
-    expect(lostPolicies(check, (await routingOf(desk)).routes)).toEqual(lost);
+    expect(lostPolicies(check, (await routingOf(harness)).routes)).toEqual(lost);
   });
 });

@@ -6,20 +6,20 @@ import { alertCommand } from '../../../../../src/io/cli/client/alert.ts';
 import { Captured } from '../../../cli/recording.ts';
 import { evaluationOf, ruleMonitors } from '../../../../support/rule-groups.ts';
 import { config } from '../../../../support/scenario-config.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const time = (ms: number): string => new Date(NOON + ms).toISOString();
 
 it('lists rules with their health and alerts, and has the filters of Prometheus', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const groups = async (query = '') =>
-    ((await (await desk.get(`/tocsin/v1/rules?${query}`)).json()) as RulesAnswer).data.groups;
-  expect(await (await desk.get('/tocsin/v1/rules')).json()).toEqual({
+    ((await (await harness.get(`/tocsin/v1/rules?${query}`)).json()) as RulesAnswer).data.groups;
+  expect(await (await harness.get('/tocsin/v1/rules')).json()).toEqual({
     status: 'success',
     data: { groups: [] },
   });
   const monitors = ruleMonitors('10s', { keepFiringFor: '1m' }, { name: 'Slow', for: '1m' });
-  desk.node.fold([
+  harness.node.fold([
     { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
   ]);
   expect((await groups())[0]?.rules[0]).toMatchObject({
@@ -28,9 +28,9 @@ it('lists rules with their health and alerts, and has the filters of Prometheus'
     lastEvaluation: '0001-01-01T00:00:00Z',
   });
 
-  desk.node.fold(evaluationOf(desk.node.view().state, NOON, { a: 97.5 }, { a: '+Inf' }));
-  desk.clock.advance(10_000);
-  desk.node.fold(evaluationOf(desk.node.view().state, NOON + 10_000, {}, 'timeout'));
+  harness.node.fold(evaluationOf(harness.node.view().state, NOON, { a: 97.5 }, { a: '+Inf' }));
+  harness.clock.advance(10_000);
+  harness.node.fold(evaluationOf(harness.node.view().state, NOON + 10_000, {}, 'timeout'));
   const [group] = await groups();
   expect(group).toMatchObject({
     name: 'hosts',
@@ -75,17 +75,17 @@ it('lists rules with their health and alerts, and has the filters of Prometheus'
     expect(await groups(query)).toEqual([]);
   }
   for (const query of ['type=other', 'exclude_alerts=maybe']) {
-    expect((await desk.get(`/tocsin/v1/rules?${query}`)).status).toBe(400);
+    expect((await harness.get(`/tocsin/v1/rules?${query}`)).status).toBe(400);
   }
 });
 
 it('says which alerts are stale, and serves ALERTS in a form that any Prometheus can scrape', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const monitors = ruleMonitors('10s', {}, { name: 'Slow', for: '1m' });
-  desk.node.fold([
+  harness.node.fold([
     { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
   ]);
-  const [evaluation] = evaluationOf(desk.node.view().state, NOON, { a: 1 }, { b: 1 });
+  const [evaluation] = evaluationOf(harness.node.view().state, NOON, { a: 1 }, { b: 1 });
   const [first, second] = evaluation?.results ?? [];
   if (evaluation === undefined || first === undefined || second === undefined)
     throw new Error('no result');
@@ -95,8 +95,8 @@ it('says which alerts are stale, and serves ALERTS in a form that any Prometheus
     annotations: [],
     value: '1',
   }));
-  desk.node.fold([{ ...evaluation, results: [{ ...first, appeared }, second] }]);
-  const answer = await desk.get('/tocsin/v1/rules/metrics');
+  harness.node.fold([{ ...evaluation, results: [{ ...first, appeared }, second] }]);
+  const answer = await harness.get('/tocsin/v1/rules/metrics');
   expect(answer.headers.get('content-type')).toContain('text/plain; version=0.0.4');
   const lines = answer.text.split('\n');
   expect(lines.filter((line) => line.startsWith('ALERTS{')).sort()).toEqual([
@@ -108,18 +108,18 @@ it('says which alerts are stale, and serves ALERTS in a form that any Prometheus
   const views = async () => {
     const paths = ['rules', 'explain?alert=alertname%3DDown', 'alerts/details'];
     const texts = await Promise.all(
-      paths.map(async (path) => (await desk.get(`/tocsin/v1/${path}`)).text),
+      paths.map(async (path) => (await harness.get(`/tocsin/v1/${path}`)).text),
     );
     return texts.map((text) => /"(stale|isStale)":(?!false)/.test(text));
   };
-  desk.clock.advance(40_000);
+  harness.clock.advance(40_000);
   expect(await views()).toEqual([false, false, false]);
-  desk.clock.advance(1_000);
+  harness.clock.advance(1_000);
   expect(await views()).toEqual([true, true, true]);
 });
 
 it('has no health for a rule from a change of its query until its next evaluation', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const healthWith = async (expr: string) => {
     const monitors = ruleMonitors('10s', {}).map((monitor) => ({
       ...monitor,
@@ -128,14 +128,15 @@ it('has no health for a rule from a change of its query until its next evaluatio
         rules: group.rules.map((rule) => ({ ...rule, expr })),
       })),
     }));
-    desk.clock.advance(5_000);
-    desk.node.fold([
+    harness.clock.advance(5_000);
+    harness.node.fold([
       { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
     ]);
-    const answer = (await (await desk.get('/tocsin/v1/rules')).json()) as RulesAnswer;
+    const answer = (await (await harness.get('/tocsin/v1/rules')).json()) as RulesAnswer;
     return answer.data.groups[0]?.rules[0]?.health;
   };
-  const evaluate = () => desk.node.fold(evaluationOf(desk.node.view().state, desk.clock.now(), {}));
+  const evaluate = () =>
+    harness.node.fold(evaluationOf(harness.node.view().state, harness.clock.now(), {}));
   expect(await healthWith('up == 0')).toBe('unknown');
   evaluate();
   expect(await healthWith('up == 0')).toBe('ok');
@@ -148,17 +149,17 @@ it('has no health for a rule from a change of its query until its next evaluatio
 });
 
 it('marks a stale alert in the table of alert ls, and not in its other formats', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const monitors = ruleMonitors('10s', {}, { name: 'Slow' });
-  desk.node.fold([
+  harness.node.fold([
     { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
   ]);
-  desk.node.fold(evaluationOf(desk.node.view().state, NOON, { a: 1 }, { a: 1 }));
-  desk.clock.advance(50_000);
-  desk.node.fold(evaluationOf(desk.node.view().state, NOON + 50_000, 'timeout', { a: 1 }));
+  harness.node.fold(evaluationOf(harness.node.view().state, NOON, { a: 1 }, { a: 1 }));
+  harness.clock.advance(50_000);
+  harness.node.fold(evaluationOf(harness.node.view().state, NOON + 50_000, 'timeout', { a: 1 }));
   const states = async (format: string) => {
     const [stdout, stderr] = [new Captured(), new Captured()];
-    const args = ['ls', '-o', format, '--url', desk.url, '--timeout', '1m'];
+    const args = ['ls', '-o', format, '--url', harness.url, '--timeout', '1m'];
     await alertCommand({ stdout, stderr, finish: () => undefined }).parseAsync(args, {
       from: 'user',
     });

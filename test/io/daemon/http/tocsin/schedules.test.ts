@@ -13,7 +13,7 @@ import { FUTURE_SHIFTS_MAX } from '../../../../../src/io/service/queries/on-call
 import { longIt } from '../../../../support/long.ts';
 import { interval, route, span } from '../../../../support/scenario-config.ts';
 import { override, PEOPLE, rotation } from '../../../../support/schedules.ts';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const BASE = '/tocsin/v1/schedules';
 const HOUR = span('1h');
@@ -31,20 +31,22 @@ const SCHEDULES = [
   { name: ODD, zone: 'UTC', rotations: [rotation({ people: ['cy'], start: 1_000 })] },
 ];
 
-const open = (): Promise<Desk> => openDesk({}, { receivers: PEOPLE, schedules: SCHEDULES });
-const read = async <Answer>(desk: Desk, path: string) => (await desk.get(path)).json() as Answer;
+const open = (): Promise<ApiHarness> =>
+  openHarness({}, { receivers: PEOPLE, schedules: SCHEDULES });
+const read = async <Answer>(harness: ApiHarness, path: string) =>
+  (await harness.get(path)).json() as Answer;
 const BODY = { person: 'cy', endsAt: hours(2), author: 'ana' };
 
 describe('the routes of schedules', () => {
   it('say who is on call, until when, and who is next', async () => {
-    const desk = await open();
-    expect((await read<unknown[]>(desk, BASE)).filter((_, i) => [0, 1, 4].includes(i))).toEqual([
+    const harness = await open();
+    expect((await read<unknown[]>(harness, BASE)).filter((_, i) => [0, 1, 4].includes(i))).toEqual([
       { name: 'primary', person: 'ana', people: ['ana'], until: hours(23) },
       { name: 'later', person: null, people: [], until: hours(1) },
       { name: ODD, person: 'cy', people: ['cy'], until: null },
     ]);
-    await desk.post(`${BASE}/primary/overrides`, { ...BODY, person: 'ana', comment: 'swap' });
-    const { people, schedules } = await read<OnCallAnswer>(desk, '/tocsin/v1/on-call');
+    await harness.post(`${BASE}/primary/overrides`, { ...BODY, person: 'ana', comment: 'swap' });
+    const { people, schedules } = await read<OnCallAnswer>(harness, '/tocsin/v1/on-call');
     expect(people).toEqual(['ana', 'ben', 'cy']);
     expect(schedules.slice(0, 2)).toMatchObject([
       {
@@ -55,41 +57,41 @@ describe('the routes of schedules', () => {
       },
       { location: 'UTC', next: { person: 'cy', people: ['cy'], startsAt: hours(1), endsAt: null } },
     ]);
-    expect(await read(await openDesk(), BASE)).toEqual([]);
+    expect(await read(await openHarness(), BASE)).toEqual([]);
   });
 
   it('list the future without the history, and then call the past unknown', async () => {
-    const desk = await open();
-    expect(await read(desk, `${BASE}/primary/shifts?from=${hours(-5)}&to=${hours(2)}`)).toEqual([
+    const harness = await open();
+    expect(await read(harness, `${BASE}/primary/shifts?from=${hours(-5)}&to=${hours(2)}`)).toEqual([
       { person: null, people: [], startsAt: hours(-5), endsAt: hours(0), unknown: true },
       { person: 'ana', people: ['ana'], startsAt: hours(0), endsAt: hours(2) },
     ]);
     const past = `from=${hours(-5)}&to=${hours(-2)}`;
-    expect((await desk.get(`${BASE}/primary/shifts?${past}`)).status).toBe(503);
-    expect((await desk.get(`${BASE}/primary/calendar.ics?${past}`)).status).toBe(503);
-    expect((await desk.get(`/tocsin/v1/history/shifts?from=${hours(1)}`)).status).toBe(400);
+    expect((await harness.get(`${BASE}/primary/shifts?${past}`)).status).toBe(503);
+    expect((await harness.get(`${BASE}/primary/calendar.ics?${past}`)).status).toBe(503);
+    expect((await harness.get(`/tocsin/v1/history/shifts?from=${hours(1)}`)).status).toBe(400);
   });
 
   it('name everybody in a shared shift, also in the calendar of each of them', async () => {
     const people = [['ana', 'ben'], 'cy'];
     const rotations = [rotation({ people, start: NOON, shiftMs: 24 * HOUR })];
     const schedules = [{ name: 'primary', zone: 'UTC', rotations }];
-    const desk = await openDesk({}, { receivers: PEOPLE, schedules });
+    const harness = await openHarness({}, { receivers: PEOPLE, schedules });
     const both = { person: 'ana', people: ['ana', 'ben'] };
-    expect(await read(desk, BASE)).toEqual([{ name: 'primary', ...both, until: hours(24) }]);
-    expect(await read(desk, `${BASE}/primary/shifts?to=${hours(48)}`)).toEqual([
+    expect(await read(harness, BASE)).toEqual([{ name: 'primary', ...both, until: hours(24) }]);
+    expect(await read(harness, `${BASE}/primary/shifts?to=${hours(48)}`)).toEqual([
       { ...both, startsAt: hours(0), endsAt: hours(24) },
       { person: 'cy', people: ['cy'], startsAt: hours(24), endsAt: hours(48) },
     ]);
-    const { text } = await desk.get(`${BASE}/primary/calendar.ics?person=ben&to=${hours(48)}`);
+    const { text } = await harness.get(`${BASE}/primary/calendar.ics?person=ben&to=${hours(48)}`);
     expect(text.match(/SUMMARY:.*/g)).toEqual(['SUMMARY:ana and ben on call (primary)']);
   });
 
   it('list four weeks, with overrides until they are cancelled', async () => {
-    const desk = await open();
-    const posted = await desk.post(`${BASE}/primary/overrides`, { ...BODY, startsAt: hours(1) });
+    const harness = await open();
+    const posted = await harness.post(`${BASE}/primary/overrides`, { ...BODY, startsAt: hours(1) });
     expect(posted.json()).toEqual({ id: 'fresh-1' });
-    const shifts = await read<ListedShift[]>(desk, `${BASE}/primary/shifts`);
+    const shifts = await read<ListedShift[]>(harness, `${BASE}/primary/shifts`);
     expect(shifts.slice(0, 3)).toEqual([
       { person: 'ana', people: ['ana'], startsAt: hours(0), endsAt: hours(1) },
       { person: 'cy', people: ['cy'], startsAt: hours(1), endsAt: hours(2), override: 'fresh-1' },
@@ -97,32 +99,32 @@ describe('the routes of schedules', () => {
     ]);
     expect(shifts.at(-1)?.endsAt).toBe(hours(28 * 24));
     const cancel = async (name: string) =>
-      (await desk.request(`${BASE}/${name}/overrides/fresh-1`, { method: 'DELETE' })).status;
+      (await harness.request(`${BASE}/${name}/overrides/fresh-1`, { method: 'DELETE' })).status;
     expect([await cancel('later'), await cancel('primary'), await cancel('primary')]).toEqual([
       404, 200, 404,
     ]);
-    expect(await read(desk, `${BASE}/primary/shifts?to=${hours(3)}`)).toHaveLength(1);
+    expect(await read(harness, `${BASE}/primary/shifts?to=${hours(3)}`)).toHaveLength(1);
   });
 
   it('take an override with several people or nobody, but only from reducer version 10 on', async () => {
-    const post = (desk: Desk, people: readonly string[], end: number) =>
-      desk.post(`${BASE}/primary/overrides`, { people, endsAt: hours(end), author: 'ana' });
-    const desk = await open();
-    await post(desk, ['cy', 'ben'], 2);
-    await post(desk, [], 1);
-    expect(await read(desk, `${BASE}/primary/shifts?to=${hours(3)}`)).toMatchObject([
+    const post = (harness: ApiHarness, people: readonly string[], end: number) =>
+      harness.post(`${BASE}/primary/overrides`, { people, endsAt: hours(end), author: 'ana' });
+    const harness = await open();
+    await post(harness, ['cy', 'ben'], 2);
+    await post(harness, [], 1);
+    expect(await read(harness, `${BASE}/primary/shifts?to=${hours(3)}`)).toMatchObject([
       { person: null, people: [], override: 'fresh-2' },
       { person: 'cy', people: ['cy', 'ben'], override: 'fresh-1' },
       { person: 'ana', people: ['ana'] },
     ]);
-    expect((await read<OnCallAnswer>(desk, '/tocsin/v1/on-call')).schedules[0]).toMatchObject({
+    expect((await read<OnCallAnswer>(harness, '/tocsin/v1/on-call')).schedules[0]).toMatchObject({
       override: 'fresh-2',
       overrides: [
         { person: '', people: [], ignored: false },
         { person: 'cy', people: ['cy', 'ben'], ignored: false },
       ],
     });
-    const earlier = await openDesk({}, { receivers: PEOPLE, schedules: SCHEDULES }, 9);
+    const earlier = await openHarness({}, { receivers: PEOPLE, schedules: SCHEDULES }, 9);
     const statuses = [];
     for (const people of [[], ['cy', 'ben'], ['cy']])
       statuses.push((await post(earlier, people, 1)).status);
@@ -130,13 +132,13 @@ describe('the routes of schedules', () => {
   });
 
   it('name the people of an override who have left, and so does the warning of a reload', async () => {
-    const desk = await open();
-    desk.node.fold([override('o', ['gone', 'cy'], NOON, NOON + HOUR)]);
-    expect((await read<OnCallAnswer>(desk, '/tocsin/v1/on-call')).schedules[0]).toMatchObject({
+    const harness = await open();
+    harness.node.fold([override('o', ['gone', 'cy'], NOON, NOON + HOUR)]);
+    expect((await read<OnCallAnswer>(harness, '/tocsin/v1/on-call')).schedules[0]).toMatchObject({
       peopleOnCall: ['cy'],
       overrides: [{ people: ['gone', 'cy'], missingPeople: ['gone'], ignored: false }],
     });
-    expect(strandedOverrideWarnings(desk.node.view().state, NOON)).toEqual([
+    expect(strandedOverrideWarnings(harness.node.view().state, NOON)).toEqual([
       expect.stringContaining(
         'applies only to "cy", because the configuration has no person "gone"',
       ),
@@ -144,7 +146,7 @@ describe('the routes of schedules', () => {
   });
 
   it('refuse a wrong range, name or body, and say why', async () => {
-    const desk = await open();
+    const harness = await open();
     const gets = [
       ['none/shifts', 404, 'schedules: primary, later'],
       ['none/calendar.ics', 404, 'unknown schedule'],
@@ -158,7 +160,7 @@ describe('the routes of schedules', () => {
       ['primary/shifts?from=2027-02-01T00:00:00+01:00', 200, '2027-01-31T23:00:00.000Z'],
     ] as const;
     for (const [path, status, text] of gets) {
-      expect(await desk.get(`${BASE}/${path}`)).toMatchObject({
+      expect(await harness.get(`${BASE}/${path}`)).toMatchObject({
         status,
         text: expect.stringContaining(text) as string,
       });
@@ -181,18 +183,18 @@ describe('the routes of schedules', () => {
       [{ ...BODY, comment: 'x'.repeat(1_025) }, 'comment is too long'],
     ] as const;
     for (const [body, text] of posts) {
-      expect(await desk.post(`${BASE}/primary/overrides`, body)).toMatchObject({
+      expect(await harness.post(`${BASE}/primary/overrides`, body)).toMatchObject({
         status: 400,
         text: expect.stringContaining(text) as string,
       });
     }
-    expect((await desk.post(`${BASE}/none/overrides`, BODY)).status).toBe(404);
-    expect(desk.node.view().state.overrides.size).toBe(0);
-    desk.node.fold(
+    expect((await harness.post(`${BASE}/none/overrides`, BODY)).status).toBe(404);
+    expect(harness.node.view().state.overrides.size).toBe(0);
+    harness.node.fold(
       Array.from({ length: 1_000 }, (_, i) => override(`o${i}`, 'cy', NOON, NOON + 1)),
     );
-    expect((await desk.post(`${BASE}/primary/overrides`, BODY)).status).toBe(429);
-    const earlier = await openDesk({}, {}, 7);
+    expect((await harness.post(`${BASE}/primary/overrides`, BODY)).status).toBe(429);
+    const earlier = await openHarness({}, {}, 7);
     expect((await earlier.post(`${BASE}/primary/overrides`, BODY)).status).toBe(409);
   });
 });
@@ -206,9 +208,9 @@ describe('a calendar', () => {
       .map((line) => line.slice(key.length + 1));
 
   it('has the shifts of a person in UTC, with the same UID in every range', async () => {
-    const desk = await open();
+    const harness = await open();
     const range = (from: string) =>
-      desk.get(`${BASE}/berlin/calendar.ics?from=${from}&to=2027-04-06T00:00:00Z&person=ben`);
+      harness.get(`${BASE}/berlin/calendar.ics?from=${from}&to=2027-04-06T00:00:00Z&person=ben`);
     const { headers, text } = await range('2027-03-20T00:00:00Z');
     expect(headers.get('content-type')).toBe('text/calendar; charset=utf-8');
     expect(values(text, 'DTSTART')).toEqual(['20270322T080000Z', '20270405T070000Z']);
@@ -229,14 +231,14 @@ describe('a calendar', () => {
   const feedOf = async (rotations: readonly Rotation[], query = '') => {
     const schedules = [{ name: 'primary', zone: 'Europe/Berlin', rotations }];
     const timeIntervals = [interval('always', { times: [[0, 1_440]] })];
-    const desk = await openDesk({}, { receivers: PEOPLE, schedules, timeIntervals });
-    const fetchFeed = async () => (await desk.get(`${BASE}/primary/calendar.ics${query}`)).text;
-    return { desk, fetchFeed, text: await fetchFeed() };
+    const harness = await openHarness({}, { receivers: PEOPLE, schedules, timeIntervals });
+    const fetchFeed = async () => (await harness.get(`${BASE}/primary/calendar.ics${query}`)).text;
+    return { harness, fetchFeed, text: await fetchFeed() };
   };
   const local = (time: string): number => Date.parse(`${time}Z`);
 
   it('without a range has the whole shifts of four weeks and a year, the same at each refresh', async () => {
-    const { desk, fetchFeed, text } = await feedOf([
+    const { harness, fetchFeed, text } = await feedOf([
       rotation({ start: local('2023-01-02T09:00') }),
     ]);
     const all = events(text);
@@ -244,7 +246,7 @@ describe('a calendar', () => {
     expect(all).toContain('20240304T080000Z 20240311T080000Z');
     expect(all).toContain('20240325T080000Z 20240401T070000Z');
     expect(all.at(-1)).toBe('20250303T080000Z 20250310T080000Z');
-    desk.clock.advance(span('2d'));
+    harness.clock.advance(span('2d'));
     const later = await fetchFeed();
     expect([events(later), values(later, 'UID')]).toEqual([all, values(text, 'UID')]);
   });
@@ -271,7 +273,7 @@ describe('a calendar', () => {
 
   it('of one person has their whole shift, whoever comes or goes meanwhile', async () => {
     const start = local('2024-01-01T09:00');
-    const { desk, fetchFeed } = await feedOf(
+    const { harness, fetchFeed } = await feedOf(
       [
         rotation({ people: ['ana', []], start }),
         rotation({ people: ['ben', 'cy', []], start, shiftMs: span('1d'), together: true }),
@@ -279,7 +281,7 @@ describe('a calendar', () => {
       '?person=ana',
     );
     const thursday = local('2024-03-14T12:00');
-    desk.node.fold([
+    harness.node.fold([
       { ...override('o', ['cy', 'ana'], thursday, thursday + HOUR), comment: 'swap' },
     ]);
     const feed = await fetchFeed();
@@ -289,7 +291,7 @@ describe('a calendar', () => {
       '20240311T080000Z 20240318T080000Z',
     ]);
     const range = 'from=2024-03-13T12:00:00Z&to=2024-03-20T00:00:00Z';
-    const { text } = await desk.get(`${BASE}/primary/calendar.ics?person=ana&${range}`);
+    const { text } = await harness.get(`${BASE}/primary/calendar.ics?person=ana&${range}`);
     expect(events(text)).toEqual(['20240313T120000Z 20240318T080000Z']);
     expect(values(text, 'UID')).toEqual([values(feed, 'UID')[2]]);
     expect(values(text, 'SUMMARY')).toEqual(['ana on call (primary)']);
@@ -313,10 +315,10 @@ describe('a calendar', () => {
       rotation({ people: ['cy', []], start, shiftMs: 1_000 }),
       rotation({ people: ['cy'], start }),
     ];
-    const { desk, text } = await feedOf(rotations, '?person=cy');
+    const { harness, text } = await feedOf(rotations, '?person=cy');
     expect(events(text)).toEqual([expect.stringMatching(/^20240101T080000Z 20240306T/)]);
-    expect(await read(desk, BASE)).toMatchObject([{ people: ['cy'] }]);
-    expect((await desk.get(`${BASE}/primary/shifts`)).status).toBe(400);
+    expect(await read(harness, BASE)).toMatchObject([{ people: ['cy'] }]);
+    expect((await harness.get(`${BASE}/primary/shifts`)).status).toBe(400);
   });
 
   it('has the whole year although that is over 10,000 shifts', async () => {
@@ -342,10 +344,10 @@ describe('a calendar', () => {
   });
 
   it('keeps names and comments as text, in lines of at most 75 bytes', async () => {
-    const desk = await open();
+    const harness = await open();
     const path = `${BASE}/${encodeURIComponent(ODD)}`;
-    await desk.post(`${path}/overrides`, { ...BODY, comment: 'x\r\nEND:VEVENT\u0000' });
-    const { text } = await desk.get(`${path}/calendar.ics?to=${hours(1)}`);
+    await harness.post(`${path}/overrides`, { ...BODY, comment: 'x\r\nEND:VEVENT\u0000' });
+    const { text } = await harness.get(`${path}/calendar.ics?to=${hours(1)}`);
     expect(
       text
         .split('\r\n')
@@ -377,7 +379,7 @@ describe('tocsin oncall', () => {
   it('warns of an override that makes a person their own backup', async () => {
     const steps = ['primary', 'later'].map((name) => ({ notify: [name], waitMs: HOUR }));
     const escalations = [{ name: 'ops', steps }];
-    const { url } = await openDesk({}, { receivers: PEOPLE, schedules: SCHEDULES, escalations });
+    const { url } = await openHarness({}, { receivers: PEOPLE, schedules: SCHEDULES, escalations });
     const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');
     expect(await run('override primary cy -d 2h')).toEqual({
       exit: 0,
@@ -394,7 +396,7 @@ describe('tocsin oncall', () => {
     const schedules = [
       { name: 'berlin', zone: 'Europe/Berlin', rotations: [rotation({ start: NOON })] },
     ];
-    const { url } = await openDesk({}, { receivers: PEOPLE, schedules });
+    const { url } = await openHarness({}, { receivers: PEOPLE, schedules });
     const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');
     const { stdout } = await run('away ana --cover cy --start 2024-03-08 --end 2024-03-08');
     expect(stdout).toContain(
@@ -441,7 +443,7 @@ describe('tocsin oncall', () => {
       name: `ops-${name}`,
       steps: [{ notify: [name], waitMs: HOUR }],
     }));
-    const { url } = await openDesk(
+    const { url } = await openHarness(
       {},
       {
         route: { ...route(), receiver: 'ana', escalation: 'ops-berlin' },

@@ -8,7 +8,7 @@ import {
 } from '../../../../../src/io/daemon/app/merge/carried-changes.ts';
 import { keyHashOf, storedKeyOf } from '../../../../../src/io/base/lib/key-hash.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import { NOON, openDesk } from '../harness.ts';
+import { NOON, openHarness } from '../harness.ts';
 
 const KEY = 'a-key-that-nobody-can-guess';
 const FILE = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
@@ -18,9 +18,9 @@ describe.each([
   ['intakes', {}, '/in/webhook'],
 ])('the key of one of the %s', (kind, rest, route) => {
   async function open(reducers = REDUCERS_MAX) {
-    const desk = await openDesk({}, {}, reducers);
+    const harness = await openHarness({}, {}, reducers);
     const send = (method: string, path: string, body?: unknown) =>
-      desk.request(`/tocsin/v1/definitions/${kind}/${path}`, {
+      harness.request(`/tocsin/v1/definitions/${kind}/${path}`, {
         method,
         body: JSON.stringify(body),
       });
@@ -28,24 +28,25 @@ describe.each([
       send('PUT', path, { ...rest, key, ...more });
     expect((await put(KEY)).status).toBe(201);
     return {
-      desk,
+      harness,
       send,
       put,
-      isStored: () => JSON.stringify(desk.node.view().state).includes(KEY),
+      isStored: () => JSON.stringify(harness.node.view().state).includes(KEY),
       works: async (key = KEY) =>
-        (await desk.post(`${route}/${encodeURIComponent(key)}`, { title: 'Down' })).status === 200,
+        (await harness.post(`${route}/${encodeURIComponent(key)}`, { title: 'Down' })).status ===
+        200,
     };
   }
 
   test('is not stored, and works after a masked PUT, a rename and a reload', async () => {
-    const { desk, isStored, put, send, works } = await open();
+    const { harness, isStored, put, send, works } = await open();
     expect(isStored()).toBe(false);
     expect((await put('<secret>', 'job', { severity: 'warning' })).status).toBe(200);
     expect((await send('POST', 'job/rename', { name: 'new' })).status).toBe(200);
     const { definition } = (await send('GET', 'new?tagged=true')).json() as { definition: object };
     expect((await send('PUT', 'new', definition)).text).not.toContain(keyHashOf(KEY));
     const read = readConfig(FILE, { file: 'tocsin.yml' });
-    if (read.ok) desk.node.fold([{ kind: 'config', ...read.command }]);
+    if (read.ok) harness.node.fold([{ kind: 'config', ...read.command }]);
     expect([read.ok, await works(), isStored()]).toEqual([true, true, false]);
     expect([await works(storedKeyOf(KEY)), await works(keyHashOf(KEY))]).toEqual([false, false]);
   });
@@ -57,42 +58,44 @@ describe.each([
   });
 
   test('is stored whole before the upgrade is finalized, and hashed by the next change', async () => {
-    const { desk, isStored, put, works } = await open(10);
+    const { harness, isStored, put, works } = await open(10);
     const tagOf = async (key: string) =>
       (await put(key, 'job?onlyIfChanged=true')).headers.get('ETag');
     const tag = await tagOf(KEY);
-    desk.node.fold([{ kind: 'reducers', version: 11 }]);
+    harness.node.fold([{ kind: 'reducers', version: 11 }]);
     expect([await tagOf(KEY), await tagOf('<secret>'), isStored()]).toEqual([tag, tag, true]);
     await put('<secret>');
     expect([await works(), isStored()]).toEqual([true, false]);
   });
 
   test('is hashed when a merge carries it over, and is known to a cluster that has its hash', async () => {
-    const stateOf = async (reducers: number) => (await open(reducers)).desk.node.view().state;
+    const stateOf = async (reducers: number) => (await open(reducers)).harness.node.view().state;
     const old = await stateOf(10);
     const carriedInto = (present: typeof old) =>
       [...definitionsToCarry(old)].map((each) =>
         carriedDefinition(each, { old, oldAt: NOON, present, now: NOON, isRelated: false }),
       );
     expect(carriedInto(await stateOf(11))).toEqual(['known']);
-    expect(carriedInto((await openDesk()).node.view().state)).toMatchObject([
+    expect(carriedInto((await openHarness()).node.view().state)).toMatchObject([
       { definition: { text: expect.stringContaining(storedKeyOf(KEY)) } },
     ]);
   });
 });
 
 test('a key that an annotation quotes is masked there too', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const body = { interval: '1h', grace: '1m', key: KEY, annotations: { fix: `curl /ping/${KEY}` } };
   const init = { method: 'PUT', body: JSON.stringify(body) };
-  expect((await desk.request('/tocsin/v1/heartbeats/job', init)).text).toContain('/ping/<secret>');
+  expect((await harness.request('/tocsin/v1/heartbeats/job', init)).text).toContain(
+    '/ping/<secret>',
+  );
 });
 
 test('an annotation that is added later is masked only if the PUT has the real key', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const put = async (key: string, annotations = {}): Promise<string> => {
     const body = JSON.stringify({ interval: '1h', grace: '1m', key, annotations });
-    return (await desk.request('/tocsin/v1/heartbeats/job', { method: 'PUT', body })).text;
+    return (await harness.request('/tocsin/v1/heartbeats/job', { method: 'PUT', body })).text;
   };
   await put(KEY);
   const annotations = { fix: `curl /ping/${KEY}` };
@@ -101,11 +104,11 @@ test('an annotation that is added later is masked only if the PUT has the real k
 });
 
 test('the hashed key of an intake is hidden in an alert whose body quotes the key', async () => {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const init = { method: 'PUT', body: JSON.stringify({ key: KEY }) };
-  await desk.request('/tocsin/v1/definitions/intakes/job', init);
-  await desk.post(`/in/webhook/${KEY}`, { title: 'Down', message: `sent with ${KEY}` });
-  const { text } = await desk.get('/api/v2/alerts');
+  await harness.request('/tocsin/v1/definitions/intakes/job', init);
+  await harness.post(`/in/webhook/${KEY}`, { title: 'Down', message: `sent with ${KEY}` });
+  const { text } = await harness.get('/api/v2/alerts');
   expect(text).toContain('sent with <key>');
   expect(text).not.toContain(KEY);
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { problemsOf, warningsOf } from '../../../config/reading.ts';
-import { openDesk, type Answer } from '../harness.ts';
+import { openHarness, type ApiResponse } from '../harness.ts';
 
 const FILE = `
 route: {receiver: team, routes: [{matchers: ['team="db"'], escalation: slow, receiver: chat}]}
@@ -16,21 +16,21 @@ const PATH = 'definitions/subscriptions/production';
 const CRITICAL = { matchers: ['severity="critical"'], escalation: 'urgent' };
 
 async function open(reducers = REDUCERS_MAX, file = FILE) {
-  const desk = await openDesk({}, {}, reducers);
+  const harness = await openHarness({}, {}, reducers);
   const read = readConfig(file, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
+  harness.node.fold([{ kind: 'config', ...read.command }]);
   const send =
     (method: string) =>
-    (path: string, body?: unknown): Promise<Answer> =>
-      desk.request(path.startsWith('/') ? path : `/tocsin/v1/${path}`, {
+    (path: string, body?: unknown): Promise<ApiResponse> =>
+      harness.request(path.startsWith('/') ? path : `/tocsin/v1/${path}`, {
         method,
         body: JSON.stringify(body),
       });
   return { get: send('GET'), put: send('PUT'), remove: send('DELETE'), post: send('POST') };
 }
 
-const outcome = (answer: Answer): unknown => [answer.status, answer.json()];
+const outcome = (answer: ApiResponse): unknown => [answer.status, answer.json()];
 const refusal = (status: number, text: string): unknown => [status, expect.stringContaining(text)];
 
 describe('a subscription of the API', () => {
@@ -191,13 +191,13 @@ describe('the preview of a subscription, before any alert has fired,', () => {
 describe('an edit of a subscription, while its alerts fire,', () => {
   const TYPO = { ...CRITICAL, matchers: ['severity="critcal"'] };
   async function openWithAlerts() {
-    const desk = await open();
-    await desk.put(PATH, CRITICAL);
-    await desk.post('/api/v2/alerts', [
+    const harness = await open();
+    await harness.put(PATH, CRITICAL);
+    await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'Down', severity: 'critical' } },
       { labels: { alertname: 'Slow', severity: 'critical', team: 'db' } },
     ]);
-    return desk;
+    return harness;
   }
 
   test.each([

@@ -2,11 +2,11 @@
 
 import { expect, it } from 'vitest';
 import type { Outcome } from '../../../../../src/commands/notifications/delivery.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 /** An attempt with this duration. */
 function attempt(
-  desk: Desk,
+  harness: ApiHarness,
   {
     number,
     result,
@@ -14,24 +14,24 @@ function attempt(
     tookMs,
   }: { number: number; tookMs: number } & Pick<Outcome, 'result' | 'status'>,
 ): void {
-  const [notification = ''] = Object.values(desk.node.view().state.groups.directories)
+  const [notification = ''] = Object.values(harness.node.view().state.groups.directories)
     .flatMap((directory) => Object.values(directory))
     .flatMap(({ rows }) => rows)
     .flatMap(({ owed }) => Object.values(owed));
-  desk.node.fold([{ kind: 'attempt', notification, try: number, node: 'n1' }]);
-  desk.clock.advance(tookMs);
-  desk.node.fold([
+  harness.node.fold([{ kind: 'attempt', notification, try: number, node: 'n1' }]);
+  harness.clock.advance(tookMs);
+  harness.node.fold([
     { kind: 'outcome', notification, try: number, result, status, detail: '', tookMs },
   ]);
 }
 
 it('an integration that was slow and then fails is described by both', async () => {
-  const desk = await openDesk();
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
-  desk.clock.advance(30_000);
-  desk.node.decide();
-  attempt(desk, { number: 1, result: 'retry', status: 503, tookMs: 20 });
-  expect((await desk.get('/tocsin/v1/integrations')).json()).toMatchObject([
+  const harness = await openHarness();
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
+  harness.clock.advance(30_000);
+  harness.node.decide();
+  attempt(harness, { number: 1, result: 'retry', status: 503, tookMs: 20 });
+  expect((await harness.get('/tocsin/v1/integrations')).json()).toMatchObject([
     {
       integration: 'team/webhook[0]',
       type: 'webhook',
@@ -43,14 +43,14 @@ it('an integration that was slow and then fails is described by both', async () 
     },
   ]);
 
-  desk.clock.advance(1_000);
-  attempt(desk, { number: 2, result: 'delivered', status: 200, tookMs: 70 });
-  expect((await desk.get('/tocsin/v1/integrations')).json()).toMatchObject([
+  harness.clock.advance(1_000);
+  attempt(harness, { number: 2, result: 'delivered', status: 200, tookMs: 70 });
+  expect((await harness.get('/tocsin/v1/integrations')).json()).toMatchObject([
     { delivered: 1, owed: 0, medianMs: 70, slowestMs: 70, failures: 0, failingSince: null },
   ]);
-  expect((await desk.get('/tocsin/v1/notifications?integration=other')).json()).toEqual([]);
+  expect((await harness.get('/tocsin/v1/notifications?integration=other')).json()).toEqual([]);
   const path = `/tocsin/v1/notifications?integration=${encodeURIComponent('team/webhook[0]')}`;
-  expect((await desk.get(path)).json()).toMatchObject([
+  expect((await harness.get(path)).json()).toMatchObject([
     {
       status: 'delivered',
       attempts: [

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { check, config, receiver } from '../../../../support/scenario-config.ts';
-import { NOON, openDesk, type Desk } from '../harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 function at(ms: number): string {
   return new Date(NOON + ms).toISOString();
@@ -16,28 +16,28 @@ describe('POST /tocsin/v1/observations', () => {
     ['carbon lines', 'a.b 1\na.c -2.5 1700000000\n'],
     ['carbon lines of Windows', '\r\na.b\t1.0 -1\r\na.c -25e-1\r\n\r\n'],
   ])('%s of readings is committed before the answer', async (_, body) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/tocsin/v1/observations', body);
+    const harness = await openHarness();
+    const answer = await harness.post('/tocsin/v1/observations', body);
     expect(answer.json()).toEqual({ index: 2, at: NOON, count: 2 });
-    expect(desk.node.seriesId('a.b')).toBe(0);
-    expect(desk.node.seriesId('a.c')).toBe(1);
+    expect(harness.node.seriesId('a.b')).toBe(0);
+    expect(harness.node.seriesId('a.c')).toBe(1);
   });
 
   it('a reading that breaches a check causes an alert that every API shows', async () => {
-    const desk = await openDesk({}, config({ checks: [check({ series: 'servers.*.cpu' })] }));
-    await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
-    await desk.post('/tocsin/v1/observations', 'servers.b.cpu 5');
-    expect((await desk.get('/api/v2/alerts')).json()).toMatchObject([
+    const harness = await openHarness({}, config({ checks: [check({ series: 'servers.*.cpu' })] }));
+    await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
+    await harness.post('/tocsin/v1/observations', 'servers.b.cpu 5');
+    expect((await harness.get('/api/v2/alerts')).json()).toMatchObject([
       { labels: { alertname: 'HighCpu', series: 'servers.a.cpu' } },
     ]);
   });
 
   it('the same new series twice in one body is one series', async () => {
-    const desk = await openDesk();
-    await desk.post('/tocsin/v1/observations', 'a;y=2;x=1 1\na;x=1;y=2 2\nb 3\na;x=1;y=2 4');
-    expect(desk.node.seriesId('a;x=1;y=2')).toBe(0);
-    expect(desk.node.seriesId('b')).toBe(1);
-    expect(desk.node.view().state.facts.seriesCount).toBe(2);
+    const harness = await openHarness();
+    await harness.post('/tocsin/v1/observations', 'a;y=2;x=1 1\na;x=1;y=2 2\nb 3\na;x=1;y=2 4');
+    expect(harness.node.seriesId('a;x=1;y=2')).toBe(0);
+    expect(harness.node.seriesId('b')).toBe(1);
+    expect(harness.node.view().state.facts.seriesCount).toBe(2);
   });
 
   it.each([
@@ -70,19 +70,19 @@ describe('POST /tocsin/v1/observations', () => {
     ['[{"series":"...","value":1}]', 'readings[0]: invalid series name "..."'],
     ['\u0000 1', 'line 1: invalid series name "\\u0000"'],
   ])('%j is refused as a whole: %s', async (body, message) => {
-    const desk = await openDesk();
-    const answer = await desk.post('/tocsin/v1/observations', body);
+    const harness = await openHarness();
+    const answer = await harness.post('/tocsin/v1/observations', body);
     expect(answer.status).toBe(400);
     expect(answer.json()).toBe(message);
-    expect(desk.node.view().index).toBe(1);
+    expect(harness.node.view().index).toBe(1);
   });
 
   it('a reading that is too old is not judged, is counted, and its series is known', async () => {
-    const desk = await openDesk({}, config({ checks: [check({ series: 'servers.*.cpu' })] }));
-    desk.lateAfterMs = 600_000;
+    const harness = await openHarness({}, config({ checks: [check({ series: 'servers.*.cpu' })] }));
+    harness.lateAfterMs = 600_000;
     const now = NOON / 1_000;
     const lines = `servers.a.cpu 99 ${now - 601}\nservers.b.cpu 99 ${now - 599}\nservers.c.cpu 99 N`;
-    const answer = await desk.post('/tocsin/v1/observations', lines);
+    const answer = await harness.post('/tocsin/v1/observations', lines);
     expect(answer.json()).toEqual({ index: 2, at: NOON, count: 2, late: 1 });
     const json = [
       { series: 'servers.d.cpu', value: 99, time: now - 3_600 },
@@ -90,8 +90,8 @@ describe('POST /tocsin/v1/observations', () => {
       { series: 'servers.f.cpu', value: 99, time: at(-3_600_000) },
       { series: 'servers.g.cpu', value: 99, time: at(3_600_000) },
     ];
-    expect((await desk.post('/tocsin/v1/observations', json)).json()).toMatchObject({ late: 3 });
-    const alerts = (await desk.get('/api/v2/alerts')).json() as {
+    expect((await harness.post('/tocsin/v1/observations', json)).json()).toMatchObject({ late: 3 });
+    const alerts = (await harness.get('/api/v2/alerts')).json() as {
       labels: Record<string, string>;
     }[];
     expect(alerts.map(({ labels }) => labels['series'] ?? '').toSorted()).toEqual([
@@ -99,25 +99,27 @@ describe('POST /tocsin/v1/observations', () => {
       'servers.c.cpu',
       'servers.g.cpu',
     ]);
-    expect(desk.node.seriesId('servers.a.cpu')).toBeGreaterThanOrEqual(0);
-    const { text } = await desk.get('/metrics');
+    expect(harness.node.seriesId('servers.a.cpu')).toBeGreaterThanOrEqual(0);
+    const { text } = await harness.get('/metrics');
     expect(text).toContain('tocsin_observations_dropped_total{reason="late"} 4');
   });
 
   it('a series is the same whatever number of dots its sender writes', async () => {
-    const desk = await openDesk();
-    await desk.post('/tocsin/v1/observations', 'n2..a.b 1\n.n2.a.b. 2');
-    await desk.post('/tocsin/v1/observations', [{ series: 'n2.a...b', value: 3 }]);
-    expect(desk.node.view().state.facts.seriesCount).toBe(1);
-    expect(desk.node.seriesId('n2.a.b')).toBe(0);
+    const harness = await openHarness();
+    await harness.post('/tocsin/v1/observations', 'n2..a.b 1\n.n2.a.b. 2');
+    await harness.post('/tocsin/v1/observations', [{ series: 'n2.a...b', value: 3 }]);
+    expect(harness.node.view().state.facts.seriesCount).toBe(1);
+    expect(harness.node.seriesId('n2.a.b')).toBe(0);
   });
 
   it('readings that could not be committed are counted as lost', async () => {
-    const desk = await openDesk();
-    desk.node.refusal = { ok: false, code: 'busy', message: 'the queue is full' };
-    expect(await desk.post('/tocsin/v1/observations', 'a 1\nb 2')).toMatchObject({ status: 503 });
-    await desk.post('/tocsin/v1/observations', 'a 1\nb nan');
-    const { text } = await desk.get('/metrics');
+    const harness = await openHarness();
+    harness.node.refusal = { ok: false, code: 'busy', message: 'the queue is full' };
+    expect(await harness.post('/tocsin/v1/observations', 'a 1\nb 2')).toMatchObject({
+      status: 503,
+    });
+    await harness.post('/tocsin/v1/observations', 'a 1\nb nan');
+    const { text } = await harness.get('/metrics');
     expect(text).toContain('tocsin_observations_dropped_total{reason="not-committed"} 2');
     expect(text).toContain('tocsin_observations_dropped_total{reason="refused"} 2');
   });
@@ -125,9 +127,9 @@ describe('POST /tocsin/v1/observations', () => {
 
 describe('GET /tocsin/v1/status and members', () => {
   it('show the node and the sizes of its tables', async () => {
-    const desk = await openDesk();
-    await desk.post('/tocsin/v1/observations', 'a 1');
-    expect((await desk.get('/tocsin/v1/status')).json()).toMatchObject({
+    const harness = await openHarness();
+    await harness.post('/tocsin/v1/observations', 'a 1');
+    expect((await harness.get('/tocsin/v1/status')).json()).toMatchObject({
       name: 'n1',
       role: 'leader',
       leader: 'n1',
@@ -138,31 +140,31 @@ describe('GET /tocsin/v1/status and members', () => {
       deliveries: [],
       tables: { series: 1, alerts: 0, groups: 0, silences: 0, notifications: 0 },
     });
-    expect((await desk.get('/tocsin/v1/members')).json()).toMatchObject([
+    expect((await harness.get('/tocsin/v1/members')).json()).toMatchObject([
       { name: 'n1', role: 'leader', httpAddress: '127.0.0.1:9093' },
     ]);
   });
 });
 
 /** One alert that was notified and one that is silenced, each in its own group. */
-async function toldAndHeldBack(): Promise<Desk> {
-  const desk = await openDesk({}, { receivers: [receiver('team', true, false)] });
-  await desk.post('/api/v2/silences', {
+async function toldAndHeldBack(): Promise<ApiHarness> {
+  const harness = await openHarness({}, { receivers: [receiver('team', true, false)] });
+  await harness.post('/api/v2/silences', {
     matchers: [{ name: 'alertname', value: 'Quiet', isRegex: false }],
     startsAt: at(0),
     endsAt: at(600_000),
     createdBy: 'ann',
     comment: '',
   });
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' } }]);
-  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Quiet' } }]);
-  desk.clock.advance(30_000);
-  desk.node.decide();
-  const notification = `${desk.node.view().index}.0`;
-  desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' } }]);
+  await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Quiet' } }]);
+  harness.clock.advance(30_000);
+  harness.node.decide();
+  const notification = `${harness.node.view().index}.0`;
+  harness.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
   const outcome = { result: 'delivered', status: 200, detail: '', tookMs: 12 } as const;
-  desk.node.fold([{ kind: 'outcome', notification, try: 1, ...outcome }]);
-  return desk;
+  harness.node.fold([{ kind: 'outcome', notification, try: 1, ...outcome }]);
+  return harness;
 }
 
 describe('GET /tocsin/v1/explain', () => {
@@ -174,15 +176,15 @@ describe('GET /tocsin/v1/explain', () => {
       Record<'alertsSince' | 'notificationsSince' | 'notKnown' | 'ask', string>
     >;
   }
-  async function explain(desk: Desk, alert: string): Promise<Explained> {
-    const answer = await desk.get(`/tocsin/v1/explain?alert=${encodeURIComponent(alert)}`);
+  async function explain(harness: ApiHarness, alert: string): Promise<Explained> {
+    const answer = await harness.get(`/tocsin/v1/explain?alert=${encodeURIComponent(alert)}`);
     expect(answer).toMatchObject({ status: 200 });
     return answer.json() as Explained;
   }
 
   it('why a notification was sent: the decision, its log index, and the result', async () => {
-    const desk = await toldAndHeldBack();
-    const { alerts } = await explain(desk, 'alertname=Loud');
+    const harness = await toldAndHeldBack();
+    const { alerts } = await explain(harness, 'alertname=Loud');
     expect(alerts).toMatchObject([
       {
         state: 'firing',
@@ -222,8 +224,8 @@ describe('GET /tocsin/v1/explain', () => {
   });
 
   it('why no notification was sent: the id of the silence', async () => {
-    const desk = await toldAndHeldBack();
-    const { alerts } = await explain(desk, '{alertname="Quiet"}');
+    const harness = await toldAndHeldBack();
+    const { alerts } = await explain(harness, '{alertname="Quiet"}');
     expect(alerts).toMatchObject([
       {
         state: 'firing',
@@ -247,60 +249,60 @@ describe('GET /tocsin/v1/explain', () => {
   });
 
   it('a fingerprint finds one alert, an unknown one none', async () => {
-    const desk = await toldAndHeldBack();
-    const [alert] = (await explain(desk, 'alertname=Loud')).alerts;
-    const found = await explain(desk, String(alert?.['fingerprint']));
+    const harness = await toldAndHeldBack();
+    const [alert] = (await explain(harness, 'alertname=Loud')).alerts;
+    const found = await explain(harness, String(alert?.['fingerprint']));
     expect(found.alerts).toHaveLength(1);
-    expect(await explain(desk, '0000000000000000')).toMatchObject({ alerts: [], pending: [] });
+    expect(await explain(harness, '0000000000000000')).toMatchObject({ alerts: [], pending: [] });
   });
 
   it('the status counts what fires, not the resolved alerts that are still kept', async () => {
-    const desk = await toldAndHeldBack();
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' }, endsAt: at(30_000) }]);
-    const firing = (await desk.get('/api/v2/alerts')).json() as readonly unknown[];
-    expect((await desk.get('/tocsin/v1/status')).json()).toMatchObject({
+    const harness = await toldAndHeldBack();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' }, endsAt: at(30_000) }]);
+    const firing = (await harness.get('/api/v2/alerts')).json() as readonly unknown[];
+    expect((await harness.get('/tocsin/v1/status')).json()).toMatchObject({
       active: { alerts: firing.length, silences: 1 },
       tables: { alerts: firing.length + 1 },
     });
   });
 
   it('a breach that has not lasted yet is pending, with the time at which it fires', async () => {
-    const desk = await openDesk({}, config({ checks: [check({ for: '5m' })] }));
-    await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
-    const { alerts, pending } = await explain(desk, 'series="servers.a.cpu"');
+    const harness = await openHarness({}, config({ checks: [check({ for: '5m' })] }));
+    await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
+    const { alerts, pending } = await explain(harness, 'series="servers.a.cpu"');
     expect(alerts).toEqual([]);
     expect(pending).toMatchObject([
       { check: 'HighCpu', state: 'pending', value: 99, since: at(0), firesAt: at(300_000) },
     ]);
     expect(pending[0]?.['text']).toBe(`pending, fires at ${at(300_000)} if the breach lasts`);
     expect(pending[0]?.['limits']).toMatchObject({ high: 90 });
-    expect(await explain(desk, String(pending[0]?.['fingerprint']))).toMatchObject({ pending });
+    expect(await explain(harness, String(pending[0]?.['fingerprint']))).toMatchObject({ pending });
   });
 
   it('a breach whose alert has no room is deferred, without a time at which it fires', async () => {
-    const desk = await openDesk({}, config({ checks: [check()] }));
-    await desk.node.propose([{ kind: 'reducers', version: 7 }]);
-    await desk.node.propose([{ kind: 'room', rows: 0 }]);
-    await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
-    const { pending } = await explain(desk, 'series="servers.a.cpu"');
+    const harness = await openHarness({}, config({ checks: [check()] }));
+    await harness.node.propose([{ kind: 'reducers', version: 7 }]);
+    await harness.node.propose([{ kind: 'room', rows: 0 }]);
+    await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
+    const { pending } = await explain(harness, 'series="servers.a.cpu"');
     expect(pending).toMatchObject([{ state: 'deferred', limit: 'memory', firesAt: null }]);
-    expect((await desk.get('/metrics')).text).toContain('tocsin_alerts{state="deferred"} 1');
+    expect((await harness.get('/metrics')).text).toContain('tocsin_alerts{state="deferred"} 1');
   });
 
   it('an alert that may have been removed is not denied: the answer says so, and names the command that can find it', async () => {
-    const desk = await toldAndHeldBack();
-    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' }, endsAt: at(30_000) }]);
+    const harness = await toldAndHeldBack();
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' }, endsAt: at(30_000) }]);
     for (let minute = 1; minute < 26 * 60; minute++) {
-      desk.clock.advance(60_000);
-      desk.node.decide();
-      for (const [id, row] of entries(desk.node.view().state.notifications)) {
+      harness.clock.advance(60_000);
+      harness.node.decide();
+      for (const [id, row] of entries(harness.node.view().state.notifications)) {
         if (row.status !== 'owed') continue;
-        desk.node.fold([{ kind: 'attempt', notification: id, try: row.tries + 1, node: 'n1' }]);
+        harness.node.fold([{ kind: 'attempt', notification: id, try: row.tries + 1, node: 'n1' }]);
         const outcome = { result: 'delivered', status: 200, detail: '', tookMs: 12 } as const;
-        desk.node.fold([{ kind: 'outcome', notification: id, try: row.tries + 1, ...outcome }]);
+        harness.node.fold([{ kind: 'outcome', notification: id, try: row.tries + 1, ...outcome }]);
       }
     }
-    const { alerts, memory } = await explain(desk, 'alertname="Loud",team=~"it\'s.*"');
+    const { alerts, memory } = await explain(harness, 'alertname="Loud",team=~"it\'s.*"');
     expect(alerts).toEqual([]);
     const now = 30_000 + (26 * 60 - 1) * 60_000;
     expect(memory).toMatchObject({
@@ -312,13 +314,13 @@ describe('GET /tocsin/v1/explain', () => {
       `An alert that ended before ${at(now - 15 * 60_000)} may have fired, and notifications may have been`,
     );
     // The list of notifications says since when it is complete.
-    const listed = await desk.get('/tocsin/v1/notifications');
+    const listed = await harness.get('/tocsin/v1/notifications');
     expect(listed.headers.get('tocsin-known-since')).toBe(at(now - 24 * 3_600_000));
   });
 
   it('for a known alert the answer also does not deny earlier firings', async () => {
-    const desk = await toldAndHeldBack();
-    const { memory } = await explain(desk, 'alertname=Loud');
+    const harness = await toldAndHeldBack();
+    const { memory } = await explain(harness, 'alertname=Loud');
     expect(memory.notKnown).toMatch(/^Earlier firings that ended before .* are not shown\./);
     expect(memory.notKnown).toContain('all but the last decision of each group');
     expect(memory.ask).toBe(`tocsin replay /var/lib/tocsin --alert '{alertname="Loud"}'`);
@@ -328,8 +330,8 @@ describe('GET /tocsin/v1/explain', () => {
     ['', 'alert=… is required'],
     ['?alert=nonsense', 'bad matcher format'],
   ])('%s is refused', async (query, message) => {
-    const desk = await openDesk();
-    const answer = await desk.get(`/tocsin/v1/explain${query}`);
+    const harness = await openHarness();
+    const answer = await harness.get(`/tocsin/v1/explain${query}`);
     expect(answer.status).toBe(400);
     expect(answer.json()).toContain(message);
   });
@@ -337,9 +339,11 @@ describe('GET /tocsin/v1/explain', () => {
 
 describe('GET /tocsin/v1/notifications', () => {
   it('newest first, by status, and as many as asked for', async () => {
-    const desk = await toldAndHeldBack();
+    const harness = await toldAndHeldBack();
     const idsOf = async (query: string): Promise<readonly string[]> => {
-      const rows = (await desk.get(`/tocsin/v1/notifications${query}`)).json() as { id: string }[];
+      const rows = (await harness.get(`/tocsin/v1/notifications${query}`)).json() as {
+        id: string;
+      }[];
       return rows.map(({ id }) => id);
     };
     expect(await idsOf('')).toEqual(['6.1', '6.0']);
@@ -351,8 +355,8 @@ describe('GET /tocsin/v1/notifications', () => {
   it.each(['?status=lost', '?limit=0', '?limit=many', '?limit=100000'])(
     '%s is refused',
     async (query) => {
-      const desk = await openDesk();
-      expect(await desk.get(`/tocsin/v1/notifications${query}`)).toMatchObject({ status: 400 });
+      const harness = await openHarness();
+      expect(await harness.get(`/tocsin/v1/notifications${query}`)).toMatchObject({ status: 400 });
     },
   );
 });
@@ -366,13 +370,13 @@ describe('GET /tocsin/v1/config', () => {
       "receivers: [{name: team, slack_configs: [{api_url: 'http://hooks/abcdef'}]}]",
       '',
     ].join('\n');
-    const desk = await openDesk({}, {}, 2, source);
-    expect((await desk.get('/tocsin/v1/config')).json()).toEqual({
+    const harness = await openHarness({}, {}, 2, source);
+    expect((await harness.get('/tocsin/v1/config')).json()).toEqual({
       index: 1,
       origin: 'tocsin.yml',
       original: source.replace("'http://hooks/abcdef'", '<secret>'),
     });
-    const status = (await desk.get('/api/v2/status')).json() as { config: { original: string } };
+    const status = (await harness.get('/api/v2/status')).json() as { config: { original: string } };
     expect(status.config.original).toBe(
       'route:\n  receiver: team\nreceivers:\n  - name: team\n    slack_configs:\n      - api_url: <secret>\n',
     );

@@ -2,16 +2,16 @@
 
 import { expect, test } from 'vitest';
 import { configOf } from '../../../config/reading.ts';
-import { openDesk } from '../harness.ts';
+import { openHarness } from '../harness.ts';
 
 const URL = 'http://127.0.0.1:1/';
 const rotations = [{ people: ['ana'], start: '2026-01-05T09:00', shift: '1w' }];
 
 async function open() {
-  const desk = await openDesk();
+  const harness = await openHarness();
   const file = `route: {receiver: desk}
 receivers: [{name: desk, pagerduty_configs: [{routing_key: k, url: '${URL}'}]}]`;
-  desk.node.fold([
+  harness.node.fold([
     {
       kind: 'config',
       origin: 'tocsin.yml',
@@ -22,7 +22,7 @@ receivers: [{name: desk, pagerduty_configs: [{routing_key: k, url: '${URL}'}]}]`
   ]);
   return async (path: string, definition: object) => {
     const body = JSON.stringify(definition);
-    const saved = await desk.request(`/tocsin/v1/definitions/${path}`, { method: 'PUT', body });
+    const saved = await harness.request(`/tocsin/v1/definitions/${path}`, { method: 'PUT', body });
     expect(saved.status).toBeLessThan(300);
     return saved.text;
   };

@@ -13,7 +13,7 @@ import type { Observe } from '../../../../../src/commands/input/observe.ts';
 import type { MemoryPressure } from '../../../../../src/io/daemon/node/admission/memory-pressure.ts';
 import { Admission } from '../../../../../src/io/daemon/node/admission/admission.ts';
 import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
-import { rowsOf } from '../../../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import {
@@ -22,11 +22,11 @@ import {
   type RuleResultSketch,
 } from '../../../../support/rule-groups.ts';
 import { config } from '../../../../support/scenario-config.ts';
-import { Desk } from '../../../../support/scenario.ts';
+import { Scenario } from '../../../../support/scenario.ts';
 import { silence } from '../world.ts';
 
 class World {
-  readonly desk: Desk;
+  readonly scenario: Scenario;
   readonly budget = {
     pressure: 'ample' as MemoryPressure,
     awaitsCollection: (): boolean => false,
@@ -44,12 +44,12 @@ class World {
   readonly admission: Admission;
 
   constructor(limits: Partial<StateLimits>, reducers = REDUCERS_MAX) {
-    this.desk = new Desk({ config: null, reducers }).config(config(), limits);
+    this.scenario = new Scenario({ config: null, reducers }).config(config(), limits);
     this.admission = new Admission(
       {
         clock: this.clock,
         budget: this.budget,
-        state: () => this.desk.state,
+        state: () => this.scenario.state,
         time: () => ({ at: 0, offsetMs: 0 }),
         seriesId: (name) => this.#idOf(name),
         onRefused: (limit, count) => this.refused.push(`${limit} ${count}`),
@@ -77,7 +77,7 @@ class World {
   }
 
   #idOf(wanted: string): number {
-    for (const [id, name] of rowsOf(this.desk.state.series)) if (name === wanted) return id;
+    for (const [id, name] of rowsOf(this.scenario.state.series)) if (name === wanted) return id;
     return -1;
   }
 }
@@ -138,7 +138,7 @@ describe('max_series', () => {
   it('accepts only the readings of known series from a message with new ones', () => {
     const world = new World({ maxSeries: 2 });
     expect(world.offer('a', 'b', 'c')).toBe(true);
-    world.desk.readings({ a: 1, b: 1 });
+    world.scenario.readings({ a: 1, b: 1 });
     expect(world.offer('a', 'c', 'd', 'b')).toBe(true);
     expect(world.offered.at(-1)?.names).toEqual(['a', 'b']);
     const sample = 'there are at least 2 series already (max_series)';
@@ -149,7 +149,7 @@ describe('max_series', () => {
 
   it('applies only when every member enforces it', () => {
     const world = new World({ maxSeries: 1 }, 3);
-    world.desk.readings({ a: 1, b: 1 });
+    world.scenario.readings({ a: 1, b: 1 });
     expect(world.offer('c')).toBe(true);
   });
 });
@@ -157,7 +157,7 @@ describe('max_series', () => {
 describe('max_alerts', () => {
   it('refreshes firing alerts, and refuses the rest with the limit', async () => {
     const world = new World({ maxAlerts: 1 });
-    world.desk.append(alert('Old'));
+    world.scenario.append(alert('Old'));
     const answer = await world.admission.admit([alert('New'), alert('Old')]);
     expect(answer).toMatchObject({ ok: false, code: 'over-limit' });
     expect(answer).toHaveProperty('message', expect.stringContaining('max_alerts'));
@@ -167,10 +167,12 @@ describe('max_alerts', () => {
 
 it('label sets of rules count against max_series and memory, and known ones always pass', async () => {
   const world = new World({}, 8);
-  const desk = world.desk.config(config({ monitors: ruleMonitors('1m', {}) }), { maxSeries: 2 });
-  desk.append(...evaluationOf(desk.state, desk.now, { a: 1 })).wait('1m');
+  const scenario = world.scenario.config(config({ monitors: ruleMonitors('1m', {}) }), {
+    maxSeries: 2,
+  });
+  scenario.append(...evaluationOf(scenario.state, scenario.now, { a: 1 })).wait('1m');
   const admit = (result: RuleResultSketch) =>
-    world.admission.admit(evaluationOf(desk.state, desk.now, result));
+    world.admission.admit(evaluationOf(scenario.state, scenario.now, result));
   expect(await admit({ a: 1, b: 1, c: 1 })).toMatchObject({ code: 'over-limit' });
   expect(await admit({ a: 1, b: 1 })).toMatchObject({ ok: true });
   world.budget.pressure = 'full';
@@ -181,7 +183,7 @@ it('label sets of rules count against max_series and memory, and known ones alwa
 describe('memory', () => {
   it('that is short at a member refuses new series only', async () => {
     const world = new World({});
-    world.desk.readings({ a: 1 });
+    world.scenario.readings({ a: 1 });
     world.budget.pressure = 'short';
     expect(world.offer('a', 'b')).toBe(true);
     expect(world.lost).toMatchObject([{ code: 'memory', count: 1 }]);
@@ -190,7 +192,7 @@ describe('memory', () => {
 
   it('that is nearly full at another member refuses new alerts and silences, and refreshes known ones', async () => {
     const world = new World({});
-    world.desk.append(alert('Old'));
+    world.scenario.append(alert('Old'));
     world.budget.pressure = 'full';
     const answer = await world.admission.admit([
       alert('New'),
@@ -203,7 +205,7 @@ describe('memory', () => {
 
   it('that is nearly full here refuses all input, but not requests that expire a silence', async () => {
     const world = new World({});
-    world.desk.readings({ a: 1 });
+    world.scenario.readings({ a: 1 });
     world.budget.pressure = 'critical';
     expect(world.offer('a')).toBe(false);
     expect(await world.admission.admit([alert('New')])).toMatchObject({ code: 'memory' });
@@ -231,7 +233,7 @@ describe('imported notifications', () => {
 
   it('name no more alerts than max_alerts, and the same import may be repeated at the limit', async () => {
     const world = new World({ maxAlerts: 10 });
-    world.desk.append(imported('a', 5, world.desk.now + 1_000));
+    world.scenario.append(imported('a', 5, world.scenario.now + 1_000));
     const together = [imported('b', 3), imported('c', 3), imported('a', 5)];
     const answers = await Promise.all(together.map((each) => world.admission.admit([each])));
     expect(answers).toMatchObject([{ ok: true }, { code: 'over-limit' }, { ok: true }]);

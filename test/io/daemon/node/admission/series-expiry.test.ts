@@ -3,16 +3,16 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import { SeriesExpiry } from '../../../../../src/io/daemon/node/admission/series-expiry.ts';
-import { rowsOf } from '../../../../../src/projections/state/store/pages.ts';
+import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
 import { check, config } from '../../../../support/scenario-config.ts';
-import { Desk } from '../../../../support/scenario.ts';
+import { Scenario } from '../../../../support/scenario.ts';
 
 const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 
-/** A member that folds the log of a desk, and looks for expired series every minute. */
+/** A member that folds the log of a scenario, and looks for expired series every minute. */
 class Member {
-  readonly desk = new Desk({ config: null }).config(
+  readonly scenario = new Scenario({ config: null }).config(
     config({
       checks: [check({ series: 'pods.*' }), check({ name: 'Up', series: 'up', missing: '1m' })],
     }),
@@ -22,27 +22,27 @@ class Member {
   /** Appends an entry that the leader has not folded yet when it proposes its own. */
   underWay = (): void => undefined;
   readonly expiry = new SeriesExpiry({
-    state: () => this.desk.state,
+    state: () => this.scenario.state,
     isLeading: () => this.leads,
-    now: () => this.desk.now,
+    now: () => this.scenario.now,
     propose: (commands) => {
       this.proposed.push(...commands);
       this.underWay();
       for (const command of commands) this.fold(command);
-      return Promise.resolve({ ok: true, index: 1, at: this.desk.now });
+      return Promise.resolve({ ok: true, index: 1, at: this.scenario.now });
     },
   });
 
   fold(command: Command): void {
-    this.desk.append(command);
-    this.expiry.applied({ at: this.desk.now, commands: [command] });
+    this.scenario.append(command);
+    this.expiry.applied({ at: this.scenario.now, commands: [command] });
   }
 
   /** Lets hours pass in which these series have a reading every ten minutes. */
   async hours(count: number, ...names: readonly string[]): Promise<this> {
     for (let minute = 0; minute < 60 * count; minute += 10) {
       if (names.length > 0) this.fold(this.#reading(names));
-      this.desk.wait('10m');
+      this.scenario.wait('10m');
       this.expiry.tick();
       await Promise.resolve();
     }
@@ -50,11 +50,11 @@ class Member {
   }
 
   names(): readonly string[] {
-    return [...rowsOf(this.desk.state.series)].map(([, name]) => name);
+    return [...rowsOf(this.scenario.state.series)].map(([, name]) => name);
   }
 
   #reading(names: readonly string[]): Command {
-    const known = new Map([...rowsOf(this.desk.state.series)].map(([id, name]) => [name, id]));
+    const known = new Map([...rowsOf(this.scenario.state.series)].map(([id, name]) => [name, id]));
     const fresh = names.filter((name) => !known.has(name));
     return {
       kind: 'observe',
@@ -62,7 +62,7 @@ class Member {
       names: fresh,
       ids: Int32Array.from(names, (name) => known.get(name) ?? -1 - fresh.indexOf(name)),
       values: new Float64Array(names.length),
-      generation: this.desk.state.facts.forgotten?.generation,
+      generation: this.scenario.state.facts.forgotten?.generation,
     };
   }
 }
@@ -80,9 +80,9 @@ it('a series without a reading for 26 hours is forgotten, and a series with read
 it('a breach that is in the log and not yet folded keeps its series', async () => {
   const member = new Member();
   await member.hours(2, 'pods.a');
-  member.underWay = () => void member.desk.reading('pods.a', 95);
+  member.underWay = () => void member.scenario.reading('pods.a', 95);
   while (member.proposed.length === 0) await member.hours(0.1);
-  expect(member.desk.timeline('resolved')).toEqual([]);
+  expect(member.scenario.timeline('resolved')).toEqual([]);
   expect(member.names()).toContain('pods.a');
 });
 
@@ -100,12 +100,12 @@ it('a new leader already knows which series have expired', async () => {
 it('a night in which no node listened expires no series', async () => {
   const member = new Member();
   await member.hours(1, 'pods.a');
-  const previousAt = member.desk.now;
-  member.desk.wait('30h');
+  const previousAt = member.scenario.now;
+  member.scenario.wait('30h');
   member.fold({ kind: 'lead', node: 'n1', previousAt });
   await member.hours(20);
   expect(member.names()).toContain('pods.a');
-  expect(member.desk.now - previousAt).toBeGreaterThan(DAY_MS + HOUR_MS);
+  expect(member.scenario.now - previousAt).toBeGreaterThan(DAY_MS + HOUR_MS);
 });
 
 it('after a snapshot of the leader, in which ids may have other names, the time of each series begins again', async () => {

@@ -14,7 +14,7 @@ import type { ApplyConfig } from '../../../../../src/commands/config/config.ts';
 import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import type { Group, Notification, State } from '../../../../../src/projections/state/state.ts';
 import { config } from '../../../../support/scenario-config.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { changedTable, emptyTable } from '../../../../../src/projections/state/store/table.ts';
 
 const TRYING: Notification = {

@@ -10,9 +10,9 @@ import { announcementText, SENDER_HEADER } from '../../../../../src/io/base/port
 import { SenderAnnouncer } from '../../../../../src/io/daemon/node/delivery/sender-announcer.ts';
 import type { Notifier } from '../../../../../src/io/base/ports/notifier.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import { openDesk } from '../../http/harness.ts';
+import { openHarness } from '../../http/harness.ts';
 import { check, config, receiver, route } from '../../../../support/scenario-config.ts';
-import { Desk } from '../../../../support/scenario.ts';
+import { Scenario } from '../../../../support/scenario.ts';
 
 function model(settings: string | null, of: readonly string[] = ['ä&', 'b']): Config {
   const team = receiver('team', true);
@@ -29,8 +29,8 @@ function model(settings: string | null, of: readonly string[] = ['ä&', 'b']): C
 
 /** A shard whose announcements reach the HTTP routes of a notifying cluster. */
 async function pair(reducers = REDUCERS_MAX) {
-  const shard = new Desk({ config: model('one') });
-  const target = await openDesk({}, {}, reducers);
+  const shard = new Scenario({ config: model('one') });
+  const target = await openHarness({}, {}, reducers);
   const sent: string[] = [];
   const pending: Promise<unknown>[] = [];
   const logged: string[] = [];

@@ -20,7 +20,7 @@ import {
 } from '../../../../../src/io/service/queries/shards/moved-series.ts';
 import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 import type { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { configOf } from '../../../config/reading.ts';
 import { threeMembers } from '../../../../system/sim/cluster-by-hand.ts';

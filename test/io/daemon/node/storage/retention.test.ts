@@ -31,7 +31,7 @@ import { alert, witness } from '../../../../system/sim/cluster-by-hand.ts';
 import { CONFIG } from '../../../../system/sim/runs.ts';
 import { openSimulated, transfer } from '../../../storage/snapshots/machines.ts';
 import { define } from '../../../../support/scenario-definitions.ts';
-import { busyDesk, metaOf } from '../../../storage/snapshots/store.ts';
+import { busyScenario, metaOf } from '../../../storage/snapshots/store.ts';
 import { collectGarbage } from '../../../../support/garbage.ts';
 import { thorough } from '../../../../support/thorough.ts';
 
@@ -55,9 +55,9 @@ async function logOf(count: number): Promise<Log> {
 /** Snapshots of a small state, with the log's time of each. */
 async function snapshotsAt(times: Readonly<Record<number, number>>): Promise<SnapshotStore> {
   const snapshots = await openSimulated(new SimulatedDatabase());
-  const desk = busyDesk();
+  const scenario = busyScenario();
   for (const [index, at] of Object.entries(times)) {
-    await snapshots.save(desk.state, { ...metaOf(desk), index: Number(index), at });
+    await snapshots.save(scenario.state, { ...metaOf(scenario), index: Number(index), at });
   }
   return snapshots;
 }
@@ -176,7 +176,7 @@ describe('at the size limit, with many snapshots,', () => {
     return { db, log, snapshots: await openSimulated(db), bytes };
   }
 
-  const meta = metaOf(busyDesk());
+  const meta = metaOf(busyScenario());
 
   test('compactions rewrite about as much as is saved, and the history neither exceeds the limit nor shrinks', async () => {
     const { db, ...node } = await atLimit();

@@ -16,7 +16,7 @@ import type { Process } from '../../../../support/simulator/process.ts';
 import type { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
 import type { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
 import { entries, get } from '../../../../../src/projections/state/store/table.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/steps.ts';
+import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../../../src/projections/decisions/suppressors/suppressions.ts';
 import { alertView, isFiring } from '../../../../../src/projections/views/views.ts';
 import { freezeStates } from '../../../../../src/projections/state/transaction.ts';

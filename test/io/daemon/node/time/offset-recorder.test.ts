@@ -3,23 +3,23 @@
 import { expect, it } from 'vitest';
 import { DAY_MS, HOUR_MS } from '../../../../../src/io/base/lib/time/durations.ts';
 import { OffsetRecorder } from '../../../../../src/io/daemon/node/time/offset-recorder.ts';
-import { Desk } from '../../../../support/scenario.ts';
+import { Scenario } from '../../../../support/scenario.ts';
 
 it('records only the offsets that the slew does not explain, and repeats a lasting offset each day', async () => {
-  const [desk, recorded] = [new Desk(), [] as string[]];
+  const [scenario, recorded] = [new Scenario(), [] as string[]];
   const newLeader = () =>
     new OffsetRecorder('n1', {
       log: { identity: { nodeId: 'id' } },
-      state: () => desk.state,
+      state: () => scenario.state,
       proposeOwn(commands) {
-        desk.append(...commands);
+        scenario.append(...commands);
         recorded.push(...commands.flatMap((each) => (each.kind === 'admin' ? each.detail : [])));
         return Promise.resolve({ ok: false, code: 'failed', message: 'the result is not read' });
       },
     });
   let leader = newLeader();
   const recordsAfter = async (waitMs: number, offsetMs: number) => {
-    leader.check({ at: desk.until(desk.now + waitMs).now, offsetMs });
+    leader.check({ at: scenario.until(scenario.now + waitMs).now, offsetMs });
     await Promise.resolve();
     return recorded.splice(0);
   };

@@ -6,7 +6,7 @@ import { withPassedEnds } from '../../../../../src/io/daemon/http/alertmanager/p
 import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { config } from '../../../../support/scenario-config.ts';
-import { Desk } from '../../../../support/scenario.ts';
+import { Scenario } from '../../../../support/scenario.ts';
 import { threeMembers } from '../../../../system/sim/cluster-by-hand.ts';
 
 function push(startsAt: number, endsAt: number): PushAlerts {
@@ -21,12 +21,12 @@ test.each([
   [9, 1_000, '4:00 resolved Down: expired'],
   [8, 20, '4:00 resolved Down: expired'],
 ])('in version %i, an end that is %i ms ahead gives "%s"', (reducers, aheadMs, line) => {
-  const desk = new Desk({ reducers });
-  const startsAt = desk.now;
-  desk.append(push(startsAt, startsAt + 240_000)).at('0:10');
-  const end = push(startsAt, desk.now + aheadMs);
-  desk.append(end).append(end).at('5:00');
-  expect(desk.timeline('firing', 'resolved')).toEqual(['0:00 firing Down', line]);
+  const scenario = new Scenario({ reducers });
+  const startsAt = scenario.now;
+  scenario.append(push(startsAt, startsAt + 240_000)).at('0:10');
+  const end = push(startsAt, scenario.now + aheadMs);
+  scenario.append(end).append(end).at('5:00');
+  expect(scenario.timeline('firing', 'resolved')).toEqual(['0:00 firing Down', line]);
 });
 
 test.each([

@@ -7,7 +7,7 @@ import type { Account } from '../../../../../src/io/tools/importer/account.ts';
 import { ONCALL } from '../../../../../src/io/tools/importer/oncall/oncall.ts';
 import { OPSGENIE } from '../../../../../src/io/tools/importer/opsgenie/opsgenie.ts';
 import { PAGERDUTY } from '../../../../../src/io/tools/importer/pagerduty/pagerduty.ts';
-import { fetchAnswers } from '../../../../../src/io/tools/importer/source/live.ts';
+import { fetchResponses } from '../../../../../src/io/tools/importer/source/live.ts';
 import { readSaved } from '../../../../../src/io/tools/importer/source/saved.ts';
 import type { Vendor } from '../../../../../src/io/tools/importer/vendor.ts';
 import { convert } from '../../../../../src/io/tools/importer/write/convert.ts';
@@ -79,7 +79,7 @@ async function fetched({ mock, now, token, vendor }: Site): Promise<string> {
   const server = await serveVendor(mock);
   onTestFinished(() => server.close());
   const folder = await temporaryFolder();
-  await fetchAnswers(virtualAccess(vendor, server.url, token, now), folder);
+  await fetchResponses(virtualAccess(vendor, server.url, token, now), folder);
   return folder;
 }
 

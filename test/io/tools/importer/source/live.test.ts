@@ -5,7 +5,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
-import { fetchAnswers } from '../../../../../src/io/tools/importer/source/live.ts';
+import { fetchResponses } from '../../../../../src/io/tools/importer/source/live.ts';
 import { readSaved } from '../../../../../src/io/tools/importer/source/saved.ts';
 import { ImportFailure, type Vendor } from '../../../../../src/io/tools/importer/vendor.ts';
 import { scratch } from '../../../../system/blackbox/program.ts';
@@ -79,7 +79,7 @@ async function scene(first: Mock, vendor = VENDOR) {
   const fetch = async ({ now = NOW, token = TOKEN, url = server.url } = {}) => {
     const access = virtualAccess(vendor, url, token, now);
     const before = server.requests.length;
-    const failure = await fetchAnswers(access, folder).then(
+    const failure = await fetchResponses(access, folder).then(
       () => null,
       (error: unknown) => {
         if (error instanceof ImportFailure) return error;
@@ -254,7 +254,7 @@ describe('a request', () => {
       limits.add(task),
       () => void limits.delete(task)
     );
-    await fetchAnswers({ ...access, clock: { ...access.clock, after } }, folder);
+    await fetchResponses({ ...access, clock: { ...access.clock, after } }, folder);
     expect(access.said.join()).toContain('got no answer: timed out after 1m; trying again in 1s');
     expect(await names()).toBe('ABCDEF');
   });

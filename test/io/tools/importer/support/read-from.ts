@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Account } from '../../../../../src/io/tools/importer/account.ts';
-import { fetchAnswers } from '../../../../../src/io/tools/importer/source/live.ts';
+import { fetchResponses } from '../../../../../src/io/tools/importer/source/live.ts';
 import { readSaved } from '../../../../../src/io/tools/importer/source/saved.ts';
 import { apiUrlOf } from '../../../../../src/io/tools/importer/source/source.ts';
 import type { VendorAccess } from '../../../../../src/io/tools/importer/source/vendor-client.ts';
@@ -21,7 +21,7 @@ export async function readFrom(
 ): Promise<Account> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-import-'));
   try {
-    await fetchAnswers(virtualAccess(vendor, url, token, now), folder);
+    await fetchResponses(virtualAccess(vendor, url, token, now), folder);
     return (await readSaved(vendor, folder)).account;
   } finally {
     await rm(folder, { recursive: true, force: true });

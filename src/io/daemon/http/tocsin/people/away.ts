@@ -29,9 +29,9 @@ import {
   absentPerson,
   type Span,
 } from '../../../../../projections/alerting/on-call/schedules/stand-ins.ts';
-import { hasRule, ruleRefusal } from '../../../../../projections/state/rules.ts';
+import { hasRule, ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../../projections/state/state.ts';
-import type { Steps } from '../../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../../projections/state/tables/on-call/overrides.ts';
 import { postedAwaySchema, type AwayAnswer } from '../../../../service/api/people/absences.ts';
 import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
@@ -66,7 +66,7 @@ import {
   type RosterOf,
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
 import { unknownName } from '../../../../service/queries/on-call/schedules.ts';
-import { badRequest, problem, refusalResponse } from '../../body/answers.ts';
+import { badRequest, problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import { clientTime, type HttpModules } from '../../modules.ts';
 import { forbidden } from '../identity.ts';
@@ -263,7 +263,7 @@ function* rostersNaming(
   config: Config,
   stored: StoredOverrides,
   people: ReadonlySet<string>,
-): Steps<readonly Roster[]> {
+): Interruptible<readonly Roster[]> {
   const [found, rosterOf]: [Roster[], RosterOf] = [[], rostersIn(config, stored)];
   for (const { name, rotations } of config.schedules ?? []) {
     yield;
@@ -279,7 +279,7 @@ function* answerOf(
   absence: AwayRequest,
   { id, ids, periods, stored }: Entered,
   now: number,
-): Steps<AwayAnswer> {
+): Interruptible<AwayAnswer> {
   const { cover, endsAt, person, startsAt } = absence;
   const { config } = configOf(before).command;
   const rosterOf = rostersIn(config, stored);

@@ -18,9 +18,9 @@ import { directoryOf, hasPerson } from '../../../../../projections/alerting/on-c
 import { suspendedAck } from '../../../../../projections/alerting/on-call/dips.ts';
 import { storedIn } from '../../../../../projections/alerting/on-call/schedules/overrides.ts';
 import { listShifts } from '../../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { ruleRefusal } from '../../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../../projections/state/state.ts';
-import type { Steps } from '../../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../../projections/state/store/table.ts';
 import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
@@ -47,7 +47,7 @@ import {
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
 import { unknownName } from '../../../../service/queries/on-call/schedules.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
-import { problem } from '../../body/answers.ts';
+import { problem } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../../modules.ts';
 import { personOf } from '../../sign-in/users.ts';
@@ -105,7 +105,7 @@ export async function postLeave(
 function* planLeaving(
   state: State,
   { leaver, successor }: Leaving,
-): Steps<readonly WantedChange[] | Declined<Rejection>> {
+): Interruptible<readonly WantedChange[] | Declined<Rejection>> {
   const decline = (status: Rejection['status'], message: string): Declined<Rejection> => ({
     declined: { status, message },
   });
@@ -146,7 +146,7 @@ function* answerOf(
   change: Change,
   modules: HttpModules,
   settings: WebSettings,
-): Steps<LeaveAnswer> {
+): Interruptible<LeaveAnswer> {
   const { before, leaver, wanted } = change;
   const now = logTimeNow(modules.node);
   const changed = wanted
@@ -195,7 +195,7 @@ function* calendarsOf(
   { after: config, before, leaver, successor, wanted }: Change,
   schedules: readonly string[],
   { node }: HttpModules,
-): Steps<Pick<LeaveAnswer, 'backupOffers' | 'schedules' | 'warnings'>> {
+): Interruptible<Pick<LeaveAnswer, 'backupOffers' | 'schedules' | 'warnings'>> {
   const from = clientTime(node);
   const stored = withReplacedPeople(storedIn(before), (name) =>
     name === leaver ? successor : name,

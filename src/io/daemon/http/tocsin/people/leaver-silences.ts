@@ -4,7 +4,7 @@ import { matcherText } from '../../../../../commands/matchers.ts';
 import { isLeaversName } from '../../../../../projections/admin/definitions/leavers.ts';
 import { configOf, routingOf } from '../../../../../projections/state/match/routing.ts';
 import type { Silence, State } from '../../../../../projections/state/state.ts';
-import type { Steps } from '../../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../../projections/state/store/table.ts';
 import { silenceStatus } from '../../../../../projections/alerting/suppressors/silences.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
@@ -19,7 +19,7 @@ export function* silenceWarnings(
   state: State,
   leaver: string,
   now: number,
-): Steps<readonly string[]> {
+): Interruptible<readonly string[]> {
   const { email, login } = routingOf(configOf(state).command.config).receivers.get(leaver) ?? {};
   const isOfLeaver = (author: string | undefined): boolean =>
     author !== undefined &&

@@ -16,12 +16,12 @@ import {
   type StoredOverrides,
 } from '../../../../../projections/alerting/on-call/schedules/overrides.ts';
 import type { Roster } from '../../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Steps } from '../../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
 import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
 import { replacing, type Period } from '../../../../service/queries/on-call/replacement.ts';
 import { editedOverrides } from '../../../../service/queries/on-call/resulting-shifts.ts';
 import { shiftsBetween } from '../../../../service/queries/on-call/schedules.ts';
-import { problem, refusalResponse } from '../../body/answers.ts';
+import { problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import type { HttpModules } from '../../modules.ts';
 
@@ -34,7 +34,7 @@ export function* planReplacement(
   rosters: readonly Roster[],
   replaced: string,
   wanted: Period,
-): Steps<Parsed<readonly PlannedOverride[]>> {
+): Interruptible<Parsed<readonly PlannedOverride[]>> {
   const planned: PlannedOverride[] = [];
   for (const roster of rosters) {
     const { name: schedule } = roster.schedule;

@@ -2,17 +2,20 @@
 
 import type { Context } from 'hono';
 import { auditText } from '../../../../../commands/cluster/admin.ts';
-import { ruleRefusal } from '../../../../../projections/state/rules.ts';
+import { ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../../projections/state/store/compare-strings.ts';
 import { lowerAscii } from '../../../../../projections/state/store/lower-ascii.ts';
-import { sortInSteps, type Steps } from '../../../../../projections/state/store/steps.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../../projections/state/store/table.ts';
 import type { Session } from '../../../../../projections/state/tables/sessions.ts';
 import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
-import { jsonList, problem, refusalResponse } from '../../body/answers.ts';
+import { jsonList, problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import type { HttpModules } from '../../modules.ts';
 import { personOf } from '../../sign-in/users.ts';
@@ -23,7 +26,7 @@ export async function getSessions(c: Context<HttpEnv>, { node }: HttpModules): P
   return jsonList(c, users);
 }
 
-function* signedInUsers(state: State, offsetMs: number): Steps<readonly SignedInUser[]> {
+function* signedInUsers(state: State, offsetMs: number): Interruptible<readonly SignedInUser[]> {
   const byName = new Map<string, SignedInUser>();
   for (const [, session] of entries(state.sessions)) {
     yield;
@@ -36,14 +39,14 @@ function* signedInUsers(state: State, offsetMs: number): Steps<readonly SignedIn
       signedInAt: signedInAt > known ? signedInAt : known,
     });
   }
-  return yield* sortInSteps([...byName.values()], (a, b) => compareStrings(a.user, b.user));
+  return yield* sortInterruptibly([...byName.values()], (a, b) => compareStrings(a.user, b.user));
 }
 
 /** Returns the sessions that `isWanted` accepts, by id. */
 export function* sessionsWhere(
   state: State,
   isWanted: (session: Session) => boolean,
-): Steps<ReadonlyMap<string, Session>> {
+): Interruptible<ReadonlyMap<string, Session>> {
   const found = new Map<string, Session>();
   for (const [id, session] of entries(state.sessions)) {
     yield;

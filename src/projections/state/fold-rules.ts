@@ -9,10 +9,10 @@ import { RULES_UP_TO_8 } from './released-rules/up-to-8.ts';
 import { RULES_OF_9 } from './released-rules/version-9.ts';
 import { RULES_OF_10 } from './released-rules/version-10.ts';
 import { RULES_OF_11 } from './released-rules/version-11.ts';
-import type { RuleDefinition } from './rule-definition.ts';
+import type { FoldRuleDefinition } from './fold-rule-definition.ts';
 import type { State } from './state.ts';
 
-export const RULES = {
+export const FOLD_RULES = {
   ...RULES_UP_TO_8,
   ...RULES_OF_9,
   ...RULES_OF_10,
@@ -73,13 +73,13 @@ export const RULES = {
    * The leader stores that in the person's model, and stores it again when the provider or the external URL changes.
    */
   answersByDefault: { since: 12 },
-} as const satisfies Readonly<Record<string, RuleDefinition>>;
+} as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
 
-export type Rule = keyof typeof RULES;
+export type FoldRule = keyof typeof FOLD_RULES;
 
 /** Whether a fold rule applies in the given state, or at the given reducer version. */
-export function hasRule(at: Pick<State, 'reducers'> | number, rule: Rule): boolean {
-  return (typeof at === 'number' ? at : at.reducers.version) >= RULES[rule].since;
+export function hasRule(at: Pick<State, 'reducers'> | number, rule: FoldRule): boolean {
+  return (typeof at === 'number' ? at : at.reducers.version) >= FOLD_RULES[rule].since;
 }
 
 /** The command that a user runs to switch the cluster to the newest reducer version. */
@@ -91,12 +91,12 @@ export const FINALIZE_COMMAND = 'tocsin members finalize';
  */
 export function ruleRefusal(
   state: Pick<State, 'reducers'>,
-  rule: Rule,
+  rule: FoldRule,
   what: string,
 ): string | null {
   if (hasRule(state, rule)) return null;
   return (
-    `${what}: this needs reducer version ${RULES[rule].since}, and the cluster keeps version ` +
+    `${what}: this needs reducer version ${FOLD_RULES[rule].since}, and the cluster keeps version ` +
     `${state.reducers.version} until its upgrade is finalized. Once all members run this release, ` +
     `run \`${FINALIZE_COMMAND}\`; they can then no longer go back.`
   );

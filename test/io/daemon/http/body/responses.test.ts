@@ -2,7 +2,7 @@
 
 import { Hono } from 'hono';
 import { expect, it } from 'vitest';
-import { jsonList } from '../../../../../src/io/daemon/http/body/answers.ts';
+import { jsonList } from '../../../../../src/io/daemon/http/body/responses.ts';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import type { HttpEnv } from '../../../../../src/io/daemon/http/env.ts';
 import { RequestWork } from '../../../../../src/io/daemon/http/server/request-work.ts';

@@ -15,7 +15,7 @@ import type { DeliveryResult, Notifier } from '../../../../../src/io/base/ports/
 import { messageOfAttempt } from '../../../../../src/projections/alerting/bundles/bundles.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import { entries, get } from '../../../../../src/projections/state/store/table.ts';
-import { NOON, openDesk, type Desk } from '../../http/harness.ts';
+import { NOON, openHarness, type ApiHarness } from '../../http/harness.ts';
 import { TwilioMock } from './twilio-mock.ts';
 
 export const [ANA, BEN, STRANGER] = ['+15005550009', '+15005550010', '+15005550099'];
@@ -26,10 +26,10 @@ export async function settled(holds: () => boolean): Promise<void> {
   while (!holds()) await nextTurn();
 }
 
-export class PhoneDesk {
+export class PhoneHarness {
   readonly logged: string[] = [];
   readonly notifiers: ReadonlyMap<string, Notifier>;
-  readonly desk: Desk;
+  readonly harness: ApiHarness;
   readonly twilio: TwilioMock;
   readonly #log = (...line: unknown[]): void => void this.logged.push(JSON.stringify(line));
   readonly logger = { debug: this.#log, info: this.#log, warn: this.#log, error: this.#log };
@@ -39,27 +39,27 @@ export class PhoneDesk {
   problem: string | undefined;
 
   /** `keys` are further keys of the integrations of ana and ben, who are steps 1 and 2 of a policy. */
-  static async open(keys = '', reducers?: number): Promise<PhoneDesk> {
-    const desk = await openDesk({}, {}, reducers);
-    const twilio = await new TwilioMock(() => desk.clock.now()).start();
-    const phone = new PhoneDesk(desk, twilio);
+  static async open(keys = '', reducers?: number): Promise<PhoneHarness> {
+    const harness = await openHarness({}, {}, reducers);
+    const twilio = await new TwilioMock(() => harness.clock.now()).start();
+    const phone = new PhoneHarness(harness, twilio);
     onTestFinished(() => {
       phone.#leader.abort();
       twilio.stop();
     });
     phone.configure(keys);
-    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    harness.node.fold([{ kind: 'linkKey', key: 'the key' }]);
     return phone;
   }
 
-  private constructor(desk: Desk, twilio: TwilioMock) {
-    [this.desk, this.twilio] = [desk, twilio];
-    const modules = { clock: desk.clock, zones: timeZones };
+  private constructor(harness: ApiHarness, twilio: TwilioMock) {
+    [this.harness, this.twilio] = [harness, twilio];
+    const modules = { clock: harness.clock, zones: timeZones };
     this.notifiers = createNotifiers({ version: '1' }, modules).byType;
   }
 
   get state(): State {
-    return this.desk.node.view().state;
+    return this.harness.node.view().state;
   }
 
   get interactive(): Interactive {
@@ -79,12 +79,12 @@ people: [{name: ana, twilio_configs: ${item(ANA)}}, {name: ben, twilio_configs: 
 escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wait: 1d}]}]`;
     const read = readConfig(edit(source), { file: 'c.yml', externalUrl: EXTERNAL });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    this.desk.node.fold([{ kind: 'config', ...read.command }]);
+    this.harness.node.fold([{ kind: 'config', ...read.command }]);
   }
 
   async fire(alertname: string, summary = 'it is down'): Promise<readonly DeliveryResult[]> {
     const endsAt = new Date(NOON + 100 * 3_600_000).toISOString();
-    await this.desk.post('/api/v2/alerts', [
+    await this.harness.post('/api/v2/alerts', [
       { labels: { alertname }, annotations: { summary }, endsAt },
     ]);
     return this.notify();
@@ -92,7 +92,7 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
 
   /** Takes the decisions that are due, and sends their notifications as the dispatcher does. */
   async notify(): Promise<readonly DeliveryResult[]> {
-    const { node } = this.desk;
+    const { node } = this.harness;
     node.decide(['twilio']);
     const results: DeliveryResult[] = [];
     for (const [owed, { tries, waitsUntil = 0 }] of entries(this.state.notifications)) {
@@ -140,7 +140,7 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
   async lead(): Promise<void> {
     this.#leader.abort();
     const { signal } = (this.#leader = new AbortController());
-    const modules = { node: this.desk.node, localTimeIn, random: { uuid: () => 'fresh' } };
+    const modules = { node: this.harness.node, localTimeIn, random: { uuid: () => 'fresh' } };
     const [before] = [this.#polls, (this.problem = undefined)];
     void this.interactive
       .listen(
@@ -164,7 +164,7 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
   /** Lets the running poller poll once more. */
   async poll(): Promise<void> {
     const before = this.#polls;
-    this.desk.clock.advance(5_000);
+    this.harness.clock.advance(5_000);
     await settled(() => this.#polls > before || this.problem !== undefined);
   }
 
@@ -179,7 +179,7 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
 
   /** Returns the acknowledgements, such as `A by ana`. */
   async acks(): Promise<readonly string[]> {
-    const rows = (await this.desk.get('/tocsin/v1/acks')).json() as {
+    const rows = (await this.harness.get('/tocsin/v1/acks')).json() as {
       labels: { alertname: string };
       author: string;
     }[];
@@ -187,7 +187,7 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
   }
 
   unacknowledge(): void {
-    this.desk.node.fold([
+    this.harness.node.fold([
       { kind: 'unack', alerts: [...entries(this.state.acks)].map(([key]) => key) },
     ]);
   }

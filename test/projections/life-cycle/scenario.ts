@@ -1,8 +1,8 @@
-/** A desk whose configurations are written as in the file. */
+/** A scenario whose configurations are written as in the file. */
 
 import { fingerprint, labelsFrom, labelsText } from '../../../src/commands/labels.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import type { Desk } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 
 const hook = (name: string) => `{name: ${name}, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}`;
 
@@ -26,24 +26,24 @@ export const keyOf = (labels: Record<string, string>) =>
   fingerprint(labelsFrom(Object.entries(labels)));
 
 /** The labels of the firing alerts. */
-export const firing = (desk: Desk) =>
-  desk
+export const firing = (scenario: Scenario) =>
+  scenario
     .firing()
     .map(({ labels }) => labelsText(labelsFrom(Object.entries(labels))))
     .toSorted();
 
 /** Each alert that some notification has as resolved, with the receiver. */
-export const resolutions = (desk: Desk) =>
-  desk.notifications.flatMap(({ alerts, integration }) =>
+export const resolutions = (scenario: Scenario) =>
+  scenario.notifications.flatMap(({ alerts, integration }) =>
     alerts
       .filter(({ resolved }) => resolved)
       .map(({ labels }) => `${integration.split('/')[0]} ${labelsText(labels)}`),
   );
 
 /** Each alert that some notification has as firing, once for each receiver. */
-export const pages = (desk: Desk) => [
+export const pages = (scenario: Scenario) => [
   ...new Set(
-    desk.notifications.flatMap(({ alerts, integration }) =>
+    scenario.notifications.flatMap(({ alerts, integration }) =>
       alerts
         .filter(({ resolved }) => !resolved)
         .map(({ labels }) => `${integration.split('/')[0]} ${labelsText(labels)}`),
@@ -52,12 +52,12 @@ export const pages = (desk: Desk) => [
 ];
 
 /** Sends the same readings every ten seconds. */
-export function feed(desk: Desk, values: Record<string, number>, times: number): Desk {
-  for (let i = 0; i < times; i++) desk.wait('10s').readings(values);
-  return desk;
+export function feed(scenario: Scenario, values: Record<string, number>, times: number): Scenario {
+  for (let i = 0; i < times; i++) scenario.wait('10s').readings(values);
+  return scenario;
 }
 
-export function acknowledge(desk: Desk, labels: Record<string, string>): Desk {
-  const about = { author: 'alice', comment: '', durationMs: null, before: desk.log.length + 1 };
-  return desk.append({ kind: 'ack', alerts: [keyOf(labels)], ...about });
+export function acknowledge(scenario: Scenario, labels: Record<string, string>): Scenario {
+  const about = { author: 'alice', comment: '', durationMs: null, before: scenario.log.length + 1 };
+  return scenario.append({ kind: 'ack', alerts: [keyOf(labels)], ...about });
 }

@@ -8,10 +8,10 @@
  * an object with the single key 900 the capacity for 1,300 values.
  */
 
-import { runToCompletion, type Steps } from './steps.ts';
+import { runToCompletion, type Interruptible } from './interruptible.ts';
 import { rowsVisited, visitRow } from './visited.ts';
 
-export interface Page<Row> {
+export interface StorePage<Row> {
   /** The lowest ten bits of each row's id, in ascending order. */
   readonly keys: readonly number[];
   /** `rows[i]` belongs to `keys[i]`. */
@@ -19,29 +19,29 @@ export interface Page<Row> {
 }
 
 type Level<Item> = Readonly<Record<number, Item>>;
-export type Pages<Row> = Level<Level<Page<Row>>>;
+export type PagedTable<Row> = Level<Level<StorePage<Row>>>;
 
 const PAGE_BITS = 10;
 const DIRECTORY_BITS = 6;
 const LOCAL_MASK = (1 << PAGE_BITS) - 1;
 const PAGE_MASK = (1 << DIRECTORY_BITS) - 1;
 
-const NO_ROWS: Page<never> = { keys: [], rows: [] };
+const NO_ROWS: StorePage<never> = { keys: [], rows: [] };
 /** The keys of a full page. All full pages share this array. */
 const ALL_KEYS: readonly number[] = Array.from({ length: 1 << PAGE_BITS }, (_, key) => key);
 
-export function rowAt<Row>(pages: Pages<Row>, id: number): Row | undefined {
+export function rowAt<Row>(pages: PagedTable<Row>, id: number): Row | undefined {
   const { keys, rows } = pageAt(pages, id >>> PAGE_BITS);
   const key = id & LOCAL_MASK;
   const position = positionIn(keys, key);
   return position < keys.length && keys[position] === key ? rows[position] : undefined;
 }
 
-export function isFull({ keys }: Page<unknown>): boolean {
+export function isFull({ keys }: StorePage<unknown>): boolean {
   return keys.length === ALL_KEYS.length;
 }
 
-function pageAt<Row>(pages: Pages<Row>, position: number): Page<Row> {
+function pageAt<Row>(pages: PagedTable<Row>, position: number): StorePage<Row> {
   return pages[position >>> DIRECTORY_BITS]?.[position & PAGE_MASK] ?? NO_ROWS;
 }
 
@@ -62,10 +62,10 @@ function positionIn(keys: readonly number[], key: number): number {
 
 /** Returns the table with the changes applied; a null row is a removal. Returns the same object if nothing changes. */
 export function changedPages<Row>(
-  pages: Pages<Row>,
+  pages: PagedTable<Row>,
   changes: Iterable<readonly [id: number, row: Row | null]>,
-): Pages<Row> {
-  return runToCompletion(changedPagesInSteps(pages, changes));
+): PagedTable<Row> {
+  return runToCompletion(changedPagesInterruptibly(pages, changes));
 }
 
 /**
@@ -76,10 +76,10 @@ const CHANGES_PER_YIELD = 4_096;
 const COPIES_PER_YIELD = 256;
 
 /** Like {@link changedPages}, but yields to the event loop while it works. */
-export function* changedPagesInSteps<Row>(
-  pages: Pages<Row>,
+export function* changedPagesInterruptibly<Row>(
+  pages: PagedTable<Row>,
   changes: Iterable<readonly [id: number, row: Row | null]>,
-): Steps<Pages<Row>> {
+): Interruptible<PagedTable<Row>> {
   const copies = new Map<number, { readonly keys: number[]; readonly rows: Row[] }>();
   let count = 0;
   for (const [id, row] of changes) {
@@ -95,7 +95,7 @@ export function* changedPagesInSteps<Row>(
     }
     change(copy.keys, copy.rows, id & LOCAL_MASK, row);
   }
-  const changed = new Map<number, Page<Row>>();
+  const changed = new Map<number, StorePage<Row>>();
   for (const [position, { keys, rows }] of copies) {
     changed.set(position, pageOf(keys, rows));
     if (changed.size % COPIES_PER_YIELD === 0) yield;
@@ -120,12 +120,12 @@ function change<Row>(keys: number[], rows: Row[], key: number, row: Row | null):
 }
 
 /** Creates a page. The arrays are copied to free the spare capacity that they gained while growing. */
-function pageOf<Row>(keys: readonly number[], rows: readonly Row[]): Page<Row> {
+function pageOf<Row>(keys: readonly number[], rows: readonly Row[]): StorePage<Row> {
   return { keys: keys.length === ALL_KEYS.length ? ALL_KEYS : keys.slice(), rows: rows.slice() };
 }
 
 /** Creates a page from its stored form, an object that maps keys to rows. */
-export function pageOfNumbered<Row>(stored: Readonly<Record<number, Row>>): Page<Row> {
+export function pageOfNumbered<Row>(stored: Readonly<Record<number, Row>>): StorePage<Row> {
   const rows = Object.values(stored);
   return pageOf(rows.length === ALL_KEYS.length ? ALL_KEYS : Object.keys(stored).map(Number), rows);
 }
@@ -185,7 +185,7 @@ function withoutUndefined<Item>(
 }
 
 /** Yields all rows in the order of their ids. */
-export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number, row: Row]> {
+export function* rowsOf<Row>(pages: PagedTable<Row>): Generator<readonly [id: number, row: Row]> {
   for (const [high, directory] of Object.entries(pages)) {
     for (const [middle, page] of Object.entries(directory)) {
       const first = ((Number(high) << DIRECTORY_BITS) | Number(middle)) << PAGE_BITS;
@@ -201,8 +201,8 @@ export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number,
  * Yields all pages with their positions. Use it for scans that skip most rows, or that cache a result for each page.
  */
 export function* pagesIn<Row>(
-  pages: Pages<Row>,
-): Generator<readonly [position: number, page: Page<Row>]> {
+  pages: PagedTable<Row>,
+): Generator<readonly [position: number, page: StorePage<Row>]> {
   for (const [high, directory] of Object.entries(pages)) {
     for (const [middle, page] of Object.entries(directory)) {
       yield [(Number(high) << DIRECTORY_BITS) | Number(middle), page];
@@ -211,14 +211,14 @@ export function* pagesIn<Row>(
 }
 
 /** Returns the id of the row at `index` in the page at `position`. */
-export function idAt(position: number, { keys }: Page<unknown>, index: number): number {
+export function idAt(position: number, { keys }: StorePage<unknown>, index: number): number {
   return (position << PAGE_BITS) + (keys[index] as number);
 }
 
 /** Yields the ids in the pages of `after` that it does not share with `before`, each with whether its row differs. */
 export function* comparedRows<Row>(
-  before: Pages<Row>,
-  after: Pages<Row>,
+  before: PagedTable<Row>,
+  after: PagedTable<Row>,
 ): Generator<readonly [id: number, isChanged: boolean]> {
   if (before === after) return;
   for (const [high, directory] of Object.entries(after)) {
@@ -242,10 +242,10 @@ export type PageSums = WeakMap<object, number>;
  * added to it.
  */
 export function* sumOfPages<Row>(
-  pages: Pages<Row>,
+  pages: PagedTable<Row>,
   sums: PageSums,
   numberOf: (row: Row, id: number) => number,
-): Steps<number> {
+): Interruptible<number> {
   let all = 0;
   for (const [high, directory] of Object.entries(pages)) {
     if (!sums.has(directory)) {
@@ -264,10 +264,10 @@ export function* sumOfPages<Row>(
 
 /** Sums `numberOf` over one page. It also yields within the page if `numberOf` visits many rows. */
 function* sumOfPage<Row>(
-  { keys, rows }: Page<Row>,
+  { keys, rows }: StorePage<Row>,
   first: number,
   numberOf: (row: Row, id: number) => number,
-): Steps<number> {
+): Interruptible<number> {
   let sum = 0;
   for (let i = 0; i < keys.length;) {
     const yieldAt = rowsVisited() + ALL_KEYS.length;

@@ -3,7 +3,7 @@
 import type { IntakeEvent, IntakeRequest } from '../../../../../src/commands/input/intakes.ts';
 import { annotationsFrom, labelsFrom } from '../../../../../src/commands/labels.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { openDesk, type Desk } from '../harness.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 export const KEY = '0123456789abcdef0123456789abcdef';
 
@@ -18,12 +18,14 @@ escalations:
   - {name: unreachable, steps: [{notify: [empty]}]}
 `;
 
-export async function deskWithIntakes(intakes = `{name: zabbix, key: ${KEY}}`): Promise<Desk> {
-  const desk = await openDesk();
+export async function harnessWithIntakes(
+  intakes = `{name: zabbix, key: ${KEY}}`,
+): Promise<ApiHarness> {
+  const harness = await openHarness();
   const read = readConfig(`${FILE}intakes: [${intakes}]\n`, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  desk.node.fold([{ kind: 'config', ...read.command }]);
-  return desk;
+  harness.node.fold([{ kind: 'config', ...read.command }]);
+  return harness;
 }
 
 export interface Sketch {

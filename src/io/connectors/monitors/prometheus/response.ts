@@ -7,12 +7,12 @@
 
 import { RULE_ALERTS_MAX } from '../../../../commands/input/evaluation.ts';
 import { labelsFromList } from '../../../../commands/labels.ts';
-import type { Steps } from '../../../../projections/state/store/steps.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { jsonObject } from '../../../base/lib/text/json-values.ts';
 import { floatText } from '../../../base/template/floats.ts';
 import type { Histogram, Sample } from '../../../base/template/prometheus/functions.ts';
 
-export type Answer =
+export type QueryResponse =
   | {
       readonly ok: true;
       readonly samples: readonly Sample[];
@@ -24,12 +24,12 @@ export type Answer =
 type Json = Readonly<Record<string, unknown>>;
 
 /** Parses the body of a response. Returns null if it is not a valid answer of the query API. */
-export function* readAnswer(body: Buffer): Steps<Answer | null> {
+export function* readResponse(body: Buffer): Interruptible<QueryResponse | null> {
   const cut = yield* withoutSamples(body);
-  if (cut === null) return failedAnswer(`the result has over ${RULE_ALERTS_MAX} samples`);
+  if (cut === null) return failedResponse(`the result has over ${RULE_ALERTS_MAX} samples`);
   const { data, error, isPartial, status, warnings } = jsonObject(cut.envelope) ?? {};
   if (status === 'error')
-    return failedAnswer(typeof error === 'string' && error !== '' ? error : 'the query failed');
+    return failedResponse(typeof error === 'string' && error !== '' ? error : 'the query failed');
   if (status !== 'success') return null;
   const incomplete = isPartial === true ? 'isPartial is true' : storageWarning(warnings);
   const { result, resultType } = (data ?? {}) as Json;
@@ -38,7 +38,7 @@ export function* readAnswer(body: Buffer): Steps<Answer | null> {
     return sample === null ? null : { ok: true, samples: [sample], incomplete };
   }
   if (typeof resultType !== 'string') return null;
-  if (resultType !== 'vector') return failedAnswer('rule result is not a vector or scalar');
+  if (resultType !== 'vector') return failedResponse('rule result is not a vector or scalar');
   // Go encodes an empty list as null by default.
   if (result !== null && !Array.isArray(result)) return null;
   const samples: Sample[] = [];
@@ -69,7 +69,7 @@ function storageWarning(warnings: unknown): string | null {
   return texts.find((text) => text !== '' && !REMARK.test(text)) ?? null;
 }
 
-function failedAnswer(error: string): Answer {
+function failedResponse(error: string): QueryResponse {
   return { ok: false, error };
 }
 
@@ -90,7 +90,7 @@ interface Cut {
  * Finds the byte range of each sample, so that samples can be parsed one by one. A single `JSON.parse` of a large
  * answer would block the event loop. Returns null if there are too many samples.
  */
-function* withoutSamples(body: Buffer): Steps<Cut | null> {
+function* withoutSamples(body: Buffer): Interruptible<Cut | null> {
   const ranges: [number, number][] = [];
   let envelope = '';
   let [copied, depth, start, isInText] = [0, 0, -1, false];

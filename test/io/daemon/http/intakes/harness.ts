@@ -5,7 +5,7 @@ import type { HttpOptions } from '../../../../../src/io/daemon/http/modules.ts';
 import { entries, get } from '../../../../../src/projections/state/store/table.ts';
 import { intake, KEY, objectOf } from '../../../connectors/intakes/fixtures.ts';
 import { heartbeat } from '../../../../support/scenario-config.ts';
-import { openDesk, type Answer, type Desk } from '../harness.ts';
+import { openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 export const WEBHOOK = `/in/webhook/${KEY}`;
 export const ENQUEUE = '/in/pagerduty/v2/enqueue';
@@ -14,12 +14,17 @@ export const GENIE_KEY = { authorization: `GenieKey ${KEY}` };
 
 export function open(settings: Partial<Intake> = {}, options: Partial<HttpOptions> = {}) {
   const heartbeats = [heartbeat({ name: 'db_backup' }), heartbeat({ name: 'zabbix' })];
-  return openDesk(options, { intakes: [intake(settings)], heartbeats });
+  return openHarness(options, { intakes: [intake(settings)], heartbeats });
 }
 
-export function genie(desk: Desk, path: string, body?: unknown, method = 'POST'): Promise<Answer> {
+export function genie(
+  harness: ApiHarness,
+  path: string,
+  body?: unknown,
+  method = 'POST',
+): Promise<ApiResponse> {
   const text = body === undefined ? null : JSON.stringify(body);
-  return desk.request(path, { method, headers: GENIE_KEY, body: text });
+  return harness.request(path, { method, headers: GENIE_KEY, body: text });
 }
 
 export const pagerDutyEvent = (event_action: string, dedup_key?: unknown) => ({
@@ -29,7 +34,7 @@ export const pagerDutyEvent = (event_action: string, dedup_key?: unknown) => ({
   payload: { summary: 'Disk full', source: 'db1', severity: 'error' },
 });
 
-export function openAlerts({ node }: Desk) {
+export function openAlerts({ node }: ApiHarness) {
   return [...entries(node.view().state.intakeAlerts)].map(([, row]) => ({
     ...row,
     labels: objectOf(row.labels),
@@ -37,10 +42,10 @@ export function openAlerts({ node }: Desk) {
   }));
 }
 
-export const openIds = (desk: Desk): string[] =>
-  openAlerts(desk)
+export const openIds = (harness: ApiHarness): string[] =>
+  openAlerts(harness)
     .map(({ id }) => id)
     .sort();
 
-export const lastRefusal = ({ node }: Desk): string | undefined =>
+export const lastRefusal = ({ node }: ApiHarness): string | undefined =>
   get(node.view().state.intakes, 'zabbix')?.lastRefusal?.reason;

@@ -5,7 +5,7 @@ import { pathText } from '../../../config/problems.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import type { Path } from '../../../base/schema/tree.ts';
 
-export const answerSchema = z.object({
+export const responseSchema = z.object({
   /** The path below the address of the API, and the query. */
   request: z.string(),
   status: z.number(),
@@ -14,7 +14,7 @@ export const answerSchema = z.object({
   body: z.unknown(),
 });
 
-export type Answer = z.infer<typeof answerSchema>;
+export type VendorResponse = z.infer<typeof responseSchema>;
 
 /** The statuses with which a vendor says that the plan or the token lacks something. */
 export const NOT_ALLOWED: readonly number[] = [402, 403, 404];
@@ -22,12 +22,15 @@ export const NOT_ALLOWED: readonly number[] = [402, 403, 404];
 /** The statuses with which a vendor says that the account has no such data, so that nothing is lost. */
 export const ABSENT: readonly number[] = [402, 404];
 
-export function isSuccess({ status }: Pick<Answer, 'status'>): boolean {
+export function isSuccess({ status }: Pick<VendorResponse, 'status'>): boolean {
   return status >= 200 && status < 300;
 }
 
 /** Parses the body of an answer. The message of a failure names the first field that does not fit `schema`. */
-export function parseBody<T>(schema: z.ZodType<T>, { body }: Pick<Answer, 'body'>): Parsed<T> {
+export function parseBody<T>(
+  schema: z.ZodType<T>,
+  { body }: Pick<VendorResponse, 'body'>,
+): Parsed<T> {
   const parsed = schema.safeParse(body);
   if (parsed.success) return good(parsed.data);
   const { message, path } = innermostIssue(parsed.error.issues[0] as z.core.$ZodIssue);

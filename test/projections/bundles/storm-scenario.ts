@@ -1,11 +1,11 @@
-/** A desk at which ana and ben have phones, and each problem is a group of its own. */
+/** A scenario in which ana and ben have phones, and each problem is a group of its own. */
 
 import type { Config, Integration, Receiver } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
-import { MINUTE } from '../on-call/desk.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { MINUTE } from '../on-call/scenario.ts';
 
 export const SMS = 'ana/twilio[0]';
 
@@ -38,9 +38,9 @@ export function stormConfig(ana: Partial<Receiver> = {}, more: Partial<Config> =
   });
 }
 
-export function stormDesk(model = stormConfig(), reducers?: number): Desk {
+export function stormScenario(model = stormConfig(), reducers?: number): Scenario {
   const integrationTypes = ['webhook', 'twilio', 'ntfy', 'pushover', 'telegram', 'email'];
-  return new Desk({ config: model, integrationTypes, ...(reducers && { reducers }) });
+  return new Scenario({ config: model, integrationTypes, ...(reducers && { reducers }) });
 }
 
 export const problem = (id: number, labels: object = {}): Record<string, string> => ({
@@ -51,28 +51,34 @@ export const problem = (id: number, labels: object = {}): Record<string, string>
 });
 
 /** Fires the problems from `first` up to `end` in one push. */
-export function storm(desk: Desk, first: number, end: number, labels: object = {}): Desk {
+export function storm(
+  scenario: Scenario,
+  first: number,
+  end: number,
+  labels: object = {},
+): Scenario {
   const alerts = Array.from({ length: end - first }, (_, i) => ({
     labels: labelsFrom(Object.entries(problem(first + i, labels))),
     annotations: [],
-    startsAt: desk.now,
+    startsAt: scenario.now,
     endsAt: 0,
     generatorUrl: '',
   }));
-  return desk.append({ kind: 'alerts', source: 'Prometheus', alerts });
+  return scenario.append({ kind: 'alerts', source: 'Prometheus', alerts });
 }
 
 /** What a phone got: `0:00 page` for a single message, `1:00 bundle of 7` for a bundle of seven notifications. */
-export function got(desk: Desk, integration = SMS): readonly string[] {
-  return desk.notifications
+export function got(scenario: Scenario, integration = SMS): readonly string[] {
+  return scenario.notifications
     .filter((each) => each.integration === integration)
     .map(({ at, id, reason, uncertain }) => {
-      const count = get(desk.state.notifications, id)?.carries?.length;
+      const count = get(scenario.state.notifications, id)?.carries?.length;
       const what = reason === 'bundle' ? `bundle of ${count}` : 'page';
-      return `${desk.clock(at)} ${what}${uncertain ? ', marked' : ''}`;
+      return `${scenario.clock(at)} ${what}${uncertain ? ', marked' : ''}`;
     });
 }
 
 export const pages = (count: number, at: string): string[] => Array(count).fill(`${at} page`);
 
-export const lastRow = (desk: Desk) => get(desk.state.notifications, desk.notifications.at(-1).id);
+export const lastRow = (scenario: Scenario) =>
+  get(scenario.state.notifications, scenario.notifications.at(-1).id);

@@ -5,10 +5,10 @@
 
 import type { z } from 'zod';
 import { isObject } from '../../base/lib/text/json-values.ts';
-import { parseBody } from './source/answer.ts';
+import { parseBody } from './source/response.ts';
 import type { Query, Source } from './vendor.ts';
 
-export interface Page {
+export interface ListPage {
   readonly items: readonly unknown[];
   /** The link to the next page. The last page has none. */
   readonly next: string | null | undefined;
@@ -30,8 +30,8 @@ interface ListReaders {
 }
 
 /** Returns the functions that read the lists of one vendor. `schema` reads one page. */
-export function listReaders(schema: z.ZodType<Page>): ListReaders {
-  const withLaterPages = async (source: Source, first: Page): Promise<unknown[]> => {
+export function listReaders(schema: z.ZodType<ListPage>): ListReaders {
+  const withLaterPages = async (source: Source, first: ListPage): Promise<unknown[]> => {
     const pages = [first];
     for (let page = first; page.next; pages.push(page)) page = await source.get(schema, page.next);
     return pages.flatMap(({ items }) => items);

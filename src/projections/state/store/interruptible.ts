@@ -1,18 +1,18 @@
 /**
- * Helpers for long work that must not block the event loop. Such work is written as a generator (`Steps`) that yields
+ * Helpers for long work that must not block the event loop. Such work is written as a generator (`Interruptible`) that yields
  * whenever a few milliseconds may have passed, and returns its result at the end. It reads no clock: the caller decides
  * at which yields other work runs.
  */
 
-export type Steps<Result> = Generator<void, Result>;
+export type Interruptible<Result> = Generator<void, Result>;
 
 /**
  * Runs a generator to completion without letting other work run. Use it in tests and tools, and for work that is known
  * to be short.
  */
-export function runToCompletion<Result>(steps: Steps<Result>): Result {
+export function runToCompletion<Result>(task: Interruptible<Result>): Result {
   for (;;) {
-    const step = steps.next();
+    const step = task.next();
     if (step.done === true) return step.value;
   }
 }
@@ -21,10 +21,10 @@ export function runToCompletion<Result>(steps: Steps<Result>): Result {
 const ITEMS_PER_YIELD = 4_096;
 
 /** Returns the same as `items.toSorted(compare)`, but yields while it sorts. */
-export function* sortInSteps<Item>(
+export function* sortInterruptibly<Item>(
   items: readonly Item[],
   compare: (a: Item, b: Item) => number,
-): Steps<readonly Item[]> {
+): Interruptible<readonly Item[]> {
   let runs: Item[][] = [];
   for (let i = 0; i < items.length; i += ITEMS_PER_YIELD) {
     runs.push(items.slice(i, i + ITEMS_PER_YIELD).sort(compare));
@@ -46,7 +46,7 @@ function* mergeRuns<Item>(
   a: readonly Item[],
   b: readonly Item[],
   compare: (a: Item, b: Item) => number,
-): Steps<Item[]> {
+): Interruptible<Item[]> {
   const all: Item[] = [];
   let [i, j] = [0, 0];
   while (i < a.length || j < b.length) {
@@ -71,7 +71,7 @@ export function* firstOf<Item>(
   all: Iterable<Item | void>,
   countMax: number,
   compare: (a: Item, b: Item) => number,
-): Steps<First<Item>> {
+): Interruptible<First<Item>> {
   const items: Item[] = [];
   let [count, seen] = [0, 0];
   for (const item of all) {

@@ -44,28 +44,28 @@ export function answerFile(answers: string, request: string): string {
   );
 }
 
-export function unfinishedAnswers(folder: string): string {
+export function unfinishedResponses(folder: string): string {
   return path.join(folder, ANSWER_FOLDERS.unfinished);
 }
 
 /** Returns the folder with the latest complete fetch, or null if no fetch was completed. */
-export function completeAnswers(folder: string): string | null {
+export function completeResponses(folder: string): string | null {
   const candidates = [ANSWER_FOLDERS.complete, ANSWER_FOLDERS.replaced];
   return candidates.map((name) => path.join(folder, name)).find((each) => existsSync(each)) ?? null;
 }
 
 /** Makes the unfinished answers the complete answers. If the process dies meanwhile, the earlier answers still count. */
-export function replaceAnswers(folder: string): void {
+export function replaceResponses(folder: string): void {
   const complete = path.join(folder, ANSWER_FOLDERS.complete);
   const replaced = path.join(folder, ANSWER_FOLDERS.replaced);
   if (existsSync(complete)) {
-    removeAnswers(replaced);
+    removeResponses(replaced);
     renameSync(complete, replaced);
   }
-  renameSync(unfinishedAnswers(folder), complete);
-  removeAnswers(replaced);
+  renameSync(unfinishedResponses(folder), complete);
+  removeResponses(replaced);
 }
 
-export function removeAnswers(answers: string): void {
+export function removeResponses(answers: string): void {
   rmSync(answers, { recursive: true, force: true });
 }

@@ -5,7 +5,7 @@
 
 import type { Context } from 'hono';
 import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
-import { setRetryAfter, type Failure } from '../body/answers.ts';
+import { setRetryAfter, type Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { shortAnswer } from '../server/short-bodies.ts';
 
@@ -20,7 +20,11 @@ const PAGERDUTY_STATUSES: Readonly<Record<number, string>> = {
   503: 'unavailable',
 };
 
-export function failureAnswer(c: Context<HttpEnv>, route: IntakeRoute, failure: Failure): Response {
+export function failureResponse(
+  c: Context<HttpEnv>,
+  route: IntakeRoute,
+  failure: Failure,
+): Response {
   const { message, status } = failure;
   setRetryAfter(c, status);
   if (route === 'webhook') return c.json(message, status);
@@ -34,7 +38,7 @@ export function failureAnswer(c: Context<HttpEnv>, route: IntakeRoute, failure: 
 }
 
 /** Answers a request whose events are committed. `id` is the id with which the sender can close the alert. */
-export function acceptedAnswer(c: Context<HttpEnv>, route: IntakeRoute, id: string): Response {
+export function acceptedResponse(c: Context<HttpEnv>, route: IntakeRoute, id: string): Response {
   if (route === 'webhook') return shortAnswer(c, 200, 'text/plain; charset=UTF-8', 'OK');
   const accepted = (body: object): Response =>
     shortAnswer(c, 202, 'application/json', JSON.stringify(body));
@@ -44,7 +48,7 @@ export function acceptedAnswer(c: Context<HttpEnv>, route: IntakeRoute, id: stri
   return accepted({ result: 'Request will be processed', took: 0, requestId });
 }
 
-export function pingAnswer(c: Context<HttpEnv>, route: IntakeRoute): Response {
+export function pingResponse(c: Context<HttpEnv>, route: IntakeRoute): Response {
   if (route === 'webhook') return c.text('OK');
   return c.json({ result: 'PONG - Heartbeat received', took: 0, requestId: NO_REQUEST }, 202);
 }
@@ -53,11 +57,15 @@ export function pingAnswer(c: Context<HttpEnv>, route: IntakeRoute): Response {
 const REQUEST_ID_MARK = 'alias-';
 
 /** Answers Opsgenie's lookup of a request. Only a committed request gets an id, so each known id is a success. */
-export function requestStatusAnswer(c: Context<HttpEnv>, requestId: string, now: number): Response {
+export function requestStatusResponse(
+  c: Context<HttpEnv>,
+  requestId: string,
+  now: number,
+): Response {
   const encoded = requestId.slice(REQUEST_ID_MARK.length);
   if (!requestId.startsWith(REQUEST_ID_MARK) || !/^[\w-]+$/.test(encoded)) {
     const message = 'request not found: use the requestId of an accepted request';
-    return failureAnswer(c, 'opsgenie', { status: 404, message });
+    return failureResponse(c, 'opsgenie', { status: 404, message });
   }
   const alias = Buffer.from(encoded, 'base64url').toString();
   const data = {

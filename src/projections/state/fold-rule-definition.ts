@@ -3,7 +3,7 @@
 import type { Command } from '../../commands/command.ts';
 import type { ApplyConfig } from '../../commands/config/config.ts';
 
-export interface RuleDefinition {
+export interface FoldRuleDefinition {
   readonly since: number;
   /** A kind of command that builds before this rule cannot decode. `fields` lists such fields of commands. */
   readonly kind?: Command['kind'];

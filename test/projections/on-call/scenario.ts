@@ -1,9 +1,9 @@
-/** A desk with three people, a schedule and a policy, and what people do at it. */
+/** A scenario with three people, a schedule and a policy, and what people do at it. */
 
 import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import { Desk } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 export const MINUTE = 60_000;
 export const START = Date.parse('2026-01-05T00:00:00Z');
@@ -57,26 +57,27 @@ export const policy = (...steps: readonly (readonly string[])[]): Partial<Config
   escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
 });
 
-export const deskOf = (model = onCall()) => new Desk({ config: model });
+export const scenarioOf = (model = onCall()) => new Scenario({ config: model });
 
 export function ack(
-  desk: Desk,
+  scenario: Scenario,
   labels: object,
   author = 'ana',
   durationMs: number | null = null,
-): Desk {
+): Scenario {
   const alerts = [fingerprint(labelsFrom(Object.entries(labels)))];
-  return desk.append({ kind: 'ack', alerts, author, comment: '', durationMs, before: 2 ** 40 });
+  return scenario.append({ kind: 'ack', alerts, author, comment: '', durationMs, before: 2 ** 40 });
 }
 
-export function take(desk: Desk, labels: object, author: string): Desk {
+export function take(scenario: Scenario, labels: object, author: string): Scenario {
   const terms = { author, comment: '', durationMs: null, before: 2 ** 40 };
-  return desk.append({ kind: 'ack', alerts: [fingerprintOf(labels)], ...terms, take: true });
+  return scenario.append({ kind: 'ack', alerts: [fingerprintOf(labels)], ...terms, take: true });
 }
 
-export const end = (desk: Desk, labels: Record<string, string>) =>
-  desk.push(labels, { from: '0:00', until: desk.clock() });
-export const toPeople = (desk: Desk) => desk.notified().filter((line) => !line.includes(' team '));
+export const end = (scenario: Scenario, labels: Record<string, string>) =>
+  scenario.push(labels, { from: '0:00', until: scenario.clock() });
+export const toPeople = (scenario: Scenario) =>
+  scenario.notified().filter((line) => !line.includes(' team '));
 
 export const fingerprintOf = (labels: object) => fingerprint(labelsFrom(Object.entries(labels)));
 
