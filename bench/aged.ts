@@ -5,10 +5,10 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { NODE_NAME } from '../src/io/tools/sample/installation.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
-import { NODE_NAME } from '../src/io/tools/sample/installation.ts';
 
 const { isFresh, options, own } = readAgedFlags(['out']);
 const out = own('out');

@@ -20,8 +20,8 @@ import {
 } from '../src/log/codec.ts';
 import { GENESIS } from '../src/log/entry.ts';
 import { encodeGroup } from '../src/log/group.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
+import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { configCommand } from '../test/io/daemon/node/world.ts';
 import { config, route } from '../test/support/scenario-config.ts';

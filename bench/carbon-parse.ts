@@ -6,12 +6,12 @@
  * case their order changes, which is the worst case for the series table.
  */
 
-import { CarbonLines } from '../src/io/connectors/monitors/carbon/carbon-lines.ts';
-import { IngestCounters } from '../src/io/connectors/monitors/ingest-counters.ts';
-import { ReadingBatch } from '../src/io/connectors/monitors/reading-batch.ts';
-import { SeriesTable } from '../src/io/connectors/monitors/carbon/series-table.ts';
 import type { Ingest } from '../src/io/base/ports/ingest.ts';
 import type { Clock, Logger } from '../src/io/base/ports/system.ts';
+import { CarbonLines } from '../src/io/connectors/monitors/carbon/carbon-lines.ts';
+import { SeriesTable } from '../src/io/connectors/monitors/carbon/series-table.ts';
+import { IngestCounters } from '../src/io/connectors/monitors/ingest-counters.ts';
+import { ReadingBatch } from '../src/io/connectors/monitors/reading-batch.ts';
 
 const SERIES = 100_000;
 const ROUNDS = 10;

@@ -13,9 +13,9 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
-import { hostileRequests } from './hostile/requests.ts';
 import { Cluster, type Member } from './cluster/members.ts';
 import { cpuSeconds, inScratch, kill, pause } from './cluster/process.ts';
+import { hostileRequests } from './hostile/requests.ts';
 import { stallsSince } from './storm/stalls.ts';
 
 const flag = (name: string): string | undefined =>

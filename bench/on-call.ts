@@ -19,13 +19,13 @@ import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { SlackMock } from '../test/io/daemon/answers/chat/slack-mock.ts';
 import { Cluster } from './cluster/members.ts';
+import { pressAll, type PressFigures } from './cluster/presses.ts';
 import { cpuSeconds, inScratch, percentile, until } from './cluster/process.ts';
 import { programToMeasure } from './cluster/program.ts';
-import { stallsSince } from './storm/stalls.ts';
-import { SlackMock } from '../test/io/daemon/answers/chat/slack-mock.ts';
-import { pressAll, type PressFigures } from './cluster/presses.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
+import { stallsSince } from './storm/stalls.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -11,12 +11,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { RollupFiles } from '../src/io/daemon/app/history/rollup-files.ts';
-import { brotliCompressor } from '../src/io/storage/disk/compressor.ts';
-import { nodeDigest } from '../src/io/storage/disk/digest.ts';
-import { createRealDisk } from '../src/io/storage/disk/real-disk.ts';
 import { readingsOf } from '../src/io/replay/readings/readings.ts';
 import { minutesIn } from '../src/io/replay/readings/segment-readings.ts';
 import { openRecording } from '../src/io/replay/recording/recording.ts';
+import { brotliCompressor } from '../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../src/io/storage/disk/digest.ts';
+import { createRealDisk } from '../src/io/storage/disk/real-disk.ts';
 import { encodeBatch } from '../src/log/codec.ts';
 import { openLog } from '../src/log/open-log.ts';
 

@@ -9,18 +9,18 @@
 
 import type { ApplyConfig } from '../src/commands/config/config.ts';
 import type { Observe } from '../src/commands/input/observe.ts';
-import { nodeDigest } from '../src/io/storage/disk/digest.ts';
-import { createSimulatedDisk } from '../test/support/simulator/simulated-disk.ts';
+import { SeededRandom } from '../src/io/base/lib/seeded-random.ts';
 import type { NodeObserver } from '../src/io/base/ports/node.ts';
 import type { Logger } from '../src/io/base/ports/system.ts';
+import { nodeDigest } from '../src/io/storage/disk/digest.ts';
+import { freezeStates } from '../src/projections/state/transaction.ts';
 import { openSnapshots, startProcess, type Process } from '../test/support/simulator/process.ts';
-import { SimulatedDatabase } from '../test/support/simulator/simulated-database.ts';
 import { Receivers } from '../test/support/simulator/receivers.ts';
 import { FIRST_ACTIONS } from '../test/support/simulator/schedule.ts';
-import { SeededRandom } from '../src/io/base/lib/seeded-random.ts';
+import { SimulatedDatabase } from '../test/support/simulator/simulated-database.ts';
+import { createSimulatedDisk } from '../test/support/simulator/simulated-disk.ts';
 import { VirtualClock } from '../test/support/simulator/virtual-clock.ts';
 import { VirtualTime } from '../test/support/simulator/virtual-time.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
 import { runCluster, type RunOptions } from '../test/system/sim/runs.ts';
 
 const EPOCH_MS = Date.parse('2026-01-05T00:00:00Z');

@@ -8,7 +8,6 @@
  * adjacent, as when a rack fails. In the second case they are spread over all pages, which is the worst case.
  */
 
-import { EMPTY_CONFIG } from '../src/raft/confchange.ts';
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -16,11 +15,12 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
 import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config/config.ts';
-import { openSnapshotStore } from '../src/io/storage/snapshots/open.ts';
 import type { SnapshotStore, SnapshotWritten } from '../src/io/base/ports/snapshots.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
+import { openSnapshotStore } from '../src/io/storage/snapshots/open.ts';
 import { Projection } from '../src/projections/projection.ts';
+import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import { REDUCER_VERSION } from '../src/projections/state/tables/reducers.ts';
+import { EMPTY_CONFIG } from '../src/raft/confchange.ts';
 import { check, config } from '../test/support/scenario-config.ts';
 
 const SERIES = Number(process.env['SERIES'] ?? 1_000_000);

@@ -24,8 +24,8 @@ import { cpuSeconds, inScratch, kill, mainThreadMs, pause, progress } from './cl
 import { onThisMachine } from './cluster/yardstick.ts';
 import { Receiver } from './storm/receiver.ts';
 import { STORMS, type Storm } from './storm/rows.ts';
-import type { StormFigures, System } from './storm/system.ts';
 import { stallsSince, type Stalls } from './storm/stalls.ts';
+import type { StormFigures, System } from './storm/system.ts';
 
 const STALL_MS_MAX = onThisMachine(100);
 /** For what comes before a storm, and for the storm, on each of the two systems. */

@@ -10,9 +10,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Source } from '../src/io/base/template/parse/ast.ts';
 import { dataValue, type TemplateData } from '../src/io/base/template/data.ts';
 import { DEFAULT_TEMPLATES } from '../src/io/base/template/default-texts.ts';
+import type { Source } from '../src/io/base/template/parse/ast.ts';
 import { Templates } from '../src/io/base/template/templates.ts';
 import type { RenderContext } from '../src/io/base/template/values.ts';
 

@@ -10,15 +10,15 @@
 import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config/config.ts';
 import { localTimeIn } from '../src/io/base/lib/time/zone.ts';
+import { templateDataInterruptibly } from '../src/io/connectors/notify/template-data.ts';
+import { webhookPayload } from '../src/io/connectors/notify/webhook/payload.ts';
 import { alertList, groupList } from '../src/io/daemon/http/alertmanager/alert-rows.ts';
 import type { AlertQuery } from '../src/io/daemon/http/alertmanager/query.ts';
 import { countsInterruptibly } from '../src/io/daemon/metrics/state-counts.ts';
-import { templateDataInterruptibly } from '../src/io/connectors/notify/template-data.ts';
-import { webhookPayload } from '../src/io/connectors/notify/webhook/payload.ts';
-import { decide } from '../src/projections/decisions/decide.ts';
 import { notifiedAlert } from '../src/projections/alerting/notifications/contents.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
+import { decide } from '../src/projections/decisions/decide.ts';
 import { Projection } from '../src/projections/projection.ts';
+import { INITIAL_STATE } from '../src/projections/state/initial.ts';
 import type { NotifiedAlert } from '../src/projections/state/state.ts';
 import {
   runToCompletion,
@@ -26,8 +26,8 @@ import {
 } from '../src/projections/state/store/interruptible.ts';
 import { entries } from '../src/projections/state/store/table.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
-import { configCommand, pushed, silence } from '../test/io/daemon/node/world.ts';
 import { notification } from '../test/io/connectors/notify/notifications.ts';
+import { configCommand, pushed, silence } from '../test/io/daemon/node/world.ts';
 import { config, inhibit, route } from '../test/support/scenario-config.ts';
 import { coreMs, longestPiece, PIECE_MS_MAX } from './turns/pieces.ts';
 

@@ -12,11 +12,11 @@
 import { parseArgs } from 'node:util';
 import { localTimeIn } from '../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../src/io/storage/disk/digest.ts';
-import { simulate } from '../test/support/simulator/simulation.ts';
 import type { LogEntry } from '../src/log/entry.ts';
 import { freezeStates } from '../src/projections/state/transaction.ts';
 import { nullWhatIf } from '../test/io/replay/null-what-if.ts';
 import { predictShadow } from '../test/io/replay/shadow-oracle.ts';
+import { simulate } from '../test/support/simulator/simulation.ts';
 import { CONFIG } from '../test/system/sim/runs.ts';
 import { compareTune } from './replay/against-release.ts';
 

@@ -4,13 +4,13 @@ import { createHash } from 'node:crypto';
 import { cp, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { DAY_MS } from '../../src/io/base/lib/time/durations.ts';
-import { progress } from '../cluster/process.ts';
 import {
   readInstallation,
   writeInstallation,
   type AgedOptions,
   type Installation,
 } from '../../src/io/tools/sample/installation.ts';
+import { progress } from '../cluster/process.ts';
 
 const CACHE = path.resolve('node_modules/.cache/tocsin-aged');
 /** A history that should end now is written again when its end is older than this. */

@@ -2,8 +2,8 @@
 
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { adopt, kill, pause } from './process.ts';
 import type { Cluster } from './members.ts';
+import { adopt, kill, pause } from './process.ts';
 
 export interface LoadOptions {
   readonly port: number;

@@ -1,7 +1,7 @@
 /** Asks all questions of one installation, checks the answers, and measures their processor time. */
 
-import { copyInstallation } from '../aged/cache.ts';
 import type { Installation } from '../../src/io/tools/sample/installation.ts';
+import { copyInstallation } from '../aged/cache.ts';
 import { cpuSeconds, inScratch, percentile, progress } from '../cluster/process.ts';
 import { runTool } from '../record/tool.ts';
 import {

@@ -8,20 +8,20 @@
 import path from 'node:path';
 import type { Batch, Command } from '../../src/commands/command.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
+import type { View } from '../../src/io/base/ports/node.ts';
+import type { SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
+import { Housekeeping } from '../../src/io/daemon/node/storage/housekeeping.ts';
+import type { VirtualLog } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { createRealDisk } from '../../src/io/storage/disk/real-disk.ts';
-import { Housekeeping } from '../../src/io/daemon/node/storage/housekeeping.ts';
-import type { View } from '../../src/io/base/ports/node.ts';
-import type { VirtualLog } from '../../src/io/replay/what-if/virtual-leader.ts';
-import type { SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
 import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import type { State } from '../../src/projections/state/state.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 

@@ -5,10 +5,10 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/input/observe.ts';
+import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
-import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { check, config, receiver, route } from '../../test/support/scenario-config.ts';
 import { RecordWriter } from './record-writer.ts';
 

@@ -5,13 +5,13 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import type { Config } from '../../src/commands/config/config.ts';
-import type * as Initial from '../../src/projections/state/initial.ts';
 import type * as Projections from '../../src/projections/projection.ts';
+import type * as Initial from '../../src/projections/state/initial.ts';
 import type * as Reducers from '../../src/projections/state/reducers.ts';
 import type * as Transactions from '../../src/projections/state/transaction.ts';
+import { importFromBuild } from '../../test/released/modules.ts';
 import { check, config } from '../../test/support/scenario-config.ts';
 import { coreMs } from '../turns/pieces.ts';
-import { importFromBuild } from '../../test/released/modules.ts';
 
 const SERIES = 200_000;
 /** The number of new names in one entry, as a node proposes them. */

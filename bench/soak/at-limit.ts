@@ -13,16 +13,17 @@ import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Level } from 'level';
+import type { Manifest, SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
 import { WITNESS_FOLDER } from '../../src/io/daemon/app/data/storage.ts';
 import { dayBytesOf } from '../../src/io/daemon/app/journal/limits.ts';
+import { DEFAULT_RETENTION } from '../../src/io/daemon/app/options.ts';
+import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
+import { hex } from '../../src/io/daemon/node/storage/restore.ts';
+import { JournalWriter } from '../../src/io/replay/journal/writer.ts';
 import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { makePrivate } from '../../src/io/storage/disk/private-files.ts';
 import { createRealDisk } from '../../src/io/storage/disk/real-disk.ts';
-import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
-import { hex } from '../../src/io/daemon/node/storage/restore.ts';
-import type { Manifest, SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
-import { JournalWriter } from '../../src/io/replay/journal/writer.ts';
 import {
   chunkKey,
   chunkList,
@@ -38,7 +39,6 @@ import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
 import type { State } from '../../src/projections/state/state.ts';
-import { DEFAULT_RETENTION } from '../../src/io/daemon/app/options.ts';
 
 export interface FilledDirectory {
   /** The value of `--retention` with which the directory is at its size limit. */

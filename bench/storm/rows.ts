@@ -3,8 +3,8 @@
 import { Pool } from 'undici';
 import { metricOf } from '../cluster/members.ts';
 import { pause, until } from '../cluster/process.ts';
-import { breachesAmongNames, learnAll, underLoad, whileNamesArrive } from './names.ts';
 import { inexactMatchers, postSilences, pushAlerts, scaled, type StormAlerts } from './load.ts';
+import { breachesAmongNames, learnAll, underLoad, whileNamesArrive } from './names.ts';
 import { SLOW_PATH } from './receiver.ts';
 import { whileAllSend } from './senders.ts';
 import type { StormFigures, System } from './system.ts';

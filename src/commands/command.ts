@@ -6,6 +6,66 @@
  * rule, a timeline event, a redaction, and a list of the fields that `tocsin log` may show.
  */
 
+import { signInSchema, signOutSchema, type SignIn, type SignOut } from './actor.ts';
+import { adminSchema, type Admin } from './cluster/admin.ts';
+import { setCapacitySchema, type SetCapacity } from './cluster/capacity.ts';
+import { clockSchema, leadSchema, type Clock, type Lead } from './cluster/leadership.ts';
+import {
+  beginRequestSchema,
+  forgetMemberSchema,
+  setMemberSchema,
+  setReducersSchema,
+  type BeginRequest,
+  type ForgetMember,
+  type SetMember,
+  type SetReducers,
+} from './cluster/membership.ts';
+import { applyConfigSchema, type ApplyConfig } from './config/config.ts';
+import { defineSchema, type Define } from './config/definitions.ts';
+import {
+  pushAlertsSchema,
+  refreshAlertsSchema,
+  type PushAlerts,
+  type RefreshAlerts,
+} from './input/alerts.ts';
+import { evaluationSchema, type Evaluation } from './input/evaluation.ts';
+import { pingSchema, scheduleSchema, type Ping, type Schedule } from './input/heartbeats.ts';
+import { intakeRequestSchema, type IntakeRequest } from './input/intakes.ts';
+import { lostSchema, type Lost } from './input/losses.ts';
+import { observeSchema, type Observe } from './input/observe.ts';
+import {
+  reportPollsSchema,
+  setPollersSchema,
+  type ReportPolls,
+  type SetPollers,
+} from './input/polls.ts';
+import {
+  senderSchema,
+  handOverSeriesSchema,
+  type SenderSignal,
+  type HandOverSeries,
+} from './input/senders.ts';
+import { forgetSeriesSchema, type ForgetSeries } from './input/series.ts';
+import { LIMITS } from './limits.ts';
+import { digestSchema, flushSchema, type Digest, type Flush } from './notifications/decisions.ts';
+import {
+  attemptSchema,
+  connectionsSchema,
+  editedSchema,
+  type Edited,
+  type ReportConnections,
+  outcomeSchema,
+  type Attempt,
+  type Outcome,
+} from './notifications/delivery.ts';
+import { importedSchema, type Imported } from './notifications/imported.ts';
+import { obstacleSchema, type ReportObstacle } from './notifications/obstacles.ts';
+import {
+  expireSilenceSchema,
+  setSilenceSchema,
+  type ExpireSilence,
+  type SetSilence,
+} from './notifications/silences.ts';
 import {
   ackSchema,
   escalateSchema,
@@ -34,46 +94,12 @@ import {
   type IssueCode,
   type TryCode,
 } from './on-call/channel-codes.ts';
-import { signInSchema, signOutSchema, type SignIn, type SignOut } from './actor.ts';
-import { adminSchema, type Admin } from './cluster/admin.ts';
 import {
-  pushAlertsSchema,
-  refreshAlertsSchema,
-  type PushAlerts,
-  type RefreshAlerts,
-} from './input/alerts.ts';
-import { applyConfigSchema, type ApplyConfig } from './config/config.ts';
-import { digestSchema, flushSchema, type Digest, type Flush } from './notifications/decisions.ts';
-import { defineSchema, type Define } from './config/definitions.ts';
-import {
-  attemptSchema,
-  connectionsSchema,
-  editedSchema,
-  type Edited,
-  type ReportConnections,
-  outcomeSchema,
-  type Attempt,
-  type Outcome,
-} from './notifications/delivery.ts';
-import { obstacleSchema, type ReportObstacle } from './notifications/obstacles.ts';
-import { evaluationSchema, type Evaluation } from './input/evaluation.ts';
-import { pingSchema, scheduleSchema, type Ping, type Schedule } from './input/heartbeats.ts';
-import { intakeRequestSchema, type IntakeRequest } from './input/intakes.ts';
-import { clockSchema, leadSchema, type Clock, type Lead } from './cluster/leadership.ts';
-import { importedSchema, type Imported } from './notifications/imported.ts';
-import { LIMITS } from './limits.ts';
-import { lostSchema, type Lost } from './input/losses.ts';
-import {
-  beginRequestSchema,
-  forgetMemberSchema,
-  setMemberSchema,
-  setReducersSchema,
-  type BeginRequest,
-  type ForgetMember,
-  type SetMember,
-  type SetReducers,
-} from './cluster/membership.ts';
-import { observeSchema, type Observe } from './input/observe.ts';
+  cancelOverrideSchema,
+  overrideSchema,
+  type CancelOverride,
+  type SetOverride,
+} from './on-call/overrides.ts';
 import { closePageSchema, pageSchema, type ClosePage, type OpenPage } from './on-call/pages.ts';
 import {
   calendarLinkSchema,
@@ -83,33 +109,7 @@ import {
   type RevokeCalendarLink,
   type ScheduleReview,
 } from './on-call/schedules.ts';
-import {
-  cancelOverrideSchema,
-  overrideSchema,
-  type CancelOverride,
-  type SetOverride,
-} from './on-call/overrides.ts';
-import {
-  reportPollsSchema,
-  setPollersSchema,
-  type ReportPolls,
-  type SetPollers,
-} from './input/polls.ts';
-import { setCapacitySchema, type SetCapacity } from './cluster/capacity.ts';
 import { rethrowWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
-import {
-  senderSchema,
-  handOverSeriesSchema,
-  type SenderSignal,
-  type HandOverSeries,
-} from './input/senders.ts';
-import { forgetSeriesSchema, type ForgetSeries } from './input/series.ts';
-import {
-  expireSilenceSchema,
-  setSilenceSchema,
-  type ExpireSilence,
-  type SetSilence,
-} from './notifications/silences.ts';
 
 export type Command =
   | Observe

@@ -7,9 +7,9 @@
 
 import type { Command } from './command.ts';
 import type { Config } from './config/config.ts';
-import type { Digest, Flush } from './notifications/decisions.ts';
 import type { RuleResult } from './input/evaluation.ts';
 import { LIMITS } from './limits.ts';
+import type { Digest, Flush } from './notifications/decisions.ts';
 
 /**
  * The estimated bytes up to which an entry is filled. This is half the limit of a batch, because estimates can be too

@@ -11,8 +11,8 @@ import type { LogDamage } from './damage.ts';
 import type { ReadModules } from './disk.ts';
 import type { LogEntry, LogPoint } from './entry.ts';
 import { chainOfFrame, entryAt } from './group.ts';
-import type { SegmentHeader } from './segment-header.ts';
 import { loadImage, nameOf } from './segment-file.ts';
+import type { SegmentHeader } from './segment-header.ts';
 import { samePoint, scanSegment, viewOf, type SegmentScan } from './segment.ts';
 
 /** A segment on disk, described by its header. */

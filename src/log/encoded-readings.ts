@@ -7,8 +7,8 @@
  */
 
 import { BATCH_VERSION, OBSERVE_TAG } from '../commands/command.ts';
-import { LIMITS } from '../commands/limits.ts';
 import type { Observe } from '../commands/input/observe.ts';
+import { LIMITS } from '../commands/limits.ts';
 import { itemEnd, tokenBytes } from './tokens.ts';
 
 /**

@@ -14,6 +14,43 @@
  * acknowledged entry. Everything that recovery accepts is on disk when it returns.
  */
 
+import { itemAt, lastIndexes, loadClosed, type SegmentRef } from './closed-segment.ts';
+import type { LogDamage, LogRefusal } from './damage.ts';
+import type { Disk, DiskFile, LogModules, ReadModules } from './disk.ts';
+import {
+  laterPosition,
+  MARK_FILE,
+  openMark,
+  pairOf,
+  readMark,
+  type DurableMark,
+  type DurablePosition,
+} from './durable-mark.ts';
+import type { LogIdentity, LogPoint, TermRun } from './entry.ts';
+import type { Tail } from './group.ts';
+import { checkMark } from './invariants.ts';
+import { applyMask } from './mask.ts';
+import { quarantineName } from './quarantine.ts';
+import {
+  checkOwner,
+  corrupt,
+  emptyRefusal,
+  goneRefusal,
+  missing,
+  VOTE_RECORD_ALONE,
+} from './refusals.ts';
+import {
+  loadImage,
+  readOrNothing,
+  segmentFileName,
+  sortSegments,
+  UNFINISHED,
+  UNREADABLE,
+  withFile,
+  type SegmentName,
+} from './segment-file.ts';
+import { decodeHeader, HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
+import { findLaterGroup, looksTorn, noteTerm, scanSegment, type SegmentScan } from './segment.ts';
 import {
   VOTE_RECORD_FILE,
   describeVote,
@@ -27,43 +64,6 @@ import {
   type FoundVoteRecord,
   type Vote,
 } from './vote-record.ts';
-import { itemAt, lastIndexes, loadClosed, type SegmentRef } from './closed-segment.ts';
-import type { LogDamage, LogRefusal } from './damage.ts';
-import type { Disk, DiskFile, LogModules, ReadModules } from './disk.ts';
-import type { LogIdentity, LogPoint, TermRun } from './entry.ts';
-import {
-  laterPosition,
-  MARK_FILE,
-  openMark,
-  pairOf,
-  readMark,
-  type DurableMark,
-  type DurablePosition,
-} from './durable-mark.ts';
-import type { Tail } from './group.ts';
-import { checkMark } from './invariants.ts';
-import { applyMask } from './mask.ts';
-import {
-  checkOwner,
-  corrupt,
-  emptyRefusal,
-  goneRefusal,
-  missing,
-  VOTE_RECORD_ALONE,
-} from './refusals.ts';
-import { decodeHeader, HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
-import {
-  loadImage,
-  readOrNothing,
-  segmentFileName,
-  sortSegments,
-  UNFINISHED,
-  UNREADABLE,
-  withFile,
-  type SegmentName,
-} from './segment-file.ts';
-import { quarantineName } from './quarantine.ts';
-import { findLaterGroup, looksTorn, noteTerm, scanSegment, type SegmentScan } from './segment.ts';
 
 /** The unacknowledged end of a write that a crash interrupted, and that recovery has removed. */
 export interface CutTail {

@@ -13,22 +13,12 @@
  * call it.
  */
 
-import {
-  VOTE_RECORD_FILE,
-  describeVote,
-  isLaterVote,
-  ownerOf,
-  readVoteRecord,
-  type VoteRecord,
-  type FoundVoteRecord,
-  type Vote,
-} from './vote-record.ts';
 import type { LogRefusal } from './damage.ts';
 import type { LogModules, ReadModules } from './disk.ts';
 import { readMark } from './durable-mark.ts';
 import type { LogIdentity, LogPoint } from './entry.ts';
-import { readWitness } from './recovery.ts';
 import { openLog, type LogOptions, type OpenLogResult } from './open-log.ts';
+import { readWitness } from './recovery.ts';
 import {
   createSegment,
   loadImage,
@@ -41,6 +31,16 @@ import {
 } from './segment-file.ts';
 import { decodeHeader, HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 import { findLaterGroup, tailBefore, viewOf, walkGroup, type WalkTail } from './segment.ts';
+import {
+  VOTE_RECORD_FILE,
+  describeVote,
+  isLaterVote,
+  ownerOf,
+  readVoteRecord,
+  type VoteRecord,
+  type FoundVoteRecord,
+  type Vote,
+} from './vote-record.ts';
 
 export interface SalvageOptions extends Omit<LogOptions, 'create' | 'verifyFrom'> {
   /** The point at which the newest good snapshot ends, or GENESIS if there is none. */

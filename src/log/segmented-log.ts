@@ -8,7 +8,6 @@
 import { ActiveSegment } from './active-segment.ts';
 import { AppendQueue, contentOf, type RenewedAs, type Waiting } from './append-queue.ts';
 import { appendBytes, checkAppend, cutsLog, type Append, type Expected } from './append.ts';
-import { isSameVote, writeVoteRecord, type Vote } from './vote-record.ts';
 import {
   entriesOf,
   findSegment,
@@ -27,11 +26,12 @@ import type { HardState, LogEntry, LogIdentity, LogPoint, TermRun } from './entr
 import type { Tail } from './group.ts';
 import { checkMarkRises, checkSegments, checkSuffix } from './invariants.ts';
 import type { CompressionReport, Log, SegmentInfo } from './log.ts';
-import type { OpenedLog } from './recovery.ts';
-import { HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
-import { createSegment, nameOf } from './segment-file.ts';
-import { noteTerm } from './segment.ts';
 import type { QuarantinedFile } from './quarantine.ts';
+import type { OpenedLog } from './recovery.ts';
+import { createSegment, nameOf } from './segment-file.ts';
+import { HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
+import { noteTerm } from './segment.ts';
+import { isSameVote, writeVoteRecord, type Vote } from './vote-record.ts';
 
 export class SegmentedLog implements Log {
   #identity: LogIdentity;

@@ -1,23 +1,23 @@
 /** Hands each timer of the fold that is due to the reducer of its kind. */
 
+import { endSession } from './admin/cluster/sessions.ts';
+import { alertDue } from './alerting/alerts/alerts.ts';
 import { answerDue } from './alerting/answers/answers.ts';
 import { messageDue } from './alerting/answers/messages.ts';
-import { alertDue } from './alerting/alerts/alerts.ts';
+import { importedDue } from './alerting/notifications/imported.ts';
+import { notificationDue } from './alerting/notifications/notifications.ts';
+import { ackDue } from './alerting/on-call/acks.ts';
+import { overridesDue } from './alerting/on-call/schedules/overrides.ts';
+import { silenceDue } from './alerting/suppressors/silences.ts';
 import { instanceDue } from './sources/conditions/named-instances.ts';
 import { trackDue } from './sources/conditions/tracks.ts';
 import { heartbeatDue } from './sources/heartbeats/heartbeats.ts';
 import { openAlertDue } from './sources/intakes/open-alerts.ts';
-import { notificationDue } from './alerting/notifications/notifications.ts';
 import { ruleDue } from './sources/prometheus/evaluations.ts';
-import { ackDue } from './alerting/on-call/acks.ts';
-import { overridesDue } from './alerting/on-call/schedules/overrides.ts';
-import { hasRule } from './state/fold-rules.ts';
-import { endSession } from './admin/cluster/sessions.ts';
-import { importedDue } from './alerting/notifications/imported.ts';
 import { senderDue } from './sources/senders/senders.ts';
 import { pendingDue } from './sources/series/breaches.ts';
 import { missingDue } from './sources/series/series.ts';
-import { silenceDue } from './alerting/suppressors/silences.ts';
+import { hasRule } from './state/fold-rules.ts';
 import { type Interruptible } from './state/store/interruptible.ts';
 import { allDue, hasDue } from './state/store/timers.ts';
 import type { Transaction } from './state/transaction.ts';

@@ -6,86 +6,86 @@
  * applied, and finally deferred alerts fire if there is capacity left.
  */
 
-import type { TakeAnswer } from '../commands/on-call/acks.ts';
+import type { BeginRequest } from '../commands/cluster/membership.ts';
 import type { Batch, Command } from '../commands/command.ts';
 import type { Attempt } from '../commands/notifications/delivery.ts';
-import type { BeginRequest } from '../commands/cluster/membership.ts';
-import { takeAnswer } from './alerting/answers/answers.ts';
-import { reportObstacle } from './alerting/notifications/failures.ts';
-import { reportConnections } from './alerting/answers/connections.ts';
-import { recordEdits } from './alerting/answers/messages.ts';
-import { admin } from './state/audit.ts';
-import { postponeAlerts, pushAlerts, refreshAlerts } from './alerting/alerts/alerts.ts';
-import type { Checks, Watchers } from './state/match/checks.ts';
-import { expressionChecksOf } from './sources/conditions/compiled-checks.ts';
-import { evaluateMarkedInstances } from './sources/conditions/named-instances.ts';
-import { evaluateMarkedTracks } from './sources/conditions/tracks.ts';
+import type { TakeAnswer } from '../commands/on-call/acks.ts';
+import { forgetMember, setMember } from './admin/cluster/members.ts';
+import { beginRequest } from './admin/cluster/requests.ts';
+import { endSession, startSession } from './admin/cluster/sessions.ts';
+import { switchVersion } from './admin/cluster/version-switch.ts';
 import { withCheckEdits } from './admin/config/check-edits.ts';
 import { applyConfig } from './admin/config/config.ts';
+import { foldChannelCode } from './admin/definitions/channel-codes.ts';
 import { define } from './admin/definitions/define.ts';
 import { moveAlerts } from './admin/definitions/reroute.ts';
+import { postponeAlerts, pushAlerts, refreshAlerts } from './alerting/alerts/alerts.ts';
 import { deferredCount, limitReached, setAlertCapacity } from './alerting/alerts/deferrals.ts';
 import { flush } from './alerting/alerts/flushes.ts';
-import { resumeListening } from './state/time/gaps.ts';
-import { ping, postponeHeartbeats, schedule } from './sources/heartbeats/heartbeats.ts';
-import { takeEvents } from './sources/intakes/events.ts';
 import { postponeGroups } from './alerting/alerts/groups.ts';
-import { switchVersion } from './admin/cluster/version-switch.ts';
-import { duringEdit, releaseReplaced } from './alerting/life-cycle/successors.ts';
-import { forgetMember, setMember } from './admin/cluster/members.ts';
-import { notePoll, reloadPolls, reportPolls, setPollers } from './sources/monitors/polls.ts';
+import { takeAnswer } from './alerting/answers/answers.ts';
+import { reportConnections } from './alerting/answers/connections.ts';
+import { recordEdits } from './alerting/answers/messages.ts';
 import {
   attemptOrBundle,
   outcomeOfMessage,
   reviewWaitingPages,
 } from './alerting/bundles/bundles.ts';
+import { duringEdit, releaseReplaced } from './alerting/life-cycle/successors.ts';
+import { announceAcks } from './alerting/notifications/ack-notices.ts';
+import { reportObstacle } from './alerting/notifications/failures.ts';
+import { importNotified } from './alerting/notifications/imported.ts';
 import { attempt } from './alerting/notifications/notifications.ts';
-import { evaluate } from './sources/prometheus/evaluations.ts';
 import { acknowledge, unacknowledge } from './alerting/on-call/ack-commands.ts';
 import { postponeAcks, setLinkKey } from './alerting/on-call/acks.ts';
+import { digest } from './alerting/on-call/digests.ts';
+import { reviewEscalations } from './alerting/on-call/escalation-ends.ts';
 import { reviewAllHeld } from './alerting/on-call/held-alerts.ts';
 import { closePage, openPage } from './alerting/on-call/pages.ts';
+import { wakeAffected } from './alerting/on-call/pauses.ts';
+import { resendRefusedPages, wakeObstructed } from './alerting/on-call/refused-pages.ts';
 import { requestNextStep, requestStepsOfReturns } from './alerting/on-call/requested-steps.ts';
-import { addLateNote, withdrawNote } from './alerting/on-call/work/amendments.ts';
-import { addNote } from './alerting/on-call/work/note-commands.ts';
-import { trimNotes } from './alerting/on-call/work/notes.ts';
-import { tickCatchAlls } from './alerting/on-call/work/catch-alls.ts';
-import { reassign, reviewReassignments } from './alerting/on-call/work/reassignments.ts';
-import { foldChannelCode } from './admin/definitions/channel-codes.ts';
 import {
   createCalendarLink,
   revokeCalendarLink,
 } from './alerting/on-call/schedules/calendar-links.ts';
-import { digest } from './alerting/on-call/digests.ts';
-import { reviewEscalations } from './alerting/on-call/escalation-ends.ts';
 import {
   cancelOverride,
   postponeOverrides,
   setOverride,
 } from './alerting/on-call/schedules/overrides.ts';
-import { announceAcks } from './alerting/notifications/ack-notices.ts';
 import { reviewSchedule } from './alerting/on-call/schedules/reviews.ts';
-import { resendRefusedPages, wakeObstructed } from './alerting/on-call/refused-pages.ts';
-import { wakeAffected } from './alerting/on-call/pauses.ts';
-import { IdSet } from './state/store/id-set.ts';
-import type { NameIndex } from './state/store/name-index.ts';
-import { THIS_BUILD, type Build } from './state/reducers.ts';
+import { addLateNote, withdrawNote } from './alerting/on-call/work/amendments.ts';
+import { tickCatchAlls } from './alerting/on-call/work/catch-alls.ts';
+import { addNote } from './alerting/on-call/work/note-commands.ts';
+import { trimNotes } from './alerting/on-call/work/notes.ts';
+import { reassign, reviewReassignments } from './alerting/on-call/work/reassignments.ts';
 import { followSuccessors } from './alerting/reload/successor-escalations.ts';
-import { beginRequest } from './admin/cluster/requests.ts';
-import { endSession, startSession } from './admin/cluster/sessions.ts';
-import { importNotified } from './alerting/notifications/imported.ts';
-import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
+import { expireSilence, postponeSilences, setSilence } from './alerting/suppressors/silences.ts';
+import { fireTimers } from './fire-timers.ts';
+import { expressionChecksOf } from './sources/conditions/compiled-checks.ts';
+import { evaluateMarkedInstances } from './sources/conditions/named-instances.ts';
+import { evaluateMarkedTracks } from './sources/conditions/tracks.ts';
+import { ping, postponeHeartbeats, schedule } from './sources/heartbeats/heartbeats.ts';
+import { takeEvents } from './sources/intakes/events.ts';
+import { notePoll, reloadPolls, reportPolls, setPollers } from './sources/monitors/polls.ts';
+import { evaluate } from './sources/prometheus/evaluations.ts';
 import { senderSignal } from './sources/senders/senders.ts';
+import { fireDeferred } from './sources/series/breaches.ts';
 import { forgetSeries } from './sources/series/series-forgetting.ts';
 import { seriesIdsOf } from './sources/series/series-ids.ts';
-import { fireDeferred } from './sources/series/breaches.ts';
 import { observe } from './sources/series/series.ts';
-import { expireSilence, postponeSilences, setSilence } from './alerting/suppressors/silences.ts';
+import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
+import { admin } from './state/audit.ts';
+import type { Checks, Watchers } from './state/match/checks.ts';
+import { THIS_BUILD, type Build } from './state/reducers.ts';
 import type { State } from './state/state.ts';
+import { IdSet } from './state/store/id-set.ts';
 import { runToCompletion, type Interruptible } from './state/store/interruptible.ts';
+import type { NameIndex } from './state/store/name-index.ts';
+import { resumeListening } from './state/time/gaps.ts';
 import { Transaction, type SeriesIndex } from './state/transaction.ts';
 import type { Transition } from './state/transitions.ts';
-import { fireTimers } from './fire-timers.ts';
 
 /** The result of folding one entry. */
 export interface Applied {

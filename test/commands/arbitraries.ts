@@ -4,15 +4,15 @@ import fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
 import { ADMIN_ACTIONS } from '../../src/commands/cluster/admin.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
+import type { Check, Config, Route } from '../../src/commands/config/config.ts';
+import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/definitions.ts';
 import { INTAKE_ACTIONS, INTAKE_FORMATS } from '../../src/commands/input/intakes.ts';
 import { timesField } from '../../src/commands/input/observe.ts';
-import type { Check, Config, Route } from '../../src/commands/config/config.ts';
-import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../src/commands/notifications/decisions.ts';
-import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/definitions.ts';
 import { annotationsFrom, labelsFrom, type Labels } from '../../src/commands/labels.ts';
-import { OBSTACLES } from '../../src/commands/notifications/obstacles.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
+import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../src/commands/notifications/decisions.ts';
+import { OBSTACLES } from '../../src/commands/notifications/obstacles.ts';
 import { URGENCIES, type EscalationPolicy } from '../../src/commands/on-call/escalations.ts';
 
 /** Any code point that has a UTF-8 form: all but the surrogates. */

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import type { Flush } from '../../src/commands/notifications/decisions.ts';
 import { fitFlush, splitIntoEntries } from '../../src/commands/entry-size.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
+import type { Flush } from '../../src/commands/notifications/decisions.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 
 const fingerprint = '0123456789abcdef';

@@ -9,8 +9,8 @@ import { batchToWire, type Batch } from '../../src/commands/command.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
 import { decodeBatch, decodeCanonical, encodeBatch, encodeCanonical } from '../../src/log/codec.ts';
-import { batches, commandsOf, KINDS } from './arbitraries.ts';
 import { thorough } from '../support/thorough.ts';
+import { batches, commandsOf, KINDS } from './arbitraries.ts';
 
 /** Decodes; returns whether it was a batch. Anything but a batch or MalformedCommand is a bug. */
 function isBatch(bytes: Uint8Array): boolean {

@@ -3,10 +3,10 @@
 import { expect, it } from 'vitest';
 import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { contentOf, entry, on, SMALL } from './world.ts';
 
 const MIB = 1024 * 1024;

@@ -6,12 +6,12 @@ import path from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
 import { createReadOnlyDisk, createRealDisk } from '../../src/io/storage/disk/real-disk.ts';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import type { Disk, DiskFile } from '../../src/log/disk.ts';
 import { FRESH_HARD_STATE } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import {
   BESIDE_SEGMENTS,
   contentOf,

@@ -4,14 +4,14 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import type { Append } from '../../src/log/append.ts';
+import { FRESH_HARD_STATE, type HardState } from '../../src/log/entry.ts';
+import type { Log } from '../../src/log/log.ts';
 import {
   createSimulatedDisk,
   type Loss,
   type SimulatedDisk,
 } from '../support/simulator/simulated-disk.ts';
-import type { Append } from '../../src/log/append.ts';
-import { FRESH_HARD_STATE, type HardState } from '../../src/log/entry.ts';
-import type { Log } from '../../src/log/log.ts';
 import { thorough } from '../support/thorough.ts';
 import { contentOf, cutAt, entries, entry, hardState, itemsOf, open, show } from './world.ts';
 

@@ -4,9 +4,10 @@
  */
 
 import { beforeAll, describe, expect, test } from 'vitest';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { openLog } from '../../src/log/open-log.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
+import { sampled, thorough } from '../support/thorough.ts';
 import {
   BESIDE_SEGMENTS,
   bitsOf,
@@ -23,7 +24,6 @@ import {
   SMALL,
   type Files,
 } from './world.ts';
-import { sampled, thorough } from '../support/thorough.ts';
 
 /** Two packed segments, two plain ones, one that a conflict began, and the mark. */
 let store: Files;

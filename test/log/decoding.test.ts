@@ -4,17 +4,17 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { encodeGroup, GROUP_HEADER_BYTES, type Tail } from '../../src/log/group.ts';
-import { openLog } from '../../src/log/open-log.ts';
 import { applyMask, isUnwritten, SECTOR_BYTES } from '../../src/log/mask.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { pack, unpack } from '../../src/log/packed.ts';
 import { decodeHeader } from '../../src/log/segment-header.ts';
 import { viewOf, walkGroup } from '../../src/log/segment.ts';
-import { contentOf, entries, entry, hardState, itemsOf, on, open, show, SMALL } from './world.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { thorough } from '../support/thorough.ts';
+import { contentOf, entries, entry, hardState, itemsOf, on, open, show, SMALL } from './world.ts';
 
 const CODEC = { compressor: brotliCompressor, digest: nodeDigest };
 

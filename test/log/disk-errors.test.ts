@@ -4,6 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { LogFailed } from '../../src/log/damage.ts';
+import type { Log } from '../../src/log/log.ts';
 import {
   createSimulatedDisk,
   type DiskFault,
@@ -11,8 +13,6 @@ import {
   type SimulatedDisk,
   type SimulatedDiskOptions,
 } from '../support/simulator/simulated-disk.ts';
-import { LogFailed } from '../../src/log/damage.ts';
-import type { Log } from '../../src/log/log.ts';
 import { contentOf, entries, entry, hardState, open, show } from './world.ts';
 
 describe('a call to the disk fails', () => {

@@ -1,9 +1,9 @@
 /** A majority is permanently lost: the log of one node continues as that of another cluster. */
 
 import { expect, test } from 'vitest';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { entries, entry, hardState, on, open, OWNER, reading } from './world.ts';
 
 const RECOVERED = { ...OWNER, clusterId: `${OWNER.clusterId}~1` };

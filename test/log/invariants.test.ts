@@ -5,9 +5,9 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { checkMark, checkMarkRises, checkSegments, checkSuffix } from '../../src/log/invariants.ts';
 import type { SegmentHeader } from '../../src/log/segment-header.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { entries, hardState, open } from './world.ts';
 
 type Step = 'append' | 'new term' | 'truncate' | 'snapshot' | 'prune' | 'compress' | 'reopen';

@@ -1,8 +1,8 @@
 /** The compressor of a running node saves more space on a trickle of readings, and stays fast in a flood. */
 
 import { expect, it } from 'vitest';
-import { brotliCompressor, createNodeCompressor } from '../../src/io/storage/disk/compressor.ts';
 import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
+import { brotliCompressor, createNodeCompressor } from '../../src/io/storage/disk/compressor.ts';
 
 it('compresses one segment a minute thoroughly, in a form that every build reads', async () => {
   // given a block of readings with two decimals

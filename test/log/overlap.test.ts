@@ -5,10 +5,11 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
+import { thorough } from '../support/thorough.ts';
 import {
   BESIDE_SEGMENTS,
   contentOf,
@@ -21,7 +22,6 @@ import {
   show,
   SMALL,
 } from './world.ts';
-import { thorough } from '../support/thorough.ts';
 
 const action = fc.oneof(
   { weight: 8, arbitrary: fc.record({ kind: fc.constant('append'), count: fc.nat(4) }) },

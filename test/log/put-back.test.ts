@@ -4,11 +4,11 @@
  */
 
 import { beforeAll, describe, expect, test } from 'vitest';
-import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { GENESIS } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { salvage } from '../../src/log/salvage.ts';
+import { createSimulatedDisk } from '../support/simulator/simulated-disk.ts';
 import { entries, hardState, on, SMALL, type Files } from './world.ts';
 
 /** The content of both directories after one step of a history. */

@@ -4,6 +4,11 @@
  */
 
 import { beforeAll, describe, expect, test } from 'vitest';
+import { GENESIS, type LogPoint } from '../../src/log/entry.ts';
+import type { Log } from '../../src/log/log.ts';
+import { openLog, type OpenLogResult } from '../../src/log/open-log.ts';
+import { readLogIdentity } from '../../src/log/recovery.ts';
+import { salvage } from '../../src/log/salvage.ts';
 import {
   createSimulatedDisk,
   type DiskFault,
@@ -12,11 +17,7 @@ import {
   type SimulatedDisk,
   type SimulatedDiskOptions,
 } from '../support/simulator/simulated-disk.ts';
-import { GENESIS, type LogPoint } from '../../src/log/entry.ts';
-import type { Log } from '../../src/log/log.ts';
-import { openLog, type OpenLogResult } from '../../src/log/open-log.ts';
-import { readLogIdentity } from '../../src/log/recovery.ts';
-import { salvage } from '../../src/log/salvage.ts';
+import { sampled, thorough } from '../support/thorough.ts';
 import {
   BESIDE_SEGMENTS,
   bitsOf,
@@ -35,7 +36,6 @@ import {
   SMALL,
   type Files,
 } from './world.ts';
-import { sampled, thorough } from '../support/thorough.ts';
 
 /** Four segments; the last vote, for node-3 in term 4, is in the middle of the last one. */
 let store: Files;

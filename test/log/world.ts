@@ -4,7 +4,6 @@
  */
 
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
-import type { SimulatedDiskOptions } from '../support/simulator/simulated-disk.ts';
 import type {
   Compressor,
   Disk,
@@ -16,6 +15,7 @@ import type { HardState, LogEntry } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog, type LogOptions } from '../../src/log/open-log.ts';
 import { readLog, type LogItem } from '../../src/log/read-log.ts';
+import type { SimulatedDiskOptions } from '../support/simulator/simulated-disk.ts';
 import { thorough } from '../support/thorough.ts';
 
 export const OWNER = { clusterId: 'cluster-1', nodeId: 'node-1' } as const;

@@ -4,11 +4,11 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { checkState } from '../support/invariants/state.ts';
 import type { Group, Notification, State } from '../../src/projections/state/state.ts';
 import { changedTable, entries, type Table } from '../../src/projections/state/store/table.ts';
-import { Scenario } from '../support/scenario.ts';
+import { checkState } from '../support/invariants/state.ts';
 import { check, config, route } from '../support/scenario-config.ts';
+import { Scenario } from '../support/scenario.ts';
 
 /** An alert of a check, delivered; one that was pushed, and its receiver is down; a breach that waits. */
 function incident(): State {

@@ -4,24 +4,24 @@
  */
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import type { Command } from '../../src/commands/command.ts';
-import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
+import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import { timesField } from '../../src/commands/input/observe.ts';
+import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { SeriesExpiry } from '../../src/io/daemon/node/admission/series-expiry.ts';
 import type { Outcomes } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { checkState } from '../support/invariants/state.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
-import { tableOf } from '../../src/projections/state/tables/snapshot-pages.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import type { State } from '../../src/projections/state/state.ts';
 import { TABLES } from '../../src/projections/state/tables.ts';
+import { tableOf } from '../../src/projections/state/tables/snapshot-pages.ts';
 import { freezeStates } from '../../src/projections/state/transaction.ts';
 import { closing, intake, trigger } from '../support/intake-commands.ts';
+import { checkState } from '../support/invariants/state.ts';
 import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import {
   check,

@@ -1,15 +1,15 @@
 /** What a leader appends next, and when it checks again. */
 
 import { expect, test } from 'vitest';
+import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import {
   nextCommands,
   nextWakeAt,
   SENDS_PER_INTEGRATION,
 } from '../../src/projections/decisions/next-commands.ts';
-import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
-import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
-import { critical, FILE, Site } from './reload/site.ts';
 import { Scenario } from '../support/scenario.ts';
+import { critical, FILE, Site } from './reload/site.ts';
 
 function optionsAt(now: number) {
   return {

@@ -6,19 +6,19 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
-import { IndexPart, MatcherIndex } from '../../src/projections/state/match/matcher-index.ts';
-import { matchesAll } from '../../src/projections/state/match/matching.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { routesOf, routingOf } from '../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import {
   activeTargetsOf,
   inhibitionRulesOf,
 } from '../../src/projections/decisions/suppressors/inhibition-rules.ts';
 import { sourcesOf } from '../../src/projections/decisions/suppressors/inhibition-sources.ts';
+import { Projection } from '../../src/projections/projection.ts';
+import { IndexPart, MatcherIndex } from '../../src/projections/state/match/matcher-index.ts';
+import { matchesAll } from '../../src/projections/state/match/matching.ts';
+import { routesOf, routingOf } from '../../src/projections/state/match/routing.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import { check, config, inhibit, matchers, route } from '../support/scenario-config.ts';
-import { Scenario } from '../support/scenario.ts';
 import { NEW_CLUSTER } from '../support/scenario-fold.ts';
+import { Scenario } from '../support/scenario.ts';
 
 const LABELS = labelsFrom([
   ['instance', 'web-7'],

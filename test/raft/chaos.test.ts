@@ -4,8 +4,8 @@
  */
 
 import { expect, test } from 'vitest';
-import { runChaos } from './chaos.ts';
 import { thorough } from '../support/thorough.ts';
+import { runChaos } from './chaos.ts';
 
 const COVERED = [
   'elections won',

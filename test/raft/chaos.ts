@@ -4,12 +4,12 @@
  * The seed decides everything, so a failure is repeated by its seed alone.
  */
 
-import { describeConfig } from './describe.ts';
 import { createRandom } from '../../src/raft/random.ts';
 import type { Random } from '../../src/raft/random.ts';
 import type { ConfChange, NodeId } from '../../src/raft/types.ts';
 import { Checker } from './checker.ts';
 import { Cluster } from './cluster.ts';
+import { describeConfig } from './describe.ts';
 
 const VOTERS = ['a', 'b', 'c'];
 const ALL = ['a', 'b', 'c', 'd', 'e'];

@@ -9,7 +9,6 @@
 import { emptyDisk } from '../../src/raft/bootstrap.ts';
 import { decodeConfState } from '../../src/raft/confchange.ts';
 import { createRaft } from '../../src/raft/core.ts';
-import { describeEffect, describeMessage } from './describe.ts';
 import type {
   ConfigAt,
   Effect,
@@ -26,6 +25,7 @@ import type {
   SnapshotPosition,
   TermRun,
 } from '../../src/raft/types.ts';
+import { describeEffect, describeMessage } from './describe.ts';
 
 export type Work = Extract<Effect, { type: 'apply' | 'installSnapshot' }>;
 export type Fetch = Extract<Effect, { type: 'readEntries' }>;

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
+import type { Entry, Input } from '../../src/raft/types.ts';
 import {
   describeConfig,
   describeEffect,
@@ -9,7 +10,6 @@ import {
   describeInput,
   describeMessage,
 } from './describe.ts';
-import type { Entry, Input } from '../../src/raft/types.ts';
 
 const entries: Entry[] = [1, 2, 3].map((index) => {
   return { term: 2, index, type: index === 3 ? 'config' : 'command', data: new Uint8Array(4) };

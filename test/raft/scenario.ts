@@ -5,9 +5,9 @@
  * the file, to be read in the diff before it is believed.
  */
 
-import { describeConfig, describeMessage } from './describe.ts';
 import type { ConfChange, Limits, Message, NodeId } from '../../src/raft/types.ts';
 import { Cluster } from './cluster.ts';
+import { describeConfig, describeMessage } from './describe.ts';
 
 const DASHES = '----';
 

@@ -2,6 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { expect } from 'vitest';
+import { lasting } from '../support/ports.ts';
 import {
   configFile,
   scratch,
@@ -10,7 +11,6 @@ import {
   type Daemon,
   type StartOptions,
 } from '../system/blackbox/program.ts';
-import { lasting } from '../support/ports.ts';
 
 /** A small retention makes segments small and snapshots frequent. */
 const RETENTION = ['--retention', '6MB'];

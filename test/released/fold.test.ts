@@ -3,16 +3,14 @@
 import path from 'node:path';
 import fc from 'fast-check';
 import { expect, it, type TestContext } from 'vitest';
-import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
-import { FIRST_ACTIONS } from '../support/simulator/schedule.ts';
-import { simulate } from '../support/simulator/simulation.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { decodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { hasRule } from '../../src/projections/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import type { State } from '../../src/projections/state/state.ts';
 import {
   pagesOf,
@@ -20,7 +18,6 @@ import {
   type StatePage,
 } from '../../src/projections/state/tables/snapshot-pages.ts';
 import * as edits from '../projections/definitions/histories.ts';
-import { CONFIG } from '../system/sim/runs.ts';
 import { ruleMonitors } from '../support/rule-groups.ts';
 import { expressionCheck, heartbeat } from '../support/scenario-config.ts';
 import {
@@ -35,7 +32,10 @@ import {
   trouble,
 } from '../support/scenario-histories.ts';
 import { Scenario } from '../support/scenario.ts';
+import { FIRST_ACTIONS } from '../support/simulator/schedule.ts';
+import { simulate } from '../support/simulator/simulation.ts';
 import { thorough } from '../support/thorough.ts';
+import { CONFIG } from '../system/sim/runs.ts';
 import { releasedBuild, RELEASES, type Release } from './builds.ts';
 import { importFromBuild } from './modules.ts';
 

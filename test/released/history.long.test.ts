@@ -5,8 +5,8 @@
 
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import type { Stories } from '../../src/io/service/api/stories.ts';
 import type { NodeStatusAnswer } from '../../src/io/service/api/status.ts';
+import type { Stories } from '../../src/io/service/api/stories.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import {
   isReady,

@@ -11,8 +11,8 @@ import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { commandList } from '../../src/io/cli/command-list.ts';
-import { PROGRAM, tocsin } from '../system/blackbox/program.ts';
 import { thorough } from '../support/thorough.ts';
+import { PROGRAM, tocsin } from '../system/blackbox/program.ts';
 import { helpOf, survey, type Help } from './survey.ts';
 
 const TODAY = PROGRAM[1] ?? '';

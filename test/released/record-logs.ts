@@ -20,9 +20,9 @@ import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
-import { Checker } from '../support/simulator/checker.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { Scenario } from '../support/scenario.ts';
+import { Checker } from '../support/simulator/checker.ts';
 import { buildFromGit, type Release } from './from-git.ts';
 import { loadFold, LOGS, rootsOf, statesOf, writeLogs, type PinnedLog } from './pinned-logs.ts';
 

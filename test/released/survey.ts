@@ -7,6 +7,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GAP_MS } from '../../src/projections/state/time/gaps.ts';
+import { lasting } from '../support/ports.ts';
 import {
   command,
   isReady,
@@ -16,7 +17,6 @@ import {
   until,
   type Daemon,
 } from '../system/blackbox/program.ts';
-import { lasting } from '../support/ports.ts';
 
 /** Each group is decided once, so that what is recorded does not depend on timing. */
 const config = (url: string, above: number) => `

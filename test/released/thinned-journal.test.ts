@@ -2,16 +2,16 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { DAY_MS } from '../../src/io/base/lib/time/durations.ts';
 import { rewrite } from '../../src/io/daemon/app/journal/folder.ts';
 import { applyRetention, bytesOf } from '../../src/io/daemon/app/journal/retention.ts';
-import { DAY_MS } from '../../src/io/base/lib/time/durations.ts';
 import { listJournal } from '../../src/io/replay/journal/files.ts';
-import { inProcess } from '../system/blackbox/in-process.ts';
-import { command, configFile, scratch, start, together } from '../system/blackbox/program.ts';
-import { backupAt, CLUSTER, rangesIn } from '../io/replay/journal/copies/days.ts';
 import { configOf, FILE } from '../io/replay/incident.ts';
+import { backupAt, CLUSTER, rangesIn } from '../io/replay/journal/copies/days.ts';
 import { writeJournal } from '../io/replay/journal/journals.ts';
 import { Scenario } from '../support/scenario.ts';
+import { inProcess } from '../system/blackbox/in-process.ts';
+import { command, configFile, scratch, start, together } from '../system/blackbox/program.ts';
 import { releasedBuild } from './builds.ts';
 import { RELEASES } from './from-git.ts';
 

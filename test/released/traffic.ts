@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import type { Daemon } from '../system/blackbox/program.ts';
 import { thorough } from '../support/thorough.ts';
+import type { Daemon } from '../system/blackbox/program.ts';
 
 const HOUR_MS = 3_600_000;
 const PAUSE_MS = thorough(100, 300);

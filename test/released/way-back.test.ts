@@ -3,6 +3,7 @@
 import { appendFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
+import { thorough } from '../support/thorough.ts';
 import {
   command,
   leaderOf,
@@ -14,7 +15,6 @@ import {
   until,
   type Daemon,
 } from '../system/blackbox/program.ts';
-import { thorough } from '../support/thorough.ts';
 import { releasedBuild, RELEASES, type Release } from './builds.ts';
 import { Cluster } from './cluster.ts';
 import { push, pushBallast, silence, Traffic } from './traffic.ts';

@@ -5,7 +5,6 @@
  * other members: the server and the page must not depend on them.
  */
 
-import { lagText } from '../../src/io/base/lib/text/lag-text.ts';
 import type { Admin } from '../../src/commands/cluster/admin.ts';
 import {
   batchFromWire,
@@ -15,22 +14,23 @@ import {
 } from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/input/observe.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
+import { lagText } from '../../src/io/base/lib/text/lag-text.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import type { OnReadingsLost, Proposed } from '../../src/io/base/ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '../../src/io/base/ports/membership.ts';
 import type { AppliedListener, LogTime, NodeHandle, View } from '../../src/io/base/ports/node.ts';
 import type { FitnessReport, NodeStatus } from '../../src/io/base/ports/status.ts';
-import type { Trouble } from '../../src/io/base/ports/troubles.ts';
 import type { Clock } from '../../src/io/base/ports/system.ts';
+import type { Trouble } from '../../src/io/base/ports/troubles.ts';
 import { decide } from '../../src/projections/decisions/decide.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
-import { hasRule } from '../../src/projections/state/fold-rules.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import type { Transition } from '../../src/projections/state/transitions.ts';
 import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
-import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { hasRule } from '../../src/projections/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
 import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
+import type { Transition } from '../../src/projections/state/transitions.ts';
 import { reloaded } from './scenario-fold.ts';
 
 export class InstantNode implements NodeHandle {

@@ -1,16 +1,16 @@
 /** Prometheus rules for scenarios: sketches of their configuration, and evaluations as a monitor appends them. */
 
 import type { Config } from '../../src/commands/config/config.ts';
+import type { RuleGroup } from '../../src/commands/config/rule-groups.ts';
 import type { Evaluation } from '../../src/commands/input/evaluation.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import type { RuleGroup } from '../../src/commands/config/rule-groups.ts';
+import { indexRules } from '../../src/projections/sources/prometheus/definitions.ts';
+import type { State } from '../../src/projections/state/state.ts';
+import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import {
   evaluationCommands,
   type RuleOutcome,
 } from '../../src/projections/views/prometheus/changes.ts';
-import { indexRules } from '../../src/projections/sources/prometheus/definitions.ts';
-import type { State } from '../../src/projections/state/state.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
 import { span } from './scenario-config.ts';
 
 export interface RuleSketch {

@@ -1,9 +1,9 @@
 /** The invariants of a state, and of its index: each name of a series is stored under its id. */
 
-import { checkState } from './invariants/state.ts';
-import { rowsOf } from '../../src/projections/state/store/paged-table.ts';
 import type { Projection } from '../../src/projections/projection.ts';
 import type { State } from '../../src/projections/state/state.ts';
+import { rowsOf } from '../../src/projections/state/store/paged-table.ts';
+import { checkState } from './invariants/state.ts';
 
 export function checkInvariants(state: State, projection: Projection): void {
   checkState(state);

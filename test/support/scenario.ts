@@ -10,26 +10,28 @@
 
 import type { Batch, Command } from '../../src/commands/command.ts';
 import type { Config, StateLimits } from '../../src/commands/config/config.ts';
+import type { Ping } from '../../src/commands/input/heartbeats.ts';
 import { NO_TIME, timesField } from '../../src/commands/input/observe.ts';
+import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import type { Flush } from '../../src/commands/notifications/decisions.ts';
 import { UNREADABLE_STATUS, type Receipt } from '../../src/commands/notifications/delivery.ts';
-import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
+import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { decide } from '../../src/projections/decisions/decide.ts';
-import { keyOf } from '../../src/projections/alerting/notifications/uncertain-deliveries.ts';
-import type { Ping } from '../../src/commands/input/heartbeats.ts';
-import { nextCommands, nextWakeAt } from '../../src/projections/decisions/next-commands.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { checkSources } from './invariants/state.ts';
-import { hasRule } from '../../src/projections/state/fold-rules.ts';
 import { messageOfAttempt } from '../../src/projections/alerting/bundles/bundles.ts';
 import { receiptFor } from '../../src/projections/alerting/notifications/notifications.ts';
+import { keyOf } from '../../src/projections/alerting/notifications/uncertain-deliveries.ts';
+import { decide } from '../../src/projections/decisions/decide.ts';
+import { nextCommands, nextWakeAt } from '../../src/projections/decisions/next-commands.ts';
+import { Suppressions } from '../../src/projections/decisions/suppressors/suppressions.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
+import { hasRule } from '../../src/projections/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state/state-limits.ts';
 import type { NotifiedAlert, State } from '../../src/projections/state/state.ts';
 import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
-import { Suppressions } from '../../src/projections/decisions/suppressors/suppressions.ts';
 import { entries } from '../../src/projections/state/store/table.ts';
 import { nextTimer } from '../../src/projections/state/store/timers.ts';
 import type { Transition } from '../../src/projections/state/transitions.ts';
@@ -39,9 +41,7 @@ import {
   openAttempts,
   type AlertView,
 } from '../../src/projections/views/views.ts';
-import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
-import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
+import { checkSources } from './invariants/state.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
 import { reloaded } from './scenario-fold.ts';
 import { checkInvariants } from './scenario-invariants.ts';

@@ -1,12 +1,12 @@
 /** People, rotations and overrides for tests of schedules. */
 
 import type { Receiver } from '../../src/commands/config/config.ts';
-import type { CreateCalendarLink, Rotation } from '../../src/commands/on-call/schedules.ts';
 import {
   OVERRIDE_KEEP_MS,
   overridePeopleFields,
   type SetOverride,
 } from '../../src/commands/on-call/overrides.ts';
+import type { CreateCalendarLink, Rotation } from '../../src/commands/on-call/schedules.ts';
 import { receiver, span } from './scenario-config.ts';
 
 /** The receiver `team`, and three people. */

@@ -3,15 +3,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { redactSecrets } from '../../src/io/config/redact.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
-import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
-import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
-import { createRealDisk } from '../../src/io/storage/disk/real-disk.ts';
+import { redactSecrets } from '../../src/io/config/redact.ts';
 import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { htmlOf } from '../../src/io/replay/report/html.ts';
 import { reportOf } from '../../src/io/replay/report/report.ts';
 import { sheetOf } from '../../src/io/replay/report/sheet.ts';
+import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
+import { createRealDisk } from '../../src/io/storage/disk/real-disk.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { stagedIncident } from './staged-incident.ts';
 

@@ -7,20 +7,14 @@
  * log (docs/internals/adr/0005).
  */
 
-import { SUBSCRIPTIONS_MAX, TEAMS_MAX } from './kinds.ts';
 import { actorField } from '../actor.ts';
-import { conditionSchema } from './conditions.ts';
-import { excludeSchema, expressionCheckSchema } from './expression-checks.ts';
 import { heartbeatSchema, HEARTBEATS_MAX } from '../input/heartbeats.ts';
 import { intakeSchema, INTAKES_MAX } from '../input/intakes.ts';
 import { annotationsSchema, labelsSchema } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
+import { matchersSchema, type Matcher } from '../matchers.ts';
 import { escalationPolicySchema, ESCALATIONS_MAX, URGENCIES } from '../on-call/escalations.ts';
 import { onCallScheduleSchema, SCHEDULES_MAX } from '../on-call/schedules.ts';
-import { matchersSchema, type Matcher } from '../matchers.ts';
-import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
-import { subscriptionSchema } from './subscriptions.ts';
-import { ownershipSchema, teamSchema } from './teams.ts';
 import {
   MalformedCommand,
   flag,
@@ -38,6 +32,12 @@ import {
   type TypeOf,
   type Wire,
 } from '../schema.ts';
+import { conditionSchema } from './conditions.ts';
+import { excludeSchema, expressionCheckSchema } from './expression-checks.ts';
+import { SUBSCRIPTIONS_MAX, TEAMS_MAX } from './kinds.ts';
+import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
+import { subscriptionSchema } from './subscriptions.ts';
+import { ownershipSchema, teamSchema } from './teams.ts';
 
 const name = text(LIMITS.name);
 const names = list(name, 4_096);

@@ -5,8 +5,6 @@
  */
 
 import { actorField } from '../actor.ts';
-import { checkSchema, monitorSchema, receiverSchema, timeIntervalSchema } from './config.ts';
-import { expressionCheckSchema } from './expression-checks.ts';
 import { heartbeatSchema } from '../input/heartbeats.ts';
 import { intakeSchema } from '../input/intakes.ts';
 import { annotationsSchema, type Labels } from '../labels.ts';
@@ -14,15 +12,6 @@ import { LIMITS } from '../limits.ts';
 import { matchersSchema, type Matcher } from '../matchers.ts';
 import { escalationPolicySchema } from '../on-call/escalations.ts';
 import { onCallScheduleSchema } from '../on-call/schedules.ts';
-import {
-  DEFINITION_KINDS,
-  DEFINITIONS_MAX,
-  SUBSCRIPTIONS_MAX,
-  type DefinitionKind,
-  type ListName,
-} from './kinds.ts';
-import { subscriptionSchema } from './subscriptions.ts';
-import { teamSchema } from './teams.ts';
 import {
   flag,
   list,
@@ -38,6 +27,17 @@ import {
   type WithOptional,
   type TypeOf,
 } from '../schema.ts';
+import { checkSchema, monitorSchema, receiverSchema, timeIntervalSchema } from './config.ts';
+import { expressionCheckSchema } from './expression-checks.ts';
+import {
+  DEFINITION_KINDS,
+  DEFINITIONS_MAX,
+  SUBSCRIPTIONS_MAX,
+  type DefinitionKind,
+  type ListName,
+} from './kinds.ts';
+import { subscriptionSchema } from './subscriptions.ts';
+import { teamSchema } from './teams.ts';
 
 export * from './kinds.ts';
 

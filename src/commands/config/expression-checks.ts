@@ -4,10 +4,10 @@
  * which cost far less for each series.
  */
 
-import { conditionSchema } from './conditions.ts';
 import { annotationsSchema, labelsSchema } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
 import { flag, list, oneOf, optional, record, span, text, whole, type TypeOf } from '../schema.ts';
+import { conditionSchema } from './conditions.ts';
 
 export const INPUTS_MAX = 8;
 /** The maximum number of patterns in `exclude` of one check. */

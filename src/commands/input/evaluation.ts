@@ -7,9 +7,9 @@
  * that is too large for one command continues in further commands with the same `at`.
  */
 
+import { GROUP_RULES_MAX, ruleId } from '../config/rule-groups.ts';
 import { annotationsSchema, labelsSchema } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
-import { GROUP_RULES_MAX, ruleId } from '../config/rule-groups.ts';
 import {
   flag,
   hexText,

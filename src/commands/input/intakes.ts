@@ -5,8 +5,8 @@
  */
 
 import { annotationsSchema, labelsSchema } from '../labels.ts';
-import { ACK_COMMENT_MAX } from '../on-call/acks.ts';
 import { LIMITS } from '../limits.ts';
+import { ACK_COMMENT_MAX } from '../on-call/acks.ts';
 import {
   hexText,
   list,

@@ -5,8 +5,8 @@
  * to the fragment of the generator URL. Browsers do not send the fragment, and Alertmanager preserves it.
  */
 
-import type { Config } from '../config/config.ts';
 import { actorField } from '../actor.ts';
+import type { Config } from '../config/config.ts';
 import { LIMITS } from '../limits.ts';
 import { finite, hexText, list, oneOf, optional, record, text, whole } from '../schema.ts';
 import type { WithOptional, TypeOf } from '../schema.ts';

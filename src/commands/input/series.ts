@@ -6,9 +6,8 @@
  * member that receives a person's request appends the command with the field `byHand`.
  */
 
-import { LIMITS } from '../limits.ts';
-import { bytesOf, column, seriesGeneration } from './observe.ts';
 import { actorSchema } from '../actor.ts';
+import { LIMITS } from '../limits.ts';
 import {
   MalformedCommand,
   omittable,
@@ -19,6 +18,7 @@ import {
   type Schema,
   type TypeOf,
 } from '../schema.ts';
+import { bytesOf, column, seriesGeneration } from './observe.ts';
 
 const byHandSchema = record({
   /** What the person asked to forget: a pattern, or words that name an alert. It is only shown. */

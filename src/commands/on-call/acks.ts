@@ -4,8 +4,8 @@
  */
 
 import { actorField } from '../actor.ts';
-import { receiptSchema } from '../notifications/delivery.ts';
 import { LIMITS } from '../limits.ts';
+import { receiptSchema } from '../notifications/delivery.ts';
 import {
   flag,
   list,

@@ -6,9 +6,9 @@
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError } from 'commander';
 import { tableOf } from '../../projections/state/tables/snapshot-pages.ts';
-import type { ToolLine } from '../service/api/history.ts';
 import { EXIT, type ExitCode } from '../base/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';
+import type { ToolLine } from '../service/api/history.ts';
 import { COMMANDS, type ListedCommand } from './command-list.ts';
 import { NODE_FLAGS } from './history/node-flags.ts';
 import { withAges } from './shared/ages.ts';

@@ -9,12 +9,12 @@
 import { channelTraits } from '../../commands/config/channel-traits.ts';
 import { PROVIDER_FIELDS } from '../base/schema/providers.ts';
 import { isFields, Scalar, scalarText, type Fields, type Value } from '../base/schema/tree.ts';
+import { parseYaml } from './files/yaml.ts';
+import { isPlainTopic, SECRET, withoutUrlSecrets } from './redact.ts';
+import { isSecret } from './secret-keys.ts';
 import { SecretMasker } from './secret-masker.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
 import { DELIVERY_KEYS } from './sections/receivers.ts';
-import { isPlainTopic, SECRET, withoutUrlSecrets } from './redact.ts';
-import { isSecret } from './secret-keys.ts';
-import { parseYaml } from './files/yaml.ts';
 
 /** The sections to write. Both Tocsin's own sections and unknown sections are left out. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));

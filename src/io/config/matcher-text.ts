@@ -7,8 +7,8 @@
  */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import { regexpFault, listFault } from '../../projections/state/match/regexps.ts';
 import { matches } from '../../projections/state/match/matching.ts';
+import { regexpFault, listFault } from '../../projections/state/match/regexps.ts';
 import { compareStrings } from '../../projections/state/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../base/lib/parsed.ts';
 

@@ -6,12 +6,12 @@
  */
 
 import type { z } from 'zod';
+import { isFields, type Fields, type Path, type Value } from '../base/schema/tree.ts';
 import { hintOfDialect } from './dialects.ts';
+import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
 import { labelFields, type LabelFields } from './label-fields.ts';
 import { didYouMean } from './nearest.ts';
 import { byPosition, pathText, type Problem } from './problems.ts';
-import { isFields, type Fields, type Path, type Value } from '../base/schema/tree.ts';
-import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
 
 /** The maximum number of problems that are reported. A broken file often has the same problem many times. */
 const PROBLEMS_MAX = 200;

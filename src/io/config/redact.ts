@@ -8,9 +8,9 @@
 
 import { isAlias, isMap, isPair, isScalar, isSeq, visit, type Scalar } from 'yaml';
 import { composeYaml, DEPTH_MAX } from './compose.ts';
-import { SecretMasker } from './secret-masker.ts';
 import { scalarText } from './files/yaml.ts';
 import { isSecret } from './secret-keys.ts';
+import { SecretMasker } from './secret-masker.ts';
 
 export const SECRET = '<secret>';
 

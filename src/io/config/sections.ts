@@ -6,23 +6,23 @@
 import { z } from 'zod';
 import type { DefinitionKind } from '../../commands/config/definitions.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { checkFields } from './checks/fields.ts';
-import { deliveryFailuresFields } from './sections/delivery-failures.ts';
 import { lazy, list, maps, maybe, text } from '../base/schema/fields.ts';
 import { globalFields } from '../base/schema/global.ts';
+import { checkFields } from './checks/fields.ts';
+import { labelFields } from './label-fields.ts';
+import { deliveryFailuresFields } from './sections/delivery-failures.ts';
 import { heartbeatFields } from './sections/heartbeats.ts';
 import { hostedGraphiteFields } from './sections/hosted-graphite.ts';
 import { inhibitFields } from './sections/inhibition.ts';
 import { intakeFields } from './sections/intakes.ts';
 import { intervalFields } from './sections/intervals.ts';
-import { labelFields } from './label-fields.ts';
 import { monitorFields } from './sections/monitors.ts';
 import { escalationFields, period, scheduleFields } from './sections/on-call-fields.ts';
 import { receiverFields } from './sections/receivers.ts';
 import { routeFields } from './sections/routes.ts';
 import { shardFields } from './sections/shard.ts';
-import { subscriptionFields } from './sections/subscriptions.ts';
 import { LIMIT_FIELDS } from './sections/state-limits.ts';
+import { subscriptionFields } from './sections/subscriptions.ts';
 import { teamFields } from './sections/teams.ts';
 
 const labels = labelFields(false);

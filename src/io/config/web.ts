@@ -8,6 +8,14 @@
 
 import { dirname } from 'node:path';
 import { LIMITS } from '../../commands/limits.ts';
+import { bad, good } from '../base/lib/parsed.ts';
+import {
+  SCOPES,
+  type OidcSettings,
+  type PasswordUser,
+  type ProxyAuthSettings,
+  type Scope,
+} from '../base/ports/sign-in.ts';
 import {
   exclusive,
   fields,
@@ -23,19 +31,11 @@ import {
   whole,
 } from '../base/schema/fields.ts';
 import { withFilesIn } from '../base/schema/http-config.ts';
-import {
-  SCOPES,
-  type OidcSettings,
-  type PasswordUser,
-  type ProxyAuthSettings,
-  type Scope,
-} from '../base/ports/sign-in.ts';
-import { didYouMean } from './nearest.ts';
-import { bad, good } from '../base/lib/parsed.ts';
-import { pathText, type Problem } from './problems.ts';
 import type { Path } from '../base/schema/tree.ts';
-import { Reader } from './reader.ts';
 import { parseYaml } from './files/yaml.ts';
+import { didYouMean } from './nearest.ts';
+import { pathText, type Problem } from './problems.ts';
+import { Reader } from './reader.ts';
 import {
   grantsOf,
   oidcSection,

@@ -6,24 +6,24 @@
  * log.
  */
 
-import { isNotice } from '../../commands/notifications/decisions.ts';
 import type { Route } from '../../commands/config/config.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
 import { routesOfLabels, routingOf } from '../../projections/state/match/routing.ts';
 import type { AlertingState } from '../../projections/state/state.ts';
 import { compareStrings } from '../../projections/state/store/compare-strings.ts';
 import { entries, get } from '../../projections/state/store/table.ts';
-import { HOUR_MS } from '../base/lib/time/durations.ts';
-import { labelsInKey } from './recording/recorded-lookup.ts';
 import { checkOfAlert, isPlain } from '../../projections/views/conditions/check-of-alert.ts';
+import { HOUR_MS } from '../base/lib/time/durations.ts';
+import { offsetAt } from '../base/lib/time/zone.ts';
+import { receiverOf } from '../service/queries/wording/names.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
 import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';
 import type { HistoryReader } from './reader/reader.ts';
+import { labelsInKey } from './recording/recorded-lookup.ts';
 import type { IsOfTeam } from './review/past-owners.ts';
-import { receiverOf } from '../service/queries/wording/names.ts';
 import type { EventOf, TimelineEvent } from './timeline/timeline-event.ts';
-import { offsetAt } from '../base/lib/time/zone.ts';
 
 /** What the rows are grouped by: `check`, `receiver`, `person`, `hour`, or the name of any label. */
 export type Dimension = string;

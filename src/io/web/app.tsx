@@ -9,9 +9,9 @@ import { SignedOutBanner, SignedOutPage } from './components/account/signed-out.
 import { Button, ButtonLink } from './components/button.tsx';
 import { Icon } from './components/icon.tsx';
 import { lazy } from './components/lazy.tsx';
-import { SampleBanner, SetupBanner } from './components/setup-banner.tsx';
 import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
+import { SampleBanner, SetupBanner } from './components/setup-banner.tsx';
 import { TroubleBanners } from './components/trouble-banners.tsx';
 import { TroubleCount } from './components/trouble-count.tsx';
 import { access } from './core/access.ts';

@@ -7,6 +7,9 @@
  * early; the groups that it did not reach are still due at the next call, and no group is decided twice.
  */
 
+import { integrationKey, type Integration } from '../../commands/config/config.ts';
+import { fitFlush } from '../../commands/entry-size.ts';
+import { LIMITS } from '../../commands/limits.ts';
 import {
   isNotifyReason,
   VERDICTS_MAX,
@@ -15,36 +18,33 @@ import {
   type Reason,
   type Verdict,
 } from '../../commands/notifications/decisions.ts';
-import { integrationKey, type Integration } from '../../commands/config/config.ts';
-import { fitFlush } from '../../commands/entry-size.ts';
-import { LIMITS } from '../../commands/limits.ts';
-import { certainlyNotified } from '../alerting/notifications/uncertain-deliveries.ts';
-import { gapsSince } from '../state/time/gaps.ts';
-import { alertsNow } from './group-alerts.ts';
 import { isDecidedNext, STILL_SENDING } from '../alerting/alerts/missed-ticks.ts';
-import { hasRenewedAlert } from '../state/config/intakes.ts';
-import type { LocalTimeIn } from '../alerting/suppressors/muting.ts';
-import { configOf, routeOfGroup, routingOf, type RouteNode } from '../state/match/routing.ts';
+import { certainlyNotified } from '../alerting/notifications/uncertain-deliveries.ts';
 import { selectionFor } from '../alerting/on-call/announced.ts';
-import { DigestCounts } from './on-call/digest-verdicts.ts';
 import { HELD, integrationOfTimer } from '../alerting/on-call/digest-windows.ts';
-import { planEscalation } from './on-call/escalation-plan.ts';
-import { addFallbackVerdicts } from './on-call/fallback-verdicts.ts';
-import { addEscalationVerdicts } from './on-call/escalation-verdicts.ts';
 import { canEscalate } from '../alerting/on-call/directory.ts';
 import { usesOnCall } from '../alerting/on-call/group-parts.ts';
-import { addHoldVerdicts } from './on-call/hold-verdicts.ts';
-import { hasMissedResolution } from './on-call/missed-resolutions.ts';
-import { groupOfTimer, offTickAt } from '../state/off-ticks.ts';
 import { OnCallNow } from '../alerting/on-call/schedules/on-call-now.ts';
 import { CatchAlls } from '../alerting/on-call/work/catch-alls.ts';
-import { isAlertStale } from './stale-rule-alerts.ts';
+import type { LocalTimeIn } from '../alerting/suppressors/muting.ts';
+import { hasRenewedAlert } from '../state/config/intakes.ts';
 import { hasRule } from '../state/fold-rules.ts';
+import { configOf, routeOfGroup, routingOf, type RouteNode } from '../state/match/routing.ts';
+import { groupOfTimer, offTickAt } from '../state/off-ticks.ts';
 import type { UncertainDelivery, Group, State, LastNotified } from '../state/state.ts';
 import type { Interruptible } from '../state/store/interruptible.ts';
-import { Suppressions } from './suppressors/suppressions.ts';
 import { get } from '../state/store/table.ts';
 import { hasDue, oldestDue, someDue } from '../state/store/timers.ts';
+import { gapsSince } from '../state/time/gaps.ts';
+import { alertsNow } from './group-alerts.ts';
+import { DigestCounts } from './on-call/digest-verdicts.ts';
+import { planEscalation } from './on-call/escalation-plan.ts';
+import { addEscalationVerdicts } from './on-call/escalation-verdicts.ts';
+import { addFallbackVerdicts } from './on-call/fallback-verdicts.ts';
+import { addHoldVerdicts } from './on-call/hold-verdicts.ts';
+import { hasMissedResolution } from './on-call/missed-resolutions.ts';
+import { isAlertStale } from './stale-rule-alerts.ts';
+import { Suppressions } from './suppressors/suppressions.ts';
 
 export interface DecideOptions {
   readonly localTimeIn: LocalTimeIn;

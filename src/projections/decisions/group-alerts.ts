@@ -9,13 +9,13 @@
  * accompanying alert is also listed as muted, because the fold and the views read the cause from there.
  */
 
+import { LIMITS } from '../../commands/limits.ts';
 import { causeText } from '../../commands/notifications/causes.ts';
 import type { Muted } from '../../commands/notifications/decisions.ts';
-import { LIMITS } from '../../commands/limits.ts';
 import { firingSuccessors, isOver } from '../alerting/life-cycle/successors.ts';
-import { configOf, routeOfGroup } from '../state/match/routing.ts';
 import { onlyForwards } from '../alerting/notifications/forwards.ts';
 import type { CurrentAlerts } from '../alerting/on-call/announced.ts';
+import { configOf, routeOfGroup } from '../state/match/routing.ts';
 import type { Alert, Group, State } from '../state/state.ts';
 import { compareStrings } from '../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../state/store/interruptible.ts';

@@ -7,28 +7,28 @@
  */
 
 import type { Command } from '../../commands/command.ts';
+import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../commands/entry-size.ts';
+import type { Attempt } from '../../commands/notifications/delivery.ts';
+import { bundleKeyOf, isWaitingForBundle } from '../alerting/bundles/bundles.ts';
 import {
   AttemptQueue,
   type DueAttemptsOptions,
   type SendLimits,
 } from '../alerting/notifications/attempt-queue.ts';
-import type { Attempt } from '../../commands/notifications/delivery.ts';
-import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../commands/entry-size.ts';
-import { bundleKeyOf, isWaitingForBundle } from '../alerting/bundles/bundles.ts';
-import { decide, type DecideOptions } from './decide.ts';
-import { dueSchedules, type NextCronTime } from './heartbeat-schedules.ts';
-import { decideDigests } from './on-call/digest-decisions.ts';
 import { canEscalate } from '../alerting/on-call/directory.ts';
 import { OnCallNow } from '../alerting/on-call/schedules/on-call-now.ts';
-import { dueReviews } from './on-call/schedule-reviews.ts';
-import { hasPending } from '../state/time/gaps.ts';
 import type { LocalTimeIn } from '../alerting/suppressors/muting.ts';
+import { hasRule } from '../state/fold-rules.ts';
 import type { State } from '../state/state.ts';
 import { runToCompletion, type Interruptible } from '../state/store/interruptible.ts';
 import { existing, get } from '../state/store/table.ts';
 import { nextTimer } from '../state/store/timers.ts';
+import { hasPending } from '../state/time/gaps.ts';
 import { notificationId } from '../state/transaction.ts';
-import { hasRule } from '../state/fold-rules.ts';
+import { decide, type DecideOptions } from './decide.ts';
+import { dueSchedules, type NextCronTime } from './heartbeat-schedules.ts';
+import { decideDigests } from './on-call/digest-decisions.ts';
+import { dueReviews } from './on-call/schedule-reviews.ts';
 
 /**
  * The most due groups to fetch in one call. If the groups have many alerts, the node's budget of work ends the call

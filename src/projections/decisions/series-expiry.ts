@@ -1,9 +1,9 @@
 /** Computes how long the leader keeps a series that gets no readings. */
 
-import { stateLimitsOf } from '../state/state-limits.ts';
 import { STALE_AFTER_MS } from '../../commands/config/expression-checks.ts';
 import { expressionChecksOf } from '../sources/conditions/compiled-checks.ts';
 import { checksOf } from '../state/match/checks.ts';
+import { stateLimitsOf } from '../state/state-limits.ts';
 import type { State } from '../state/state.ts';
 
 const DAY_MS = 24 * 3_600_000;

@@ -9,9 +9,9 @@
 import { actorOf, type Actor } from '../../commands/actor.ts';
 import { auditText, type Admin } from '../../commands/cluster/admin.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { rowAt } from './store/paged-table.ts';
 import { hasRule } from './fold-rules.ts';
 import type { AuditEvent, Facts, State } from './state.ts';
+import { rowAt } from './store/paged-table.ts';
 import type { Transaction } from './transaction.ts';
 
 interface Audited extends Pick<AuditEvent, 'action' | 'subject'> {

@@ -5,11 +5,11 @@
  */
 
 import { withoutFallMarks } from '../../commands/input/intakes.ts';
+import type { FoldRuleDefinition } from './fold-rule-definition.ts';
 import { RULES_UP_TO_8 } from './released-rules/up-to-8.ts';
 import { RULES_OF_9 } from './released-rules/version-9.ts';
 import { RULES_OF_10 } from './released-rules/version-10.ts';
 import { RULES_OF_11 } from './released-rules/version-11.ts';
-import type { FoldRuleDefinition } from './fold-rule-definition.ts';
 import type { State } from './state.ts';
 
 export const FOLD_RULES = {

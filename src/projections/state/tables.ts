@@ -6,39 +6,38 @@
  * order of this list.
  */
 
-import { ACKS } from './tables/on-call/acks.ts';
 import { ALERTS } from './tables/alerts.ts';
-import { ANSWERS, CONNECTIONS, MESSAGES } from './tables/on-call/answers.ts';
 import { AUDIT } from './tables/audit.ts';
-import { CALENDAR_LINKS } from './tables/on-call/calendar-links.ts';
-import { CHANNEL_CODES } from './tables/on-call/channel-codes.ts';
 import { INSTANCES, TRACKS } from './tables/conditions.ts';
 import { CONFIG } from './tables/config.ts';
 import { DEFINITIONS } from './tables/definitions.ts';
 import { DIGESTS } from './tables/digests.ts';
 import { FACTS } from './tables/facts.ts';
+import { FAILURES } from './tables/failures.ts';
 import { FOLLOWED } from './tables/followed.ts';
 import { GENERATIONS } from './tables/generations.ts';
 import { GROUPS } from './tables/groups.ts';
 import { HEARTBEATS } from './tables/heartbeats.ts';
 import { IMPORTED } from './tables/imported.ts';
 import { INTAKE_ALERTS, INTAKES } from './tables/intakes.ts';
-import { FAILURES } from './tables/failures.ts';
 import type { Layout, StoredForm, TableDefinition } from './tables/layout.ts';
 import { MEMBERS } from './tables/members.ts';
+import { NEWEST_POINTS } from './tables/newest-points.ts';
 import { NOTIFICATIONS } from './tables/notifications.ts';
-import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
+import { ACKS } from './tables/on-call/acks.ts';
 import { ALLOWANCES } from './tables/on-call/allowances.ts';
+import { ANSWERS, CONNECTIONS, MESSAGES } from './tables/on-call/answers.ts';
+import { CALENDAR_LINKS } from './tables/on-call/calendar-links.ts';
+import { CHANNEL_CODES } from './tables/on-call/channel-codes.ts';
 import { NOTES } from './tables/on-call/notes.ts';
 import { OBSTACLE_ROWS } from './tables/on-call/obstacles.ts';
 import { OVERRIDES } from './tables/on-call/overrides.ts';
+import { SCHEDULE_WATCHES } from './tables/on-call/schedule-watches.ts';
 import { POLLS } from './tables/polls.ts';
+import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
 import { CHECK_EDITS, READ_TIMES } from './tables/read-times.ts';
-import { NEWEST_POINTS } from './tables/newest-points.ts';
-import { UNDECIDED } from './tables/undecided.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
-import { SCHEDULE_WATCHES } from './tables/on-call/schedule-watches.ts';
 import { SECRETS } from './tables/secrets.ts';
 import { SENDERS } from './tables/senders.ts';
 import { BREACHES, DEFERRED, SEEN, SERIES, VALUES } from './tables/series.ts';
@@ -51,6 +50,7 @@ import {
   REVIEW_TIMERS,
   SCHEDULE_TIMERS,
 } from './tables/timers.ts';
+import { UNDECIDED } from './tables/undecided.ts';
 import { WITHHELD } from './tables/withheld.ts';
 
 export const TABLES = {

@@ -7,21 +7,21 @@
 
 import { produce, setAutoFreeze, type Draft } from 'immer';
 import type { PushAlerts, RefreshAlerts } from '../../commands/input/alerts.ts';
+import type { ForgottenBy } from '../../commands/input/series.ts';
 import type { Checks, Watchers } from './match/checks.ts';
 import { offTickAt, offTickTimer } from './off-ticks.ts';
+import type { AppliedConfig, Facts } from './state.ts';
 import type { IdSet } from './store/id-set.ts';
+import type { Interruptible } from './store/interruptible.ts';
 import { LargeMap } from './store/large-map.ts';
 import type { NameIndex } from './store/name-index.ts';
 import { changedPagesInterruptibly, rowAt, rowsOf, type PagedTable } from './store/paged-table.ts';
-import type { AppliedConfig, Facts } from './state.ts';
-import type { Interruptible } from './store/interruptible.ts';
 import { changedTableInterruptibly, entries, get, pagesOf, type Table } from './store/table.ts';
-import { namesOf, type NameOf, type State } from './tables.ts';
 import { changedTimersInterruptibly, type TimerChange, type Timers } from './store/timers.ts';
+import { visitRow } from './store/visited.ts';
+import { namesOf, type NameOf, type State } from './tables.ts';
 import type { HandBack } from './tables/alerts.ts';
 import type { Transition } from './transitions.ts';
-import { visitRow } from './store/visited.ts';
-import type { ForgottenBy } from '../../commands/input/series.ts';
 
 type KeyedName = NameOf<'keyed'>;
 type NumberedName = NameOf<'numbered'>;

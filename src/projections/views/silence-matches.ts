@@ -3,9 +3,9 @@
  * nothing.
  */
 
+import { matchingSilences } from '../decisions/suppressors/silence.ts';
 import type { Silence, State } from '../state/state.ts';
 import type { Interruptible } from '../state/store/interruptible.ts';
-import { matchingSilences } from '../decisions/suppressors/silence.ts';
 import { entries, type Table } from '../state/store/table.ts';
 import { isFiring } from './views.ts';
 

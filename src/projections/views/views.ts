@@ -7,19 +7,19 @@
  */
 
 import { senderOf } from '../../commands/input/senders.ts';
-import type { Cause } from '../../commands/notifications/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
-import { logTimeOf } from '../state/time/client-time.ts';
+import type { Cause } from '../../commands/notifications/causes.ts';
 import { limitReached } from '../alerting/alerts/deferrals.ts';
-import { waitingAlertsInterruptibly } from './sources/registry.ts';
-import type { WaitingAlert } from './sources/source.ts';
+import { valueOf } from '../alerting/alerts/values.ts';
+import type { Suppressions } from '../decisions/suppressors/suppressions.ts';
 import type { Alert, AlertingState, Notification, State } from '../state/state.ts';
 import { runToCompletion, type Interruptible } from '../state/store/interruptible.ts';
-import type { Suppressions } from '../decisions/suppressors/suppressions.ts';
 import { entries, existing } from '../state/store/table.ts';
 import type { Origin } from '../state/tables/alerts.ts';
+import { logTimeOf } from '../state/time/client-time.ts';
 import type { AlertLimit } from '../state/transitions.ts';
-import { valueOf } from '../alerting/alerts/values.ts';
+import { waitingAlertsInterruptibly } from './sources/registry.ts';
+import type { WaitingAlert } from './sources/source.ts';
 
 /** The inputs for rendering the annotations of an alert. */
 export interface AlertTexts {

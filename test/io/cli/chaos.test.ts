@@ -8,6 +8,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Agent } from 'undici';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import {
   DEFAULT_KINDS,
   FAULT_KINDS,
@@ -17,8 +18,8 @@ import {
 import type { ReceivedNotification } from '../../../src/io/cli/chaos/inbox.ts';
 import { Ledger } from '../../../src/io/cli/chaos/ledger.ts';
 import type { Push } from '../../../src/io/cli/chaos/load.ts';
-import { ownEnvironment } from '../../../src/io/cli/chaos/member.ts';
 import { alertsOf } from '../../../src/io/cli/chaos/member-status.ts';
+import { ownEnvironment } from '../../../src/io/cli/chaos/member.ts';
 import { verdictLines } from '../../../src/io/cli/chaos/print.ts';
 import type { ReplayResult } from '../../../src/io/cli/chaos/replays.ts';
 import {
@@ -28,7 +29,6 @@ import {
   shadowReportOn,
   type Observations,
 } from '../../../src/io/cli/chaos/report.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 const END = 10_000_000;
 

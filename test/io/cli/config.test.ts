@@ -10,8 +10,8 @@ import {
   changesBetween,
   type Applied,
 } from '../../../src/io/replay/timeline/configuration-changes.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 const receivers = [receiver('ops'), receiver('db')];

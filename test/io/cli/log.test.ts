@@ -17,8 +17,8 @@ import { rowAt } from '../../../src/projections/state/store/paged-table.ts';
 import { EMPTY_CONFIG, encodeConfState } from '../../../src/raft/confchange.ts';
 import { commandsOf, KINDS } from '../../commands/arbitraries.ts';
 import { LOGS, readLogs, statesOf } from '../../released/pinned-logs.ts';
-import { ask, scenarioWith, incident, recorded } from '../replay/incident.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { ask, scenarioWith, incident, recorded } from '../replay/incident.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
 
 const log = (...args: readonly string[]) => ask(logCommand, ...args);

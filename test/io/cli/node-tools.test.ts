@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { toolLineSchema } from '../../../src/io/service/api/history.ts';
 import { askTool } from '../../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
 import { OPEN } from '../../../src/io/daemon/http/auth/web-settings.ts';
+import { toolLineSchema } from '../../../src/io/service/api/history.ts';
 import { openHarness } from '../daemon/http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured, temporaryFolder } from './recording.ts';

@@ -1,18 +1,18 @@
 /** What the tools print for people and for programs: filters, folded repeats, escaped cells. */
 
-import { fingerprint } from '../../../src/commands/labels.ts';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { fingerprint } from '../../../src/commands/labels.ts';
+import { csvLine } from '../../../src/io/base/lib/text/csv.ts';
 import { replaySchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
-import { csvLine } from '../../../src/io/base/lib/text/csv.ts';
 import { fitLine, markdownLine, wrapLine } from '../../../src/io/cli/shared/render-cells.ts';
 import { tableLines, terminalLines } from '../../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { openAttempts } from '../../../src/projections/views/views.ts';
+import { intake, trigger } from '../../support/intake-commands.ts';
 import { evaluationOf, ruleMonitors } from '../../support/rule-groups.ts';
-import { Scenario } from '../../support/scenario.ts';
 import {
   check,
   config,
@@ -22,7 +22,7 @@ import {
   route,
 } from '../../support/scenario-config.ts';
 import { define, put } from '../../support/scenario-definitions.ts';
-import { intake, trigger } from '../../support/intake-commands.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { calendarLink, triedCode } from '../../support/schedules.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 

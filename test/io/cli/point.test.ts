@@ -4,13 +4,13 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { timeTextIn } from '../../../src/io/base/lib/time/time-text.ts';
+import { zoneNamed } from '../../../src/io/base/lib/time/zone.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { withAges } from '../../../src/io/cli/shared/ages.ts';
 import { assumptionOf, parsePoint, type Clock } from '../../../src/io/replay/recording/point.ts';
-import { timeTextIn } from '../../../src/io/base/lib/time/time-text.ts';
-import { zoneNamed } from '../../../src/io/base/lib/time/zone.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { config } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 const BERLIN: Clock = { now: Date.parse('2026-07-05T10:00:00Z'), zone: 'Europe/Berlin' };

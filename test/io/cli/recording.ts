@@ -3,26 +3,26 @@
  * states written by the snapshot store, on a real disk.
  */
 
-import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Writable } from 'node:stream';
+import { onTestFinished } from 'vitest';
+import { hex } from '../../../src/io/daemon/node/storage/restore.ts';
 import { brotliCompressor } from '../../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { createRealDisk } from '../../../src/io/storage/disk/real-disk.ts';
 import { openSnapshotStore } from '../../../src/io/storage/snapshots/open.ts';
-import { hex } from '../../../src/io/daemon/node/storage/restore.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import type { Disk } from '../../../src/log/disk.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import type { Log } from '../../../src/log/log.ts';
 import { openLog } from '../../../src/log/open-log.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import type { State } from '../../../src/projections/state/state.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { reducerVersionOf } from '../../../src/projections/state/reducers.ts';
-import { onTestFinished } from 'vitest';
+import type { State } from '../../../src/projections/state/state.ts';
+import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
 
 export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-cli-'));

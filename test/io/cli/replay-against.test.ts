@@ -1,11 +1,11 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { replayCommand } from '../../../src/io/cli/history/replay.ts';
-import { replayAgainst, type AgainstArgs } from '../../../src/io/cli/history/replay-against.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { Scenario } from '../../support/scenario.ts';
+import { replayAgainst, type AgainstArgs } from '../../../src/io/cli/history/replay-against.ts';
+import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 const USUAL = config({ route: route({ wait: '10s', interval: '1m' }) });

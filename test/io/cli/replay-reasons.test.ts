@@ -4,10 +4,10 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { replay } from '../../../src/io/cli/history/replay.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { Scenario } from '../../support/scenario.ts';
+import { replay } from '../../../src/io/cli/history/replay.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 const LONG = { until: '99:00:00' };

@@ -7,18 +7,18 @@ import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { replay, replayCommand, type ReplayArgs } from '../../../src/io/cli/history/replay.ts';
 import { replayAgainst, type AgainstArgs } from '../../../src/io/cli/history/replay-against.ts';
+import { replay, replayCommand, type ReplayArgs } from '../../../src/io/cli/history/replay.ts';
 import {
   parsePoint,
   type Point,
   type WrittenPoint,
 } from '../../../src/io/replay/recording/point.ts';
-import { parseAlertQuery, type AlertQuery } from '../../../src/io/replay/timeline/alert-filter.ts';
 import type { Unknown } from '../../../src/io/replay/recording/unknown.ts';
+import { parseAlertQuery, type AlertQuery } from '../../../src/io/replay/timeline/alert-filter.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 

@@ -2,9 +2,9 @@ import { Writable } from 'node:stream';
 import { Command } from 'commander';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { commandList } from '../../../src/io/cli/command-list.ts';
-import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
-import { forgetEmptyVariables } from '../../../src/io/cli/shared/environment.ts';
 import { startCommand } from '../../../src/io/cli/run/start.ts';
+import { forgetEmptyVariables } from '../../../src/io/cli/shared/environment.ts';
+import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

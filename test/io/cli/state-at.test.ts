@@ -3,11 +3,11 @@
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { PageHashes, rootOf } from '../../../src/io/storage/snapshots/root.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
+import { PageHashes, rootOf } from '../../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 

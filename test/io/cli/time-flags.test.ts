@@ -2,9 +2,9 @@
 
 import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { commandList } from '../../../src/io/cli/command-list.ts';
 import { askTool } from '../../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
-import { commandList } from '../../../src/io/cli/command-list.ts';
 import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
 import { periodOf, timeParser, withLocalTimes } from '../../../src/io/cli/shared/time-flags.ts';
 import { parseRange, type RangeTexts } from '../../../src/io/replay/recording/written-range.ts';

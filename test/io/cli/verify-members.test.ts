@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
 import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
-import { inProcess } from '../../system/blackbox/in-process.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { inProcess } from '../../system/blackbox/in-process.ts';
 import { record, temporaryFolder } from './recording.ts';
 
 function logWith(host: string): readonly Uint8Array[] {

@@ -4,8 +4,8 @@ import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { replay } from '../../../src/io/cli/history/replay.ts';
-import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { verifyCommand } from '../../../src/io/cli/history/verify.ts';
+import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { Captured, flipByte, record, temporaryFolder } from './recording.ts';
 

@@ -3,8 +3,8 @@
  */
 
 import fc from 'fast-check';
-import { parseDocument } from 'yaml';
 import { describe, expect, it } from 'vitest';
+import { parseDocument } from 'yaml';
 import { alertmanagerConfig } from '../../../src/io/config/alertmanager-text.ts';
 import { thorough } from '../../support/thorough.ts';
 

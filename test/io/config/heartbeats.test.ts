@@ -4,10 +4,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
 import { readConfig, type ReadConfig } from '../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../src/io/config/redact.ts';
-import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 
 const KEY = '0123456789abcdef';
 const EVERY = 'interval: 1m, grace: 1s';

@@ -4,9 +4,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
 import { redactSecrets } from '../../../src/io/config/redact.ts';
-import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 import { BASE, configOf, problemsOf, warningsOf } from './reading.ts';
 
 const KEY = '0123456789abcdef';

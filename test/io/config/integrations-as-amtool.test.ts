@@ -8,8 +8,8 @@ import { describe, expect, test } from 'vitest';
 import { isMap, isScalar, isSeq, parseDocument } from 'yaml';
 import { problemText } from '../../../src/io/config/problems.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { CASES, GLOBAL } from '../connectors/notify/alertmanager-cases.ts';
 import { thorough } from '../../support/thorough.ts';
+import { CASES, GLOBAL } from '../connectors/notify/alertmanager-cases.ts';
 import { amtoolVerdicts } from './amtool.ts';
 
 type Path = readonly (string | number)[];

@@ -1,11 +1,11 @@
 /** Valid configurations with a secret in every key that the schemas mark, in every URL, and in headers. */
 
 import { stringify } from 'yaml';
+import { jsonSchemaOf, type JsonSchema } from '../../../src/io/base/schema/json-schema.ts';
 import { formsBelow } from '../../../src/io/config/definitions/tree.ts';
 import { problemText } from '../../../src/io/config/problems.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { SECTIONS } from '../../../src/io/config/sections.ts';
-import { jsonSchemaOf, type JsonSchema } from '../../../src/io/base/schema/json-schema.ts';
 
 /** Every planted secret contains this word. */
 export const PLANTED = 'planted';

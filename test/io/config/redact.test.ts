@@ -1,7 +1,7 @@
-import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
-import { parseDocument } from 'yaml';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { parseDocument } from 'yaml';
 import { redactSecrets } from '../../../src/io/config/redact.ts';
 
 /** A file with a secret in every place that can have one; `$n` marks where each is inserted. */

@@ -8,8 +8,8 @@ import { problemText } from '../../../src/io/config/problems.ts';
 import { redactSecrets } from '../../../src/io/config/redact.ts';
 import { readRuleFile } from '../../../src/io/config/rule-files/rule-file.ts';
 import { shareableConfig } from '../../../src/io/tools/pipeline-test/shareable-config.ts';
-import { command, scratch } from '../../system/blackbox/program.ts';
 import { hasTool } from '../../support/tools.ts';
+import { command, scratch } from '../../system/blackbox/program.ts';
 import { BASE, problemsOf } from './reading.ts';
 
 const group = (keys: string): string => `groups:\n- name: g\n  ${keys}\n`;

@@ -4,15 +4,15 @@
  * `TOCSIN_TEST_SEED=7 npx vitest run test/io/config/same-as-amtool.test.ts` tries other URLs.
  */
 
-import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isMap, isScalar, isSeq, parseDocument } from 'yaml';
 import { problemText } from '../../../src/io/config/problems.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
+import { sampled, thorough } from '../../support/thorough.ts';
 import { amtoolVerdicts } from './amtool.ts';
 import { BASE, configOf, problemsOf, warningsOf } from './reading.ts';
-import { sampled, thorough } from '../../support/thorough.ts';
 
 interface Case {
   /** What it is about, as the tables below name it. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { problemText } from '../../../src/io/config/problems.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { warnOfGaps } from '../../../src/io/config/schedule-gaps.ts';
-import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { BASE } from './reading.ts';
 
 const REST = `people: [{name: kim, webhook_configs: [{url: 'http://127.0.0.1:1'}]}]

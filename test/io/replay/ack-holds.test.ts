@@ -3,15 +3,15 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { testCommand } from '../../../src/io/cli/check/test.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replaySchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
+import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { ack, escalateCommand, take } from '../../projections/on-call/scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, scenarioWith } from './incident.ts';
 
 const hook = (more = ''): string => `{url: 'http://127.0.0.1:1/'${more}}`;

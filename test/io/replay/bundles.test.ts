@@ -3,7 +3,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { testCommand } from '../../../src/io/cli/check/test.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
@@ -11,9 +10,10 @@ import { messageCommand } from '../../../src/io/cli/history/message.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
 import { storm, stormScenario } from '../../projections/bundles/storm-scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, configOf } from './incident.ts';
 
 const FILE = `

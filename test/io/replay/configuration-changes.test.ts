@@ -10,8 +10,6 @@ import {
   type Applied,
 } from '../../../src/io/replay/timeline/configuration-changes.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
-import { Captured } from '../cli/recording.ts';
-import { Scenario } from '../../support/scenario.ts';
 import {
   check,
   config,
@@ -20,6 +18,8 @@ import {
   receiver,
   route,
 } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
+import { Captured } from '../cli/recording.ts';
 import { ask, recorded } from './incident.ts';
 
 const WARNING = check({ above: 80, labels: { severity: 'warning' } });

@@ -1,7 +1,6 @@
 /** Counts do not come from lists that are cut, and what is cut says so. */
 
 import { describe, expect, it } from 'vitest';
-import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
@@ -10,9 +9,10 @@ import { ReceiverAttempts } from '../../../src/io/replay/report/attempts.ts';
 import { Notifications } from '../../../src/io/replay/report/notifications.ts';
 import { LINES_MAX, StoryLines } from '../../../src/io/replay/story/story-lines.ts';
 import type { EventOf } from '../../../src/io/replay/timeline/timeline-event.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
+import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, scenarioWith, FILE } from './incident.ts';
 
 async function stored(scenario: Scenario): Promise<string> {

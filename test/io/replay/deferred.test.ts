@@ -2,8 +2,6 @@
 
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { reportSchema } from '../../../src/io/service/api/report.ts';
-import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportTo } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
@@ -11,8 +9,10 @@ import { report } from '../../../src/io/cli/history/report.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
-import { Captured, temporaryFolder } from '../cli/recording.ts';
+import { reportSchema } from '../../../src/io/service/api/report.ts';
+import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { Captured, temporaryFolder } from '../cli/recording.ts';
 import { ask, recorded } from './incident.ts';
 
 function apply(scenario: Scenario, maxAlerts: number, above = 5, name = 'Hi'): Scenario {

@@ -18,9 +18,9 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { configurations } from '../../../src/io/daemon/http/tocsin/configurations.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
-import { temporaryFolder } from '../cli/recording.ts';
 import { define, put, remove } from '../../support/scenario-definitions.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { temporaryFolder } from '../cli/recording.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
 
 const FILE = `

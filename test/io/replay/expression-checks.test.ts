@@ -12,8 +12,8 @@ import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { Captured, temporaryFolder } from '../cli/recording.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { Captured, temporaryFolder } from '../cli/recording.ts';
 import { ask, scenarioWith, incident as plainIncident, recorded } from './incident.ts';
 
 const FILE = `

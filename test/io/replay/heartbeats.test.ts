@@ -4,6 +4,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
+import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
 import { testCommand } from '../../../src/io/cli/check/test.ts';
 import { configCommand } from '../../../src/io/cli/history/config.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
@@ -12,9 +13,8 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
-import { temporaryFolder } from '../cli/recording.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { temporaryFolder } from '../cli/recording.ts';
 import { ask, recorded } from './incident.ts';
 
 const KEY = 'private-key-0123456789';

@@ -3,7 +3,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
+import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { configCommand } from '../../../src/io/cli/history/config.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
@@ -13,13 +14,12 @@ import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { verifyCommand } from '../../../src/io/cli/history/verify.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
-import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
-import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { temporaryFolder } from '../cli/recording.ts';
 import { BASE, Tools, ZABBIX } from '../../projections/intakes/tools.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { temporaryFolder } from '../cli/recording.ts';
 import { ask, recorded } from './incident.ts';
 import { eventfulHalfHour, FILE, KEY, MARKUP, says, site, WITH_KEY_FILE } from './intake-site.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { check, config, interval, receiver, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
 /** From 0:10 to 0:20 nobody is notified of what fires at 0:12. */

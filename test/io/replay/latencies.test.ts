@@ -1,12 +1,12 @@
 /** Each part of the delay of a first notification has its true name, in `explain` and in `report`. */
 
 import { expect, test } from 'vitest';
-import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { roundedParts } from '../../../src/io/replay/story/latency-parts.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
+import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, scenarioWith } from './incident.ts';
 
 const FILE = `

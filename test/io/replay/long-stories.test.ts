@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
 import { ack } from '../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, scenarioWith } from './incident.ts';
 
 const hooks = (count: number): string =>

@@ -5,9 +5,9 @@ import { expect, test } from 'vitest';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { BASE, configOf } from '../config/reading.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
 test.for([[], ['--from', '2026-01-05T00:30:00Z']])(

@@ -4,8 +4,8 @@
 
 import { expect, test } from 'vitest';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { scenarioWith, FILE, recorded } from './incident.ts';
 

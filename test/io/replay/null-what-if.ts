@@ -4,14 +4,14 @@
  */
 
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { Fold } from '../../../src/io/replay/recording/fold.ts';
-import { delivering } from '../../../src/io/replay/what-if/outcome-models.ts';
 import { NO_CHANGE } from '../../../src/io/replay/what-if/change.ts';
+import { delivering } from '../../../src/io/replay/what-if/outcome-models.ts';
 import { SecondFold } from '../../../src/io/replay/what-if/second-fold/second-fold.ts';
-import { stateChecksum } from '../../support/simulator/end-state.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { stateChecksum } from '../../support/simulator/end-state.ts';
 
 /** Entries between two comparisons of the whole states. */
 const COMPARE_EVERY = 500;

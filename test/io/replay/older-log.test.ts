@@ -9,9 +9,9 @@ import { copiesIn, OLDER_LOG_FOLDER } from '../../../src/io/replay/recording/old
 import { openOwnRecording, openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../src/io/replay/recording/state-at.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
+import { stagedIncident } from '../../support/staged-incident.ts';
 import { inProcess } from '../../system/blackbox/in-process.ts';
 import { Captured, flipByte, record, temporaryFolder } from '../cli/recording.ts';
-import { stagedIncident } from '../../support/staged-incident.ts';
 
 const { log: LOG } = stagedIncident();
 const index = (value: number) => ({ kind: 'index', index: value }) as const;

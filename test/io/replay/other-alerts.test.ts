@@ -1,8 +1,8 @@
 /** Where both sides of a comparison notify, the output says which alerts only one of them has. */
 
 import { expect, test } from 'vitest';
-import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
+import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
 
 /** Three hosts are down, and a silence hides one of them. */

@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { actorOf } from '../../../src/commands/actor.ts';
 import type { AdminAction } from '../../../src/commands/cluster/admin.ts';
-import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { Outages, outageNotes } from '../../../src/io/replay/reader/outages.ts';
 import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
-import { inProcess } from '../../system/blackbox/in-process.ts';
+import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { inProcess } from '../../system/blackbox/in-process.ts';
 import { scenarioWith, recorded } from './incident.ts';
 import { ALL, writeJournal } from './journal/journals.ts';
 

@@ -6,8 +6,8 @@ import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replaySchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, scenarioWith } from './incident.ts';
 
 const hook = (more = ''): string => `webhook_configs: [{url: 'http://127.0.0.1:1/'${more}}]`;

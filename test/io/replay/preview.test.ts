@@ -5,16 +5,15 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
-import type { Preview } from '../../../src/io/service/api/preview.ts';
 import { PREVIEW_LIMITS, type PreviewQuery } from '../../../src/io/base/ports/preview.ts';
-import { previewQueryOf } from '../../../src/io/service/queries/checks/preview-query.ts';
 import { Previewer, type PreviewResult } from '../../../src/io/replay/preview/previewer.ts';
 import { limitedTo, openRecording } from '../../../src/io/replay/recording/recording.ts';
+import type { Preview } from '../../../src/io/service/api/preview.ts';
+import { previewQueryOf } from '../../../src/io/service/queries/checks/preview-query.ts';
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
 import {
   check,
   config,
@@ -29,6 +28,7 @@ import { define, ownRoute, put } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { recorded } from './incident.ts';
 
 const iso = (at: number): string => new Date(at).toISOString();

@@ -2,11 +2,11 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { parseSettings } from '../../../src/io/cli/what-if/what-if-edits.ts';
 import { whatIfOver } from '../../../src/io/cli/what-if/what-if-run.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import type { RequestedChange } from '../../../src/io/replay/what-if/changes.ts';
 import { QuietSeriesFinder } from '../../../src/io/replay/what-if/quiet-series/quiet-series.ts';

@@ -3,11 +3,11 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { whatIfOver } from '../../../src/io/cli/what-if/what-if-run.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';

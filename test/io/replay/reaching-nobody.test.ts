@@ -1,9 +1,9 @@
 /** What `report` and `explain` say about a team that pages through a subscription, and whose root route has no channel. */
 
 import { describe, expect, test } from 'vitest';
-import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { reportSchema } from '../../../src/io/service/api/report.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
 

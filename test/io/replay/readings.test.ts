@@ -6,14 +6,14 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RollupFiles } from '../../../src/io/daemon/app/history/rollup-files.ts';
-import { MINUTE_MS, MinuteColumns } from '../../../src/io/replay/readings/columns.ts';
-import { encodeRollup, Rollup } from '../../../src/io/replay/readings/rollup.ts';
-import { RecentReader } from '../../../src/io/replay/readings/recent.ts';
-import type { SeriesIdentity } from '../../../src/io/replay/readings/series-identity.ts';
 import { PlotBuckets } from '../../../src/io/replay/readings/buckets.ts';
+import { MINUTE_MS, MinuteColumns } from '../../../src/io/replay/readings/columns.ts';
+import { RecentReader } from '../../../src/io/replay/readings/recent.ts';
+import { encodeRollup, Rollup } from '../../../src/io/replay/readings/rollup.ts';
+import type { SeriesIdentity } from '../../../src/io/replay/readings/series-identity.ts';
 import { limitedTo, openRecording } from '../../../src/io/replay/recording/recording.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 
 type Reading = readonly [id: number, at: number, value: number];
 

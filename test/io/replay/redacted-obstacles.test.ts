@@ -7,8 +7,8 @@ import { CHANNEL_TYPES } from '../../../src/commands/config/channel-traits.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { redactedSettingsOf } from '../../../src/io/replay/export/redact/credentials.ts';
 import { Pseudonyms } from '../../../src/io/replay/export/redact/pseudonyms.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, configOf } from './incident.ts';
 
 const URL = "'http://127.0.0.1:1/'";

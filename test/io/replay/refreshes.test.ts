@@ -5,9 +5,10 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import type { PushAlerts, PushedAlert } from '../../../src/commands/input/alerts.ts';
 import type { Batch, Command } from '../../../src/commands/command.ts';
+import type { PushAlerts, PushedAlert } from '../../../src/commands/input/alerts.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { testCommand } from '../../../src/io/cli/check/test.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
@@ -17,13 +18,12 @@ import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../src/io/replay/recording/state-at.ts';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
-import { EPOCH_MS } from '../../support/simulator/cluster.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { EPOCH_MS } from '../../support/simulator/cluster.ts';
 import { threeMembers } from '../../system/sim/cluster-by-hand.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask } from './incident.ts';
 
 const FILE = `

@@ -1,11 +1,11 @@
 /** What the tools say of an alert that an edit has replaced. */
 
 import { expect, it } from 'vitest';
-import { reportSchema } from '../../../src/io/service/api/report.ts';
-import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { reportSchema } from '../../../src/io/service/api/report.ts';
+import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { acknowledge, checks, keyOf } from '../../projections/life-cycle/scenario.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from './incident.ts';

@@ -5,13 +5,13 @@ import { lstat, readdir, readFile, stat, symlink, writeFile } from 'node:fs/prom
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { report, type ReportArgs } from '../../../src/io/cli/history/report.ts';
+import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
-import { Captured, record, temporaryFolder } from '../cli/recording.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { stagedIncident } from '../../support/staged-incident.ts';
+import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 
 const TITLE = 'Shop slow, databases paged the wrong team';
 

@@ -12,9 +12,9 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
-import { temporaryFolder } from '../cli/recording.ts';
 import { evaluationOf, type RuleResultSketch } from '../../support/rule-groups.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { temporaryFolder } from '../cli/recording.ts';
 import { ask, recorded } from './incident.ts';
 
 const FILE = `

@@ -6,25 +6,22 @@
 import type { Command } from '../../../src/commands/command.ts';
 import type { ApplyConfig, Config, Route } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { brotliCompressor } from '../../../src/io/storage/disk/compressor.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
 import { Fold } from '../../../src/io/replay/recording/fold.ts';
 import type { Recording } from '../../../src/io/replay/recording/recording.ts';
+import { IdealReceivers } from '../../../src/io/replay/what-if/receivers.ts';
 import {
   differencesOf,
   type Differences,
 } from '../../../src/io/replay/what-if/results/differences.ts';
 import { Episodes } from '../../../src/io/replay/what-if/results/episodes.ts';
 import { Messages, type WhatIfMessage } from '../../../src/io/replay/what-if/results/messages.ts';
-import { IdealReceivers } from '../../../src/io/replay/what-if/receivers.ts';
 import { WhatIf } from '../../../src/io/replay/what-if/what-if.ts';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
-import { EPOCH_MS, SimulatedCluster } from '../../support/simulator/cluster.ts';
-import type { Host } from '../../support/simulator/host.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import { brotliCompressor } from '../../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { loadEntries, readLog } from '../../../src/log/read-log.ts';
-import { witness } from '../../system/sim/cluster-by-hand.ts';
 import {
   check,
   config,
@@ -33,7 +30,10 @@ import {
   receiver,
   route,
 } from '../../support/scenario-config.ts';
-import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { EPOCH_MS, SimulatedCluster } from '../../support/simulator/cluster.ts';
+import type { Host } from '../../support/simulator/host.ts';
+import { witness } from '../../system/sim/cluster-by-hand.ts';
 
 const SERIES = 12;
 const SENDERS: ReadonlySet<string> = new Set(['webhook', 'slack']);

@@ -3,10 +3,10 @@
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { storiesSchema, type Stories } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
-import { Scenario } from '../../support/scenario.ts';
+import { storiesSchema, type Stories } from '../../../src/io/service/api/stories.ts';
 import { check, config, inhibit, receiver, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 
 async function explained(scenario: Scenario, ...args: readonly string[]) {

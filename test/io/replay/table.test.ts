@@ -1,11 +1,11 @@
 /** The default table of `tocsin replay`: its order, its sentences, and its width on a terminal. */
 
 import { expect, test } from 'vitest';
-import { toolLineSchema } from '../../../src/io/service/api/history.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
-import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
+import { toolLineSchema } from '../../../src/io/service/api/history.ts';
+import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { override } from '../../support/schedules.ts';
 import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';

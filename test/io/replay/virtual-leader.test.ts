@@ -8,7 +8,6 @@ import { expect, test } from 'vitest';
 import type { Batch, Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import {
   delivering,
@@ -17,12 +16,11 @@ import {
   type Outcomes,
 } from '../../../src/io/replay/what-if/outcome-models.ts';
 import { EntryLimitReached, VirtualLeader } from '../../../src/io/replay/what-if/virtual-leader.ts';
-import { EPOCH_MS, SimulatedCluster } from '../../support/simulator/cluster.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import type { Transition } from '../../../src/projections/state/transitions.ts';
-import { witness } from '../../system/sim/cluster-by-hand.ts';
 import {
   check,
   config,
@@ -32,7 +30,9 @@ import {
   route,
 } from '../../support/scenario-config.ts';
 import { NEW_CLUSTER } from '../../support/scenario-fold.ts';
+import { EPOCH_MS, SimulatedCluster } from '../../support/simulator/cluster.ts';
 import { thorough } from '../../support/thorough.ts';
+import { witness } from '../../system/sim/cluster-by-hand.ts';
 
 const NODE = 'n1';
 /** What the simulated disk and the simulated receivers take. */

@@ -2,17 +2,17 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
-import { simulate } from '../../support/simulator/simulation.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import { freezeStates, notificationId } from '../../../src/projections/state/transaction.ts';
+import { longIt } from '../../support/long.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { simulate } from '../../support/simulator/simulation.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CONFIG } from '../../system/sim/runs.ts';
 import { nullWhatIf } from './null-what-if.ts';
-import { longIt } from '../../support/long.ts';
 
 const SEEDS = [10, ...thorough([11, 17, 20, 30, 39, 44, 47, 60, 68], [])];
 

@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
-import { predictShadow } from './shadow-oracle.ts';
 import { thorough } from '../../support/thorough.ts';
+import { predictShadow } from './shadow-oracle.ts';
 
 const LENGTH_MS = 3 * 60_000;
 const TOLERANCE_MS = 250;

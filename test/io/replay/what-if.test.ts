@@ -3,8 +3,8 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
+import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { Captured } from '../cli/recording.ts';
 import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';
 

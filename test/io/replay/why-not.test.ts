@@ -1,18 +1,18 @@
 /** The first stage that blocks an alert in a state, with its text. */
 
 import { describe, expect, test } from 'vitest';
-import { storiesSchema } from '../../../src/io/service/api/stories.ts';
-import { explainCommand } from '../../../src/io/cli/history/explain.ts';
-import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { explain } from '../../../src/io/service/queries/explain/explain.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { explainCommand } from '../../../src/io/cli/history/explain.ts';
+import { storiesSchema } from '../../../src/io/service/api/stories.ts';
+import { explain } from '../../../src/io/service/queries/explain/explain.ts';
 import {
   blockerText,
   STAGES,
   waitsUntil,
 } from '../../../src/io/service/queries/why-not/blocker.ts';
 import { firstBlocker } from '../../../src/io/service/queries/why-not/first-blocker.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ask, scenarioWith, FILE, recorded } from './incident.ts';
 

@@ -3,10 +3,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
+import { evaluationLines, numberText } from '../../../src/io/base/lib/text/evaluation-text.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
-import { evaluationLines, numberText } from '../../../src/io/base/lib/text/evaluation-text.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
 

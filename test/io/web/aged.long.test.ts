@@ -1,8 +1,8 @@
 /** History, the link to an old alert and the pages of a person who has left, in a browser in front of the aged installation. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import { AGED_DEFAULTS, writeInstallation } from '../../../src/io/tools/sample/installation.ts';
 import { DAY_MS } from '../../../src/io/base/lib/time/durations.ts';
+import { AGED_DEFAULTS, writeInstallation } from '../../../src/io/tools/sample/installation.ts';
 import { isReady, Receiver, scratch, start, until } from '../../system/blackbox/program.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
 import { textOf } from './expectations.ts';

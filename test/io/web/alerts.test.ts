@@ -3,12 +3,12 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { longIt } from '../../support/long.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CHROMIUM, hashOf, openBrowser, openPage, show, visit, WIDE } from './browser.ts';
 import { expectMessage, expectUsable } from './expectations.ts';
 import { startNight, type Night } from './night.ts';
 import { testEveryView } from './views.ts';
-import { longIt } from '../../support/long.ts';
 
 const HOSTILE = '<img src=x onerror="document.title=\'taken\'">';
 

@@ -4,6 +4,7 @@
  */
 
 import { expect, it } from 'vitest';
+import { lasting } from '../../support/ports.ts';
 import {
   configFile,
   leaderOf,
@@ -14,7 +15,6 @@ import {
   until,
   type Daemon,
 } from '../../system/blackbox/program.ts';
-import { lasting } from '../../support/ports.ts';
 import {
   CHROMIUM,
   isTooWide,

@@ -1,8 +1,8 @@
 /** An open page misses no change while it has no stream of events: at its start, and when its node crashes. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import { configFile, isReady, scratch, start, until } from '../../system/blackbox/program.ts';
 import { lasting } from '../../support/ports.ts';
+import { configFile, isReady, scratch, start, until } from '../../system/blackbox/program.ts';
 import { CHROMIUM, openBrowser, openPage } from './browser.ts';
 import { textOf } from './expectations.ts';
 

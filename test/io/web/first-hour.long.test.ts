@@ -5,6 +5,9 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
+import { freePort } from '../../support/ports.ts';
+import { startNtfy, startPrometheus } from '../../support/servers.ts';
+import { hasTool } from '../../support/tools.ts';
 import {
   command,
   scratch,
@@ -13,9 +16,6 @@ import {
   until,
   type Daemon,
 } from '../../system/blackbox/program.ts';
-import { freePort } from '../../support/ports.ts';
-import { startNtfy, startPrometheus } from '../../support/servers.ts';
-import { hasTool } from '../../support/tools.ts';
 import { CHROMIUM, openBrowser, openPage } from './browser.ts';
 import { textOf } from './expectations.ts';
 import { pressAcknowledge, userOf, type Push } from './setup/user.ts';

@@ -6,9 +6,9 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { onTestFailed, onTestFinished } from 'vitest';
-import { scratch, until } from '../../system/blackbox/program.ts';
 import { freePort } from '../../support/ports.ts';
 import { CLIENT_ID, CLIENT_SECRET, CookieClient } from '../../support/provider.ts';
+import { scratch, until } from '../../system/blackbox/program.ts';
 import { signInLink } from './sign-in.ts';
 
 /** Where `npm run test:long` unpacks the packages. */

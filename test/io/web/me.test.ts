@@ -2,7 +2,6 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { TwilioMock } from '../daemon/answers/phone/twilio-mock.ts';
 import {
   configFile,
   isReady,
@@ -11,6 +10,7 @@ import {
   start,
   until,
 } from '../../system/blackbox/program.ts';
+import { TwilioMock } from '../daemon/answers/phone/twilio-mock.ts';
 import { codeIn, HASH, NEW, OLD, otherThan, twilioProvider } from '../daemon/http/me/rig.ts';
 import { CHROMIUM, openBrowser, openPage, PHONE, show, visit } from './browser.ts';
 import { expectMessage, expectUsable, textOf } from './expectations.ts';

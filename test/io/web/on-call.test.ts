@@ -4,11 +4,11 @@ import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { AckAnswer, EscalationAnswer } from '../../../src/io/service/api/acks.ts';
+import { longIt } from '../../support/long.ts';
 import { CHROMIUM, openBrowser, openPage, show, visit } from './browser.ts';
 import { expectMessage, expectUsable } from './expectations.ts';
 import { startNode, type Night } from './night.ts';
 import { startSink } from './scenario.ts';
-import { longIt } from '../../support/long.ts';
 
 const MARKUP = '<img src=x> on it';
 

@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
+import { hasTool } from '../../support/tools.ts';
 import { inProcess } from '../../system/blackbox/in-process.ts';
 import {
   configFile,
@@ -13,7 +14,6 @@ import {
   until,
   type Daemon,
 } from '../../system/blackbox/program.ts';
-import { hasTool } from '../../support/tools.ts';
 import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, PHONE, show } from './browser.ts';
 
 const QUIET = 'route: {receiver: team}\nreceivers: [{name: team}]\n';

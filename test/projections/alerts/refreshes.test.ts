@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../src/commands/input/alerts.ts';
 import type { Command } from '../../../src/commands/command.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../src/commands/input/alerts.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import {
   COPY_MS,
@@ -12,8 +12,8 @@ import {
 } from '../../../src/io/daemon/node/proposals/copies.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { isRefreshOf, refreshEndOf } from '../../../src/projections/alerting/alerts/refreshes.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { get } from '../../../src/projections/state/store/table.ts';

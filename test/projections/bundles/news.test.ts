@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
-import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { longIt } from '../../support/long.ts';
+import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ack, fingerprintOf, MINUTE } from '../on-call/scenario.ts';
 import {

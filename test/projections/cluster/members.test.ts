@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import {
   UnsupportedReducerVersion,
   REDUCERS_MAX,
@@ -12,12 +12,12 @@ import {
 } from '../../../src/projections/state/reducers.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { compareStrings } from '../../../src/projections/state/store/compare-strings.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
 import {
   pagesOf,
   sizesOf,
   stateFrom,
 } from '../../../src/projections/state/tables/snapshot-pages.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -8,13 +8,13 @@ import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { Projection } from '../../../src/projections/projection.ts';
 import { isDone } from '../../../src/projections/admin/cluster/requests.ts';
+import { Projection } from '../../../src/projections/projection.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { NEW_CLUSTER } from '../../support/scenario-fold.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const NOON = 1_900_000_000_000;
 

@@ -8,8 +8,8 @@ import {
   type SignIn,
 } from '../../../src/commands/actor.ts';
 import type { Command } from '../../../src/commands/command.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { changedTable, entries, get } from '../../../src/projections/state/store/table.ts';

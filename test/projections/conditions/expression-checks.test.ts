@@ -2,9 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { readingConditionsOf } from '../../../src/projections/views/conditions/reading-conditions.ts';
 import { valueOf } from '../../../src/projections/alerting/alerts/values.ts';
+import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
+import { readingConditionsOf } from '../../../src/projections/views/conditions/reading-conditions.ts';
 import {
   check,
   config,
@@ -14,7 +15,6 @@ import {
   type ExpressionSketch,
 } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
-import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
 
 const CPU = 'servers.a.cpu';
 const A = `HighCpu(${CPU})`;

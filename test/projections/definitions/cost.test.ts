@@ -6,6 +6,8 @@ import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
 import { checkStatuses } from '../../../src/io/service/queries/checks/check-status.ts';
+import { inhibitionRulesOf } from '../../../src/projections/decisions/suppressors/inhibition-rules.ts';
+import { Projection } from '../../../src/projections/projection.ts';
 import {
   alertCountOf,
   alertCounts,
@@ -15,11 +17,11 @@ import {
   seriesCountOf,
   seriesCounts,
 } from '../../../src/projections/sources/conditions/check-census.ts';
-import { growthBy, growthByDefine } from '../../../src/projections/views/memory/reload-growth.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
+import { summarizeFullPages } from '../../../src/projections/sources/series/name-summaries.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { checksOf } from '../../../src/projections/state/match/checks.ts';
 import { GlobIndex } from '../../../src/projections/state/match/glob-index.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
 import {
   allRoutes,
   configOf,
@@ -27,16 +29,14 @@ import {
   routesOf,
   routingOf,
 } from '../../../src/projections/state/match/routing.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { BreachCount } from '../../../src/projections/views/memory/breach-bytes.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { listChanges } from '../../../src/projections/state/store/list-changes.ts';
-import { summarizeFullPages } from '../../../src/projections/sources/series/name-summaries.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
-import { inhibitionRulesOf } from '../../../src/projections/decisions/suppressors/inhibition-rules.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { listChanges } from '../../../src/projections/state/store/list-changes.ts';
+import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { BreachCount } from '../../../src/projections/views/memory/breach-bytes.ts';
+import { growthBy, growthByDefine } from '../../../src/projections/views/memory/reload-growth.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { thorough } from '../../support/thorough.ts';

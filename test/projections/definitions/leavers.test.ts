@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
+import type { WantedChange } from '../../../src/io/base/ports/definitions.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { planSuccession } from '../../../src/io/daemon/http/tocsin/renaming.ts';
-import type { WantedChange } from '../../../src/io/base/ports/definitions.ts';
 import { configOf } from '../../../src/projections/state/match/routing.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { define } from '../../support/scenario-definitions.ts';

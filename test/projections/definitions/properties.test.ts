@@ -7,22 +7,22 @@ import type { Config, Route } from '../../../src/commands/config/config.ts';
 import type { Define } from '../../../src/commands/config/definitions.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
+import { deferredCount } from '../../../src/projections/alerting/alerts/deferrals.ts';
+import { firingSuccessors } from '../../../src/projections/alerting/life-cycle/successors.ts';
+import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
+import { Projection } from '../../../src/projections/projection.ts';
 import {
   alertCounts,
   seriesCounts,
 } from '../../../src/projections/sources/conditions/check-census.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
-import { deferredCount } from '../../../src/projections/alerting/alerts/deferrals.ts';
-import { firingSuccessors } from '../../../src/projections/alerting/life-cycle/successors.ts';
 import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
 import {
   configOf,
   groupOf,
   routesOf,
   routingOf,
 } from '../../../src/projections/state/match/routing.ts';
-import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
-import { Projection } from '../../../src/projections/projection.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { entries, existing, get } from '../../../src/projections/state/store/table.ts';

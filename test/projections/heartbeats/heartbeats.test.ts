@@ -1,8 +1,8 @@
 /** Heartbeats in the fold: pings, deadlines, cron, gaps, reloads and capacity. */
 
 import { describe, expect, it } from 'vitest';
-import { heartbeatStatus } from '../../../src/io/service/queries/sources/heartbeats.ts';
 import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
+import { heartbeatStatus } from '../../../src/io/service/queries/sources/heartbeats.ts';
 import { owesSignOfLife } from '../../../src/projections/decisions/next-commands.ts';
 import { config, heartbeat, span, type HeartbeatSketch } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';

@@ -2,15 +2,15 @@
 
 import { describe, expect, it } from 'vitest';
 import { outputsOf, type Ping } from '../../../src/commands/input/heartbeats.ts';
+import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
 import {
   heartbeatStatus,
   recentPingsOf,
 } from '../../../src/io/service/queries/sources/heartbeats.ts';
-import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
+import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { durationReading } from '../../../src/projections/sources/heartbeats/heartbeats.ts';
 import { withRecentPing } from '../../../src/projections/sources/heartbeats/recent-pings.ts';
 import { OPEN_RUNS_MAX } from '../../../src/projections/sources/heartbeats/runs.ts';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import type { RecentPing } from '../../../src/projections/state/tables/heartbeats.ts';
 import { config, heartbeat, type HeartbeatSketch } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { translate } from '../../../src/io/connectors/intakes/translate.ts';
-import { intakesOf, openAlertKey } from '../../../src/projections/state/config/intakes.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
+import { intakesOf, openAlertKey } from '../../../src/projections/state/config/intakes.ts';
 import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { get } from '../../../src/projections/state/store/table.ts';

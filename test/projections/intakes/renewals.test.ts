@@ -1,10 +1,10 @@
 /** A trigger for an open alert pages if its problem is new or worse, and not if it is a mere repeat. */
 
 import { describe, expect, it } from 'vitest';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { intakeText } from '../../../src/io/service/queries/explain/intakes.ts';
 import { intakeStatus } from '../../../src/io/service/queries/sources/intakes.ts';
+import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { trigger } from '../../support/intake-commands.ts';
 import { edited } from '../reload/site.ts';
 import { BASE, KEY, Tools, ZABBIX } from './tools.ts';

@@ -2,11 +2,11 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { reportSchema } from '../../../src/io/service/api/report.ts';
-import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { reportSchema } from '../../../src/io/service/api/report.ts';
+import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';
 import type { ReceivedNotification } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -9,8 +9,8 @@ import {
   AttemptQueue,
   type DueAttemptsOptions,
 } from '../../../src/projections/alerting/notifications/attempt-queue.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { sendLimits } from '../../../src/projections/decisions/next-commands.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import type { Failure, Notification, State } from '../../../src/projections/state/state.ts';
 import { changedTable, entries } from '../../../src/projections/state/store/table.ts';
 import { changedTimers, type TimerChange } from '../../../src/projections/state/store/timers.ts';

@@ -1,14 +1,14 @@
 /** Rows that a failing receiver or a large group would keep in the state, and the rules that end them. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PushAlerts } from '../../../src/commands/input/alerts.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
+import type { PushAlerts } from '../../../src/commands/input/alerts.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { notificationsKnownSince } from '../../../src/projections/alerting/notifications/notifications.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { config, receiver, route, span } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Scenario, type Answer } from '../../support/scenario.ts';

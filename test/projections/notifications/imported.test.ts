@@ -1,16 +1,16 @@
 /** A new cluster imports what Alertmanager has notified, and continues from there. */
 
 import { describe, expect, it } from 'vitest';
-import type { Imported } from '../../../src/commands/notifications/imported.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
+import type { Imported } from '../../../src/commands/notifications/imported.ts';
 import { labelHash } from '../../../src/projections/alerting/notifications/label-hash.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { labelsObject } from '../../../src/projections/views/views.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { configCommand, pushed } from '../../io/daemon/node/world.ts';
-import { Scenario } from '../../support/scenario.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const HIGH_CPU = { alertname: 'HighCpu', host: 'h1' };
 const DISK_FULL = { alertname: 'HighCpu', host: 'h2' };

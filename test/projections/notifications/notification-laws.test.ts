@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasRule } from '../../../src/projections/state/fold-rules.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import type { NotifiedAlert } from '../../../src/projections/state/state.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import {
   calm,
   histories,

@@ -5,7 +5,6 @@ import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { ABSENCES, type SetOverride } from '../../../src/commands/on-call/overrides.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { storedIn } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
@@ -14,6 +13,7 @@ import {
 } from '../../../src/projections/alerting/on-call/schedules/shifts.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
+import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { override, rotation } from '../../support/schedules.ts';

@@ -1,8 +1,8 @@
 /** Links to acknowledge that were sent before a reload. */
 
 import { expect, it } from 'vitest';
-import { coverageOf } from '../../../src/io/daemon/answers/coverage.ts';
 import { nameHash } from '../../../src/io/base/lib/ack-links.ts';
+import { coverageOf } from '../../../src/io/daemon/answers/coverage.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';

@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { senderOf, withMark, withSender } from '../../../src/commands/input/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../../src/commands/input/senders.ts';
-import { heldText, senderRows } from '../../../src/io/service/queries/shards/senders.ts';
-import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
 import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
+import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
+import { heldText, senderRows } from '../../../src/io/service/queries/shards/senders.ts';
 import { auditEvents } from '../../../src/projections/state/audit.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
 import { config, route } from '../../support/scenario-config.ts';

@@ -4,10 +4,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { NOTIFICATIONS_KEPT } from '../../../src/projections/alerting/notifications/notifications.ts';
-import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
 import { seriesTotal } from '../../../src/projections/sources/series/series-ids.ts';
-import { sizesOf } from '../../../src/projections/state/tables/snapshot-pages.ts';
+import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { entries } from '../../../src/projections/state/store/table.ts';
+import { sizesOf } from '../../../src/projections/state/tables/snapshot-pages.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import {
@@ -21,7 +22,6 @@ import {
 } from '../../support/scenario-histories.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
-import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
 
 const model = config({
   checks: [

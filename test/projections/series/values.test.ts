@@ -3,10 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Check } from '../../../src/commands/config/config.ts';
 import { stateChanges } from '../../../src/io/daemon/http/tocsin/state-changes.ts';
-import { pendingAlerts } from '../../../src/projections/views/views.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { Scenario } from '../../support/scenario.ts';
+import { pendingAlerts } from '../../../src/projections/views/views.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
+import { Scenario } from '../../support/scenario.ts';
 
 const CPU = 'servers.a.cpu';
 const HIGH = check({ above: 92, for: '1m', annotations: { summary: 'is {{ $value }}' } });

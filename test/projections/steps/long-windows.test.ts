@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
-import { worstTrackBytes } from '../../../src/projections/views/memory/track-bytes.ts';
 import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { worstTrackBytes } from '../../../src/projections/views/memory/track-bytes.ts';
 import { SEED } from '../../support/seed.ts';
 import { pagesOf } from './run.ts';
 import { Watch } from './watch.ts';

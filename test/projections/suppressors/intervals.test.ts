@@ -1,8 +1,8 @@
 /** Time intervals: routes that are muted, or only active, at times of a time zone. */
 
 import { describe, expect, it } from 'vitest';
-import { intervalHolds } from '../../../src/projections/alerting/suppressors/muting.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { intervalHolds } from '../../../src/projections/alerting/suppressors/muting.ts';
 import { config, interval, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

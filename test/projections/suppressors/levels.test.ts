@@ -1,8 +1,8 @@
 /** What receivers are told about a warning while a higher level of its check inhibits it. */
 
 import { describe, expect, it } from 'vitest';
-import { readConfig } from '../../../src/io/config/read.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -1,17 +1,17 @@
 /** One list of causes: a decision records the causes that the API shows for the same alert. */
 
 import { expect, test } from 'vitest';
+import { labelsFrom } from '../../../src/commands/labels.ts';
 import {
   causeText,
   causeWords,
   causesByField,
   type Cause,
 } from '../../../src/commands/notifications/causes.ts';
-import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { decideGroups } from '../../../src/projections/decisions/decide.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { matchingSilences } from '../../../src/projections/decisions/suppressors/silence.ts';
+import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import { config, inhibit, interval, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';

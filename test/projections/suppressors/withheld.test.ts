@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { EXPIRED_KEEP_MS } from '../../../src/projections/alerting/suppressors/silences.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
 import { WITHHELD_NAMED } from '../../../src/projections/alerting/suppressors/withheld.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 const down = (host: string) => ({ alertname: 'Down', host });

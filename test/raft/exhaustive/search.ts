@@ -15,8 +15,8 @@
  * one search of a hundred thousand.
  */
 
-import { describeMessage } from '../describe.ts';
 import type { Message, NodeId } from '../../../src/raft/types.ts';
+import { describeMessage } from '../describe.ts';
 import { checkElected, checkState, committedBy } from './invariants.ts';
 import type { History } from './invariants.ts';
 import { NODES, outcomeOf } from './local.ts';

@@ -6,9 +6,9 @@
 import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { sampled } from '../../support/thorough.ts';
-import { MUTANTS } from './mutants.ts';
 import { tryMutant } from './lab.ts';
 import type { MutantResult } from './lab.ts';
+import { MUTANTS } from './mutants.ts';
 
 const table = process.env['MUTANTS_TABLE'];
 const SEEDS_MAX = 200;

@@ -1,9 +1,9 @@
 /** The generated parts of docs/reference/api.md, from the operations and the table of scopes. */
 
+import { ROUTES } from '../../../src/io/daemon/http/route-table.ts';
 import { DEFINITION_KINDS, pathsOfKind } from '../../../src/io/service/api/definitions.ts';
 import { TOCSIN_API, type Operation } from '../../../src/io/service/api/operation.ts';
 import { ALERTMANAGER_PAST, OPERATIONS } from '../../../src/io/service/api/operations.ts';
-import { ROUTES } from '../../../src/io/daemon/http/route-table.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
 
 /** The routes that are not among the operations. */

@@ -2,10 +2,10 @@
 
 import { PassThrough } from 'node:stream';
 import type { Argument, Command, Option } from 'commander';
+import { EXIT } from '../../../src/io/base/exit.ts';
 import { commandList, COMMANDS } from '../../../src/io/cli/command-list.ts';
 import { NODE_TOOLS } from '../../../src/io/cli/node-tools.ts';
 import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
-import { EXIT } from '../../../src/io/base/exit.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
 
 const EXITS: Readonly<Record<keyof typeof EXIT, string>> = {

@@ -1,13 +1,13 @@
 /** The generated parts of docs/reference/metrics.md, from the registry of a node. */
 
 import { Registry } from 'prom-client';
+import type { NodeHandle } from '../../../src/io/base/ports/node.ts';
 import {
   CLOSING_REASONS,
   REFUSAL_REASONS,
   REFUSING_LIMITS,
 } from '../../../src/io/daemon/http/limits.ts';
 import { createMetrics } from '../../../src/io/daemon/metrics/metrics.ts';
-import type { NodeHandle } from '../../../src/io/base/ports/node.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
 
 /** What prom-client keeps of a metric; its declarations omit the labels. */

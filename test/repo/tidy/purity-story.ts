@@ -12,8 +12,8 @@ import type { Define } from '../../../src/commands/config/definitions.ts';
 import type { IntakeEvent } from '../../../src/commands/input/intakes.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch, encodeCanonical } from '../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
 import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { triedCode } from '../../support/schedules.ts';
 

@@ -9,10 +9,6 @@
 /* oxlint-disable walks/interruptible -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../../../src/commands/labels.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { itemsOf } from '../../../src/projections/state/store/sorted-list.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
 import {
   checkWithId,
   expressionChecksOf,
@@ -23,17 +19,21 @@ import {
   rowOfSeries,
   sharedRowsOf,
 } from '../../../src/projections/sources/conditions/instance-rows.ts';
-import { waitsForSharedRow } from '../../../src/projections/sources/conditions/named-instances.ts';
-import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
 import { rowsOfState } from '../../../src/projections/sources/conditions/instance-series.ts';
+import { waitsForSharedRow } from '../../../src/projections/sources/conditions/named-instances.ts';
 import { offsetOfWindow } from '../../../src/projections/sources/legacy/buckets.ts';
+import { HOLES } from '../../../src/projections/sources/legacy/header.ts';
 import {
   endOfSection,
   hasPointTimes,
   pointsAt,
 } from '../../../src/projections/sources/windows/layout.ts';
-import { HOLES } from '../../../src/projections/sources/legacy/header.ts';
 import type { Samples } from '../../../src/projections/sources/windows/samples.ts';
+import type { State } from '../../../src/projections/state/state.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { itemsOf } from '../../../src/projections/state/store/sorted-list.ts';
+import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
 
 export function* faultsOfConditions(state: State): Generator<string> {
   yield* differences('the tracks', tracksOfChecks(state), storedTracks(state));

@@ -7,45 +7,45 @@
 
 /* oxlint-disable walks/interruptible -- Tests and the simulator call these, and no node does. */
 
+import { SESSION_MS } from '../../../src/commands/actor.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import { SESSION_MS } from '../../../src/commands/actor.ts';
 import { CODE_WINDOW_MS } from '../../../src/commands/on-call/channel-codes.ts';
 import { sessionTimer } from '../../../src/projections/admin/cluster/sessions.ts';
-import { faultsOfConditions } from './conditions.ts';
-import { faultsOfDefinitions } from './definitions.ts';
 import { deferredCount, limitReached } from '../../../src/projections/alerting/alerts/deferrals.ts';
+import { IMPORTED_NOTIFICATION_ID } from '../../../src/projections/alerting/notifications/imported.ts';
+import { ackTimer, isOccurrenceBefore } from '../../../src/projections/alerting/on-call/acks.ts';
+import { digestTimer } from '../../../src/projections/alerting/on-call/digest-windows.ts';
+import {
+  firstForgetAt,
+  overridesTimer,
+} from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
+import { sizeOf } from '../../../src/projections/alerting/on-call/work/notes.ts';
 import { heartbeatsOf } from '../../../src/projections/sources/heartbeats/definitions.ts';
 import {
   expectsPings,
   heartbeatTimer,
 } from '../../../src/projections/sources/heartbeats/heartbeats.ts';
 import { intakeTimer } from '../../../src/projections/sources/intakes/open-alerts.ts';
-import { faultsOfIntakes } from './intakes.ts';
-import { senderTimer } from '../../../src/projections/sources/senders/senders.ts';
-import { IMPORTED_NOTIFICATION_ID } from '../../../src/projections/alerting/notifications/imported.ts';
 import { ruleIndexOf } from '../../../src/projections/sources/prometheus/definitions.ts';
 import { ruleTimer } from '../../../src/projections/sources/prometheus/evaluations.ts';
+import { senderTimer } from '../../../src/projections/sources/senders/senders.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
 import { routeOfGroup } from '../../../src/projections/state/match/routing.ts';
-import { ackTimer, isOccurrenceBefore } from '../../../src/projections/alerting/on-call/acks.ts';
-import { digestTimer } from '../../../src/projections/alerting/on-call/digest-windows.ts';
 import { offTickAt, offTickTimer } from '../../../src/projections/state/off-ticks.ts';
-import {
-  firstForgetAt,
-  overridesTimer,
-} from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { isHeldByGroups } from './holds.ts';
-import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
-import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { Group, Notification, State } from '../../../src/projections/state/state.ts';
-import { sizeOf } from '../../../src/projections/alerting/on-call/work/notes.ts';
+import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import type { KeysAndRows } from '../../../src/projections/state/store/row-page.ts';
 import { entries, get, type Table } from '../../../src/projections/state/store/table.ts';
+import { dueTimers, type Timers } from '../../../src/projections/state/store/timers.ts';
 import { namesOf } from '../../../src/projections/state/tables.ts';
 import { isDeferred } from '../../../src/projections/state/tables/series.ts';
-import type { KeysAndRows } from '../../../src/projections/state/store/row-page.ts';
-import { dueTimers, type Timers } from '../../../src/projections/state/store/timers.ts';
+import { faultsOfConditions } from './conditions.ts';
+import { faultsOfDefinitions } from './definitions.ts';
+import { isHeldByGroups } from './holds.ts';
+import { faultsOfIntakes } from './intakes.ts';
+import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
 
 /** Checks invariants 1 to 19, and 21. It reads every row of the state. */
 export function checkState(state: State): void {

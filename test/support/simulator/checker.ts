@@ -7,10 +7,10 @@
 
 import type { Command } from '../../../src/commands/command.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
-import type { Digest } from '../../../src/log/disk.ts';
-import type { Effect, Entry } from '../../../src/raft/types.ts';
 import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
+import type { Digest } from '../../../src/log/disk.ts';
+import type { Effect, Entry } from '../../../src/raft/types.ts';
 import type { Host } from './host.ts';
 import type { ReceivedNotification } from './receivers.ts';
 

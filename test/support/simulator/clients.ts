@@ -1,13 +1,13 @@
 /** Simulates clients that continuously push alerts and send readings, each time through a random running node. */
 
 import type { Command } from '../../../src/commands/command.ts';
-import { labelsFrom } from '../../../src/commands/labels.ts';
 import { NO_TIME, timesField } from '../../../src/commands/input/observe.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
+import { labelsFrom } from '../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
+import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 interface ClientsModules {
   readonly cluster: SimulatedCluster;

@@ -8,17 +8,26 @@
 
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { encodeBatch } from '../../../src/log/codec.ts';
-import { VOTE_RECORD_FILE } from '../../../src/log/vote-record.ts';
-import type { Digest } from '../../../src/log/disk.ts';
-import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
-import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { JoinRequest } from '../../../src/io/base/ports/membership.ts';
+import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
 import type { Logger } from '../../../src/io/base/ports/system.ts';
-import { buildAt, FINALIZE_AFTER_MS, isBeforeFinalizing, NEWEST_BUILD } from './builds.ts';
-import type { SimulatedHeap } from './heap.ts';
 import { SYNC_MS_MAX } from '../../../src/io/daemon/node/cluster/fitness.ts';
 import { isEarlierStart } from '../../../src/io/daemon/node/storage/latest-start.ts';
+import { encodeBatch } from '../../../src/log/codec.ts';
+import type { Digest } from '../../../src/log/disk.ts';
+import { VOTE_RECORD_FILE } from '../../../src/log/vote-record.ts';
+import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
+import { buildAt, FINALIZE_AFTER_MS, isBeforeFinalizing, NEWEST_BUILD } from './builds.ts';
+import type { SimulatedHeap } from './heap.ts';
+import {
+  DESCRIPTORS,
+  FOLDER_PARTS,
+  type FolderCopy,
+  type FolderPart,
+  type Host,
+  type Witness,
+} from './host.ts';
 import { SimulatedNetwork } from './network.ts';
 import { openSnapshots, startProcess, type Process } from './process.ts';
 import {
@@ -28,7 +37,6 @@ import {
   type Answer,
   type ReceiversOptions,
 } from './receivers.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { SimulatedDatabase } from './simulated-database.ts';
 import {
   createSimulatedDisk,
@@ -37,14 +45,6 @@ import {
   type SimulatedDisk,
   type SimulatedDiskOptions,
 } from './simulated-disk.ts';
-import {
-  DESCRIPTORS,
-  FOLDER_PARTS,
-  type FolderCopy,
-  type FolderPart,
-  type Host,
-  type Witness,
-} from './host.ts';
 import { VirtualClock } from './virtual-clock.ts';
 import { VirtualTime } from './virtual-time.ts';
 

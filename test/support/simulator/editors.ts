@@ -20,14 +20,14 @@ import {
   type WrittenRoute,
 } from '../../../src/commands/config/definitions.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { wasDefined } from '../../../src/projections/admin/definitions/define.ts';
 import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
-import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 const PAUSE_MS_MAX = 2_000;
 const CHECKS = ['Own1', 'Own2', 'Own3'];

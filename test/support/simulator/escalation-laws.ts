@@ -14,15 +14,15 @@
 
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { Flush, Reason } from '../../../src/commands/notifications/decisions.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { hasObstacle } from '../../../src/projections/alerting/notifications/obstacles.ts';
 import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
+import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
 import { offTickAt } from '../../../src/projections/state/off-ticks.ts';
 import type { Notification, State } from '../../../src/projections/state/state.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
-import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
 import type { Escalation } from '../../../src/projections/state/tables/groups.ts';
 import type { Transition } from '../../../src/projections/state/transitions.ts';
-import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { BundleLaws } from './on-call/bundle-laws.ts';

@@ -9,13 +9,13 @@
 import { members } from '../../../src/raft/confchange.ts';
 import { NEWEST_BUILD } from './builds.ts';
 import { type SimulatedCluster } from './cluster.ts';
+import type { Coverage } from './coverage.ts';
 import { DESCRIPTORS, type Host } from './host.ts';
 import { badWeather, bridge, cutOneWay, partition, type Repair } from './network-faults.ts';
 import { FAIR_WEATHER } from './network.ts';
 import { PutBack } from './put-back.ts';
 import type { Answer, Way } from './receivers.ts';
 import { GRAY_ACTIONS, type Action, type ActionKind } from './schedule.ts';
-import type { Coverage } from './coverage.ts';
 import { chunksOfSnapshot, rotChunk, rotManifest, snapshotIndexes } from './stored-snapshots.ts';
 
 export interface FaultsModules {

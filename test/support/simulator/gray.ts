@@ -7,12 +7,12 @@
  * simulation, never from the nodes that must detect the problem.
  */
 
+import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../../../src/io/daemon/node/cluster/fitness.ts';
+import { FITNESS_LEVEL } from '../../../src/io/daemon/node/consensus/wire.ts';
 import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
-import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../../../src/io/daemon/node/cluster/fitness.ts';
-import { FITNESS_LEVEL } from '../../../src/io/daemon/node/consensus/wire.ts';
 import { FAIR_WEATHER } from './network.ts';
 
 /** The longest time for which a leader may stay in office after its problem has become visible. */

@@ -1,8 +1,8 @@
 /** Declares the types for a host of a simulated cluster, and for the witness that observes its processes. */
 
-import type { Effect } from '../../../src/raft/types.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import type { TransferReason } from '../../../src/io/base/ports/status.ts';
+import type { Effect } from '../../../src/raft/types.ts';
 import type { Process, Program } from './process.ts';
 import type { Way } from './receivers.ts';
 import type { SimulatedDatabase } from './simulated-database.ts';

@@ -8,12 +8,12 @@
  */
 
 import type { Heartbeat, Ping } from '../../../src/commands/input/heartbeats.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
+import { get } from '../../../src/projections/state/store/table.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Listening } from './listening.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 /**
  * How long heartbeats may take to settle after the cluster has recovered: a minute of cron, the grace, and the waits of

@@ -8,11 +8,11 @@
 
 import { fingerprint, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
-import { LawBroken } from './checker.ts';
 import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
+import { traitsOf } from '../../../src/projections/sources/steps/traits.ts';
 import { hasRule } from '../../../src/projections/state/fold-rules.ts';
 import type { State } from '../../../src/projections/state/state.ts';
-import { traitsOf } from '../../../src/projections/sources/steps/traits.ts';
+import { LawBroken } from './checker.ts';
 
 /**
  * The time without a leader that may count towards `for`. The cluster treats a gap of up to a second as an ordinary

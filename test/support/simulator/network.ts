@@ -6,14 +6,14 @@
  * sends give the same arrivals.
  */
 
-import { FITNESS_LEVEL, numberIn } from '../../../src/io/daemon/node/consensus/wire.ts';
+import type { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type {
   Channel,
   PeerAddress,
   PeerReceiver,
   Transport,
 } from '../../../src/io/base/ports/transport.ts';
-import type { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import { FITNESS_LEVEL, numberIn } from '../../../src/io/daemon/node/consensus/wire.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 /** How the network treats every frame. */

@@ -6,24 +6,24 @@
  * is passed in.
  */
 
-import type { Compressor, Digest, Disk } from '../../../src/log/disk.ts';
-import type { LogIdentity } from '../../../src/log/entry.ts';
-import type { Log } from '../../../src/log/log.ts';
-import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
+import type { NodeObserver } from '../../../src/io/base/ports/node.ts';
+import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
+import type { PeerListView } from '../../../src/io/base/ports/peer-list.ts';
+import type { SnapshotStore } from '../../../src/io/base/ports/snapshots.ts';
+import type { HeapUse } from '../../../src/io/base/ports/status.ts';
+import type { Logger, Random } from '../../../src/io/base/ports/system.ts';
+import type { Transport } from '../../../src/io/base/ports/transport.ts';
 import { SyncTimes, timedDisk } from '../../../src/io/daemon/node/cluster/sync-times.ts';
 import { Node } from '../../../src/io/daemon/node/node.ts';
 import type { NodeOptions } from '../../../src/io/daemon/node/options.ts';
 import { openData } from '../../../src/io/daemon/node/storage/open.ts';
-import type { NodeObserver } from '../../../src/io/base/ports/node.ts';
-import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
-import type { PeerListView } from '../../../src/io/base/ports/peer-list.ts';
-import type { HeapUse } from '../../../src/io/base/ports/status.ts';
-import type { Logger, Random } from '../../../src/io/base/ports/system.ts';
-import type { Transport } from '../../../src/io/base/ports/transport.ts';
-import type { SnapshotStore } from '../../../src/io/base/ports/snapshots.ts';
-import type { Build } from '../../../src/projections/state/reducers.ts';
-import { openStoreIn } from '../../../src/io/storage/snapshots/store.ts';
 import type { KeyValues } from '../../../src/io/storage/snapshots/key-value.ts';
+import { openStoreIn } from '../../../src/io/storage/snapshots/store.ts';
+import type { Compressor, Digest, Disk } from '../../../src/log/disk.ts';
+import type { LogIdentity } from '../../../src/log/entry.ts';
+import type { Log } from '../../../src/log/log.ts';
+import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
+import type { Build } from '../../../src/projections/state/reducers.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 export interface ProcessOptions extends Omit<

@@ -12,13 +12,13 @@
  * no other faults happen meanwhile. So no acknowledged entry may be lost.
  */
 
-import { FOLDER_PARTS, type FolderCopy, type FolderPart } from './host.ts';
-import type { SimulatedCluster } from './cluster.ts';
-import type { Host } from './host.ts';
-import { buildAt } from './builds.ts';
 import { numberIn } from '../../../src/io/daemon/node/consensus/wire.ts';
-import { FAIR_WEATHER } from './network.ts';
+import { buildAt } from './builds.ts';
+import type { SimulatedCluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
+import { FOLDER_PARTS, type FolderCopy, type FolderPart } from './host.ts';
+import type { Host } from './host.ts';
+import { FAIR_WEATHER } from './network.ts';
 
 export interface PutBackModules {
   readonly cluster: SimulatedCluster;

@@ -5,12 +5,11 @@
  * A notification arrives at the instant at which it is sent. Its answer is lost if the sending process ends first.
  */
 
+import { labelPairs } from '../../../src/commands/labels.ts';
 import {
   UNREADABLE_DETAIL,
   UNREADABLE_STATUS,
 } from '../../../src/commands/notifications/delivery.ts';
-import { labelPairs } from '../../../src/commands/labels.ts';
-import { hashOf } from '../../../src/projections/state/store/table.ts';
 import type { Cancellation } from '../../../src/io/base/ports/cancellation.ts';
 import type {
   Delivery,
@@ -19,6 +18,7 @@ import type {
   Notifier,
 } from '../../../src/io/base/ports/notifier.ts';
 import type { Clock } from '../../../src/io/base/ports/system.ts';
+import { hashOf } from '../../../src/projections/state/store/table.ts';
 import { ReceiverConnections } from './receiver-connections.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

@@ -5,7 +5,6 @@
  */
 
 import type { Command } from '../../../src/commands/command.ts';
-import { renamedTurn } from '../../../src/commands/on-call/schedules.ts';
 import type { Config, Route } from '../../../src/commands/config/config.ts';
 import {
   fingerprint,
@@ -14,12 +13,13 @@ import {
   withLabel,
   type Labels,
 } from '../../../src/commands/labels.ts';
-import { RECURRING_LABEL } from './checker.ts';
-import type { SimulatedCluster } from './cluster.ts';
-import { Disturbances } from './on-call/disturbances.ts';
+import { renamedTurn } from '../../../src/commands/on-call/schedules.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { interactiveIntegrations } from '../../../src/projections/alerting/answers/interactive.ts';
+import { RECURRING_LABEL } from './checker.ts';
+import type { SimulatedCluster } from './cluster.ts';
 import { Answers } from './on-call/answers.ts';
+import { Disturbances } from './on-call/disturbances.ts';
 
 const PAUSE_MS_MAX = 1_500;
 const FIRES_MS = 3_600_000;

@@ -8,30 +8,30 @@
  * - a label set does not survive a fault, or is stuck at the end of the run.
  */
 
-import { fingerprint, labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { AlertingRule, RuleGroup } from '../../../src/commands/config/rule-groups.ts';
+import { fingerprint, labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import {
   indexRules,
   type RuleIndex,
 } from '../../../src/projections/sources/prometheus/definitions.ts';
-import {
-  activeSets,
-  groupStatus,
-  presentSets,
-  ruleStatus,
-} from '../../../src/projections/views/prometheus/views.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
 import {
   evaluationCommands,
   type RuleOutcome,
 } from '../../../src/projections/views/prometheus/changes.ts';
-import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
+import {
+  activeSets,
+  groupStatus,
+  presentSets,
+  ruleStatus,
+} from '../../../src/projections/views/prometheus/views.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Listening } from './listening.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 /**
  * The label sets of each rule. `stays` is always in the result, `ends` until the faults end, and `flaps` comes and

@@ -10,18 +10,18 @@
 
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config, Shard } from '../../../src/commands/config/config.ts';
-import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { senderOf, withSender, type SenderSignal } from '../../../src/commands/input/senders.ts';
+import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import type { AppliedEntry, NodeHandle } from '../../../src/io/base/ports/node.ts';
 import { SHARD_DOWN } from '../../../src/projections/sources/senders/senders.ts';
 import { owns, shardOf } from '../../../src/projections/state/match/ownership.ts';
 import type { State } from '../../../src/projections/state/state.ts';
 import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { entries, get } from '../../../src/projections/state/store/table.ts';
 import type { Transition } from '../../../src/projections/state/transitions.ts';
-import type { AppliedEntry, NodeHandle } from '../../../src/io/base/ports/node.ts';
 import { LawBroken, RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 
 /** The shortest period of a real shard, and half of its shortest lease, so that alerts can expire within a run. */
 const TERMS = { periodMs: 1_000, refreshMs: 15_000, settleMs: 5_000 };

@@ -6,6 +6,12 @@
  */
 
 import type { Config } from '../../../src/commands/config/config.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
+import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
+import type { TransferReason } from '../../../src/io/base/ports/status.ts';
+import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
+import { BELIEF_MS } from '../../../src/io/daemon/node/time/log-clock.ts';
 import type { Digest } from '../../../src/log/disk.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
@@ -14,17 +20,13 @@ import {
   UnsupportedReducerVersion,
 } from '../../../src/projections/state/reducers.ts';
 import type { Effect, Entry } from '../../../src/raft/types.ts';
-import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
-import { BELIEF_MS } from '../../../src/io/daemon/node/time/log-clock.ts';
-import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
-import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
-import type { TransferReason } from '../../../src/io/base/ports/status.ts';
 import { buildAt, canRead, founderFor } from './builds.ts';
 import { Checker, LawBroken } from './checker.ts';
 import { Clients } from './clients.ts';
 import { SimulatedCluster } from './cluster.ts';
-import { type Host, type Witness } from './host.ts';
-import { Faults } from './faults.ts';
+import { countEffect, countMessage, countTraffic, isDiskFailure } from './conditions.ts';
+import { Coverage } from './coverage.ts';
+import { Editors } from './editors.ts';
 import {
   expectNotified,
   expectSwitched,
@@ -34,25 +36,23 @@ import {
   stateChecksum,
   wrongLogTime,
 } from './end-state.ts';
-import { Editors } from './editors.ts';
-import { forgetSeriesNowAndThen } from './forgetters.ts';
 import { EscalationLaws } from './escalation-laws.ts';
+import { Faults } from './faults.ts';
+import { forgetSeriesNowAndThen } from './forgetters.ts';
 import { Gray } from './gray.ts';
 import { heapFor, ROOMY_PERCENT } from './heap.ts';
+import { type Host, type Witness } from './host.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { AlertLaws } from './life-cycle/alert-laws.ts';
 import { IntakeSenders } from './life-cycle/intake-senders.ts';
 import { Relabellers } from './life-cycle/relabellers.ts';
 import { Listening } from './listening.ts';
+import { PollerLaw } from './pollers.ts';
 import { Pushers } from './pushers.ts';
 import { Responders } from './responders.ts';
 import { RulePollers } from './rule-pollers.ts';
-import { PollerLaw } from './pollers.ts';
 import { ACTIONS, retentionOf, scheduleOf, type Action, type ActionKind } from './schedule.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { Senders } from './senders.ts';
-import { Coverage } from './coverage.ts';
-import { countEffect, countMessage, countTraffic, isDiskFailure } from './conditions.ts';
 import { expectTimely } from './timeliness.ts';
 
 export interface SimulationOptions {

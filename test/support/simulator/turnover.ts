@@ -4,10 +4,10 @@
  */
 
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import type { Node } from '../../../src/io/daemon/node/node.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { get } from '../../../src/projections/state/store/table.ts';
 import { members } from '../../../src/raft/confchange.ts';
 import { config, route } from '../scenario-config.ts';

@@ -6,8 +6,8 @@
  * yielding throws an error.
  */
 
-import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
 import type { Clock } from '../../../src/io/base/ports/system.ts';
+import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** The longest delay of a timer. Node.js fires a timer with a longer delay at once. */

@@ -4,10 +4,11 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { rename, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { hasOpenssl, webCertificate, type WebCertificate } from '../../support/web-certificates.ts';
+import { longIt } from '../../support/long.ts';
 import { freePort } from '../../support/ports.ts';
 import { thorough } from '../../support/thorough.ts';
 import { hasTool } from '../../support/tools.ts';
+import { hasOpenssl, webCertificate, type WebCertificate } from '../../support/web-certificates.ts';
 import { inProcess } from './in-process.ts';
 import {
   command,
@@ -19,7 +20,6 @@ import {
   tocsin,
   until,
 } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 const CONFIG = `
 route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s}

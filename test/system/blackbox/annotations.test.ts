@@ -1,6 +1,7 @@
 /** An annotation whose value is empty reaches the receiver, also after a restart. */
 
 import { expect, it } from 'vitest';
+import { longIt } from '../../support/long.ts';
 import {
   buildWith,
   configFile,
@@ -11,7 +12,6 @@ import {
   tocsin,
   until,
 } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 const CONFIG = `
 route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s}

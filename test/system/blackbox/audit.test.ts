@@ -1,6 +1,7 @@
 /** The audit log of one real node: users, tokens, signals and addresses. */
 
 import { expect, it } from 'vitest';
+import { longIt } from '../../support/long.ts';
 import {
   ANN,
   ANN_HASH,
@@ -15,7 +16,6 @@ import {
 } from './audit-client.ts';
 import { inProcess } from './in-process.ts';
 import { configFile, scratch, start, until } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 it('a node records the user, token or signal that acted; replay shows the same, and no secret', async () => {
   const folder = await scratch();

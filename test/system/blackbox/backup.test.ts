@@ -10,6 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { BACKUP_KEY_FILE, BACKUP_KEY_FILE_HEADER } from '../../../src/io/service/api/backup-key.ts';
 import { BackupDamaged, readBackup } from '../../../src/io/storage/disk/backup-format.ts';
+import { longIt } from '../../support/long.ts';
 import { freePort } from '../../support/ports.ts';
 import { inProcess } from './in-process.ts';
 import {
@@ -22,7 +23,6 @@ import {
   until,
   type Daemon,
 } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 const TIMEOUT_MS = 120_000;
 

@@ -6,10 +6,10 @@
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
+import { longIt } from '../../support/long.ts';
 import { destroyClients, RawClient } from '../../support/raw-http.ts';
 import { answer, clients, CONFIG, daemon, namesOf, PATIENCE_MS, push } from './connection-crowd.ts';
 import { configFile, scratch, start, until, type Daemon } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 afterEach(destroyClients);
 

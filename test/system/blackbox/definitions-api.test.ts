@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { configFile, isReady, Receiver, scratch, start, tocsin, until } from './program.ts';
 import { longIt } from '../../support/long.ts';
+import { configFile, isReady, Receiver, scratch, start, tocsin, until } from './program.ts';
 
 it('a check of the API pages, and reloads and starts respect it', async () => {
   const [folder, hook] = [await scratch(), await Receiver.listen()];

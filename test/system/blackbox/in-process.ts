@@ -4,10 +4,10 @@
  */
 
 import { Command, CommanderError } from 'commander';
+import { EXIT } from '../../../src/io/base/exit.ts';
 import { commandList } from '../../../src/io/cli/command-list.ts';
 import { NODE_TOOLS } from '../../../src/io/cli/node-tools.ts';
 import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
-import { EXIT } from '../../../src/io/base/exit.ts';
 import { Captured } from '../../io/cli/recording.ts';
 import type { Finished } from './program.ts';
 

@@ -4,9 +4,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { longIt } from '../../support/long.ts';
 import { Page } from './manual-page.ts';
 import { Receiver, until } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 it('getting-started.md leads from `tocsin init` to a notification and a service', async () => {
   const inbox = await Receiver.listen();

@@ -7,8 +7,8 @@ import { chmod, lstat, mkdir, readdir, symlink, writeFile } from 'node:fs/promis
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { ONE } from '../../io/daemon/net/certificates.ts';
-import { command, configFile, PROGRAM, scratch, start, until, type Daemon } from './program.ts';
 import { longIt } from '../../support/long.ts';
+import { command, configFile, PROGRAM, scratch, start, until, type Daemon } from './program.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 

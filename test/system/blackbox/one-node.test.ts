@@ -3,10 +3,10 @@
  */
 
 import { expect, it } from 'vitest';
+import { longIt } from '../../support/long.ts';
 import { expectProvenHistory } from './history/proof.ts';
 import { inProcess } from './in-process.ts';
 import { configFile, Receiver, scratch, start, until, type Daemon } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 function cpuConfig(url: string): string {
   return `

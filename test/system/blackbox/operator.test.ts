@@ -1,14 +1,14 @@
 /** What a node tells its operator when something is refused or not known. */
 
-import { createServer } from 'node:http';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { longIt } from '../../support/long.ts';
 import { thorough } from '../../support/thorough.ts';
 import { inProcess } from './in-process.ts';
 import { configFile, isReady, scratch, start, tocsin, until, type Daemon } from './program.ts';
-import { longIt } from '../../support/long.ts';
 
 const CONFIG = "route: {receiver: nobody, group_by: ['...']}\nreceivers: [{name: nobody}]\n";
 

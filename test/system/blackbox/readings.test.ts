@@ -8,8 +8,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { configFile, Receiver, scratch, start, until, type Daemon } from './program.ts';
 import { longIt } from '../../support/long.ts';
+import { configFile, Receiver, scratch, start, until, type Daemon } from './program.ts';
 
 /** A Graphite that answers every poll with this text, in which NOW is the time in seconds. */
 async function graphite(text: string): Promise<string> {

@@ -10,10 +10,10 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { instancesSchema } from '../../../src/io/service/api/watched.ts';
-import { startRelay, written } from '../blackbox/cluster/sharded.ts';
-import { Receiver, scratch, start, until, type Daemon } from '../blackbox/program.ts';
 import { freePorts } from '../../support/ports.ts';
 import { hasTool } from '../../support/tools.ts';
+import { startRelay, written } from '../blackbox/cluster/sharded.ts';
+import { Receiver, scratch, start, until, type Daemon } from '../blackbox/program.ts';
 
 const RUN_MS = 1_000 * Number(process.env['TOCSIN_TEST_COLLECTD_SECONDS'] ?? 600);
 const OUTAGE_MS = 0.03 * RUN_MS;

@@ -4,6 +4,8 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { TROUBLE_KINDS } from '../../../src/io/base/ports/troubles.ts';
+import { hasCarbon } from '../../io/daemon/metrics/carbon.ts';
+import { hasTool } from '../../support/tools.ts';
 import {
   configFile,
   Receiver,
@@ -12,8 +14,6 @@ import {
   together,
   type Daemon,
 } from '../blackbox/program.ts';
-import { hasCarbon } from '../../io/daemon/metrics/carbon.ts';
-import { hasTool } from '../../support/tools.ts';
 import { GRAPHITE, render, startGraphite } from './real-graphite.ts';
 
 interface Dashboard {

@@ -1,7 +1,7 @@
 /** Gives the points to the fold, and reads the values of checks as the API shows them. */
 
-import type { EvaluationAnswer } from '../../../src/io/service/api/evaluations.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
+import type { EvaluationAnswer } from '../../../src/io/service/api/evaluations.ts';
 import { instancesOfCheck } from '../../../src/io/service/queries/checks/instances.ts';
 import {
   checksNamed,

@@ -7,11 +7,11 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
-import { startRelay, written } from '../blackbox/cluster/sharded.ts';
-import { scratch, until } from '../blackbox/program.ts';
 import { Carbon } from '../../io/daemon/metrics/carbon.ts';
 import { freePorts } from '../../support/ports.ts';
 import { recordedAnswersAsync } from '../../support/recorded.ts';
+import { startRelay, written } from '../blackbox/cluster/sharded.ts';
+import { scratch, until } from '../blackbox/program.ts';
 import { DELIVERIES, linesOf, STEP_SECONDS, STEPS, type StepPoint } from './points.ts';
 
 export const GRAPHITE = 'graphite-manage';

@@ -8,10 +8,10 @@ import { asyncScheduler, firstValueFrom, take, toArray } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { graphiteMonitor } from '../../../src/io/connectors/monitors/graphite/graphite-monitor.ts';
 import type { PollResult } from '../../../src/io/connectors/monitors/polling.ts';
-import { until } from '../blackbox/program.ts';
 import { realClock, StandingClock, unconfiguredNode } from '../../io/connectors/monitors/world.ts';
 import { listenOnNewPort } from '../../support/listen.ts';
 import { longIt } from '../../support/long.ts';
+import { until } from '../blackbox/program.ts';
 import { RealGraphite } from './real-graphite.ts';
 
 const RATIO = 'alias(divideSeries(db.used, db.*), "ratio")';

@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 import { instancesSchema } from '../../../src/io/service/api/watched.ts';
-import { written } from '../blackbox/cluster/sharded.ts';
-import { scratch, start, until, type Daemon } from '../blackbox/program.ts';
 import { freePorts } from '../../support/ports.ts';
 import { hasTool } from '../../support/tools.ts';
+import { written } from '../blackbox/cluster/sharded.ts';
+import { scratch, start, until, type Daemon } from '../blackbox/program.ts';
 import { DELIVERIES } from './points.ts';
 import { GRAPHITE, RealGraphite } from './real-graphite.ts';
 import { differences, WINDOW_CHECKS, WINDOWS, type Values } from './windows.ts';

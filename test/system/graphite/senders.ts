@@ -4,9 +4,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { createRequire } from 'node:module';
 import { onTestFinished } from 'vitest';
+import { freePorts } from '../../support/ports.ts';
 import { written } from '../blackbox/cluster/sharded.ts';
 import { scratch } from '../blackbox/program.ts';
-import { freePorts } from '../../support/ports.ts';
 
 /**
  * Reports the load and the root file system of this machine under the name `host`. collectd sends only full buffers, so

@@ -1,9 +1,9 @@
 /** Sets up the three teams of a life with `tocsin init`, and with the functions by which the guided setup saves. */
 
-import type { DefinitionItem } from '../../../src/io/service/api/definitions.ts';
-import type { SetupProgress } from '../../../src/io/service/api/forms.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { reachOf } from '../../../src/io/daemon/app/reach.ts';
+import type { DefinitionItem } from '../../../src/io/service/api/definitions.ts';
+import type { SetupProgress } from '../../../src/io/service/api/forms.ts';
 import {
   proposedQuietRoute,
   withQuietRoute,

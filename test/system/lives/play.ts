@@ -3,9 +3,9 @@
  * tools do goes the way that it would take in production.
  */
 
-import { takeSms } from '../../../src/io/daemon/answers/sms.ts';
 import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
 import { createNotifiers, type Notifiers } from '../../../src/io/connectors/notify/notifiers.ts';
+import { takeSms } from '../../../src/io/daemon/answers/sms.ts';
 import { openHarness, type ApiHarness } from '../../io/daemon/http/harness.ts';
 import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { Leader } from '../week/leader.ts';

@@ -9,8 +9,8 @@ import path from 'node:path';
 import { Agent, request } from 'undici';
 import { packChart } from '../../../scripts/release/chart.mjs';
 import { condaTool } from '../../../scripts/release/tools.mjs';
-import { command, until, type Finished } from '../blackbox/program.ts';
 import { freePorts } from '../../support/ports.ts';
+import { command, until, type Finished } from '../blackbox/program.ts';
 
 const HELM = condaTool('helm', 'kubernetes-helm=4.2.0');
 const HELM_3 = condaTool('helm', 'kubernetes-helm=3.19');

@@ -11,8 +11,8 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsText } from '../../../src/commands/labels.ts';
 import { matcherText } from '../../../src/commands/matchers.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
-import { command, scratch, tocsin, until } from '../blackbox/program.ts';
 import { freePort } from '../../support/ports.ts';
+import { command, scratch, tocsin, until } from '../blackbox/program.ts';
 import { Kubernetes, succeeded, type HelmOptions } from './chart-kubernetes.ts';
 
 const NAME = 'main-tocsin';

@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import { webCertificate } from '../../support/web-certificates.ts';
 import {
   command,
   members,
@@ -13,7 +14,6 @@ import {
   until,
   type Daemon,
 } from '../blackbox/program.ts';
-import { webCertificate } from '../../support/web-certificates.ts';
 import { Kubelet } from './chart-kubelet.ts';
 import { CHART_VERSION, Kubernetes, succeeded } from './chart-kubernetes.ts';
 

@@ -6,13 +6,13 @@ import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { auditEvents } from '../../../src/projections/state/audit.ts';
+import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 import { canRead, FINALIZE_AFTER_MS, NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { SimulatedCluster } from '../../support/simulator/cluster.ts';
 import { type Host, type Witness } from '../../support/simulator/host.ts';
-import { auditEvents } from '../../../src/projections/state/audit.ts';
 import { witness } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
 
 const ANN = { kind: 'user', name: 'ann' } as const;
 const BOT = { kind: 'token', name: 'bot' } as const;

@@ -1,9 +1,9 @@
 /** A member catches up by a snapshot that is large for a frame, or for its heap. */
 
 import { expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { observed } from '../../io/daemon/node/world.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 
 /** The third member is down while so many alerts of 60 KB become owed, and the log is cut. */

@@ -1,13 +1,13 @@
 /** Definitions that change through any member under random faults: none is overwritten or lost, and all ends are told. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
-import { simulate } from '../../support/simulator/simulation.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { nullWhatIf } from '../../io/replay/null-what-if.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { simulate } from '../../support/simulator/simulation.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CONFIG } from './runs.ts';
 

@@ -7,12 +7,12 @@
 import fc from 'fast-check';
 import type { Wire } from '../../../src/commands/schema.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { StateDiffers } from '../../../src/io/daemon/node/storage/roots.ts';
-import { SimulatedCluster } from '../../support/simulator/cluster.ts';
-import type { Host } from '../../support/simulator/host.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { decodeCanonical } from '../../../src/log/codec.ts';
 import { CommittedConflict } from '../../../src/raft/follower.ts';
+import { SimulatedCluster } from '../../support/simulator/cluster.ts';
+import type { Host } from '../../support/simulator/host.ts';
 import { alert, witness } from './cluster-by-hand.ts';
 import {
   mutated,

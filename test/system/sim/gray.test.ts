@@ -8,13 +8,13 @@ import {
   FAILED_TRANSFER_PAUSE_MS,
   TRANSFER_PAUSE_MS,
 } from '../../../src/io/daemon/node/cluster/fitness.ts';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
-import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
-import type { Host } from '../../support/simulator/host.ts';
-import { GRAY_ACTIONS } from '../../support/simulator/schedule.ts';
-import { Coverage } from '../../support/simulator/coverage.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
+import { Coverage } from '../../support/simulator/coverage.ts';
+import type { Host } from '../../support/simulator/host.ts';
+import { GRAY_ACTIONS } from '../../support/simulator/schedule.ts';
 import { sampled, thorough } from '../../support/thorough.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 import { runCluster } from './runs.ts';

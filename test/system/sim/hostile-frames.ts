@@ -4,8 +4,8 @@
  */
 
 import fc from 'fast-check';
-import { decodeCanonical, encodeWire } from '../../../src/log/codec.ts';
 import type { Wire } from '../../../src/commands/schema.ts';
+import { decodeCanonical, encodeWire } from '../../../src/log/codec.ts';
 
 /** A frame as a member sent it. */
 export interface CapturedFrame {

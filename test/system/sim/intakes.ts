@@ -1,8 +1,8 @@
 /** The simulated cluster in which tools send events to intakes, and people close alerts and edit the intakes. */
 
-import type { LogEntry } from '../../../src/log/entry.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import type { LogEntry } from '../../../src/log/entry.ts';
 import { firstBuildWith, NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { ACTIONS, RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';
 import { simulate, type SimulationResult } from '../../support/simulator/simulation.ts';

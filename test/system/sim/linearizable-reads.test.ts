@@ -1,9 +1,9 @@
 /** After a linearizable read a member has every earlier commit; without a leader the read fails in time. */
 
 import { expect, test } from 'vitest';
+import { config } from '../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { Host } from '../../support/simulator/host.ts';
-import { config } from '../../support/scenario-config.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 
 function nodeOf({ process }: Host) {

@@ -3,14 +3,14 @@
 import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { routeOfSubscription } from '../../../src/commands/config/route-inheritance.ts';
 import { URGENCIES } from '../../../src/commands/on-call/escalations.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { receiver } from '../../support/scenario-config.ts';
+import { rotation } from '../../support/schedules.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { FOLLOWED_TYPE } from '../../support/simulator/receivers.ts';
 import { ACTIONS, RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';
 import { simulate, type SimulationResult } from '../../support/simulator/simulation.ts';
-import { receiver } from '../../support/scenario-config.ts';
-import { rotation } from '../../support/schedules.ts';
 import { CONFIG } from './runs.ts';
 
 function person(name: string): Receiver {

@@ -2,18 +2,18 @@
 
 import { expect, test } from 'vitest';
 import type { Monitor } from '../../../src/commands/config/config.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { PollReports } from '../../../src/io/connectors/monitors/poll-reports.ts';
 import { monitorStatus } from '../../../src/io/service/queries/sources/monitors.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { config } from '../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
 import type { Host } from '../../support/simulator/host.ts';
 import { simulate } from '../../support/simulator/simulation.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
-import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { thorough } from '../../support/thorough.ts';
-import { CONFIG } from './runs.ts';
-import { config } from '../../support/scenario-config.ts';
 import { threeMembers } from './cluster-by-hand.ts';
+import { CONFIG } from './runs.ts';
 
 const DB: Monitor = { name: 'db', type: 'tcp', intervalMs: 1_000, timeoutMs: 1, settings: '{}' };
 

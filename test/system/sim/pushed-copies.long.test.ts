@@ -1,13 +1,13 @@
 /** A client that pushes every alert to every member, under random faults and upgrades: nothing acknowledged is lost. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { firstBuildWith, NEWEST_BUILD } from '../../support/simulator/builds.ts';
-import { simulate } from '../../support/simulator/simulation.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { nullWhatIf } from '../../io/replay/null-what-if.ts';
+import { firstBuildWith, NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { simulate } from '../../support/simulator/simulation.ts';
 import { CONFIG } from './runs.ts';
 
 const SEEDS = Array.from({ length: 30 }, (_, i) => i + 1);

@@ -4,9 +4,9 @@
  */
 
 import { expect, test } from 'vitest';
+import { CommittedConflict } from '../../../src/raft/follower.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
 import type { FolderCopy, FolderPart, Host, Witness } from '../../support/simulator/host.ts';
-import { CommittedConflict } from '../../../src/raft/follower.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 

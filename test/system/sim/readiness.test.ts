@@ -1,10 +1,10 @@
 /** A member that says that it is ready must not answer from a state that lacks acknowledged alerts. */
 
 import { expect, test } from 'vitest';
+import { config } from '../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
 import type { Host } from '../../support/simulator/host.ts';
-import { config } from '../../support/scenario-config.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 
 function three(seed: number) {

@@ -4,12 +4,12 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { Coverage } from '../../support/simulator/coverage.ts';
 import { RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
-import { runCluster } from './runs.ts';
 import { thorough } from '../../support/thorough.ts';
+import { runCluster } from './runs.ts';
 
 const coverage = new Coverage();
 

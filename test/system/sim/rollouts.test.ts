@@ -3,13 +3,13 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Departures } from '../../../src/io/daemon/node/cluster/departures.ts';
 import { PeerList } from '../../../src/io/daemon/node/peer-list/peer-list.ts';
+import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { RolloutLaws } from '../../support/simulator/rollouts/laws.ts';
 import type { Pod } from '../../support/simulator/rollouts/pod.ts';
 import type { Rollout } from '../../support/simulator/rollouts/rollout.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
-import { rollout, SEQUENCE_NAMES } from './rollouts.ts';
 import { thorough } from '../../support/thorough.ts';
+import { rollout, SEQUENCE_NAMES } from './rollouts.ts';
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));

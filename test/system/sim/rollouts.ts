@@ -1,10 +1,10 @@
 /** The rollouts of these tests: their configuration, and which sequence a seed runs. */
 
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { config, route } from '../../support/scenario-config.ts';
 import { Rollout, type RolloutResult } from '../../support/simulator/rollouts/rollout.ts';
 import { SEQUENCES, type SequenceName } from '../../support/simulator/rollouts/sequences.ts';
-import { config, route } from '../../support/scenario-config.ts';
 
 export const SEQUENCE_NAMES = Object.keys(SEQUENCES) as readonly SequenceName[];
 

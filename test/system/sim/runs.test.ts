@@ -4,14 +4,14 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
-import { FIRST_ACTIONS } from '../../support/simulator/schedule.ts';
-import { Coverage } from '../../support/simulator/coverage.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
 import { SEED } from '../../support/seed.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { Coverage } from '../../support/simulator/coverage.ts';
+import { FIRST_ACTIONS } from '../../support/simulator/schedule.ts';
 import { thorough } from '../../support/thorough.ts';
-import { runCluster } from './runs.ts';
 import { campaign } from './main.ts';
+import { runCluster } from './runs.ts';
 import { reportOn } from './shortest.ts';
 
 /** Together they cover every row of the coverage table, in the long run each row by more than one of them. */

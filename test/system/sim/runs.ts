@@ -1,13 +1,13 @@
 /** The simulated cluster of these tests: its configuration, and the usual options of a run. */
 
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { check, config, route, span } from '../../support/scenario-config.ts';
 import {
   simulate,
   type SimulationOptions,
   type SimulationResult,
 } from '../../support/simulator/simulation.ts';
-import { check, config, route, span } from '../../support/scenario-config.ts';
 
 export const CONFIG = config({
   route: route({ by: ['group'], wait: '2s', interval: '5s', repeat: '1m' }),

@@ -1,8 +1,8 @@
 /** Shards that live, pause, die and retire while the notifying cluster has random faults. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { thorough } from '../../support/thorough.ts';
 import { runCluster } from './runs.ts';
 

@@ -8,16 +8,16 @@
 
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
+import { SENDS_PER_INTEGRATION } from '../../../src/projections/decisions/next-commands.ts';
+import type { Effect } from '../../../src/raft/types.ts';
+import { configCommand, observed, pushed, silence } from '../../io/daemon/node/world.ts';
+import { check, config, inhibit, receiver, route } from '../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { SimulatedCluster } from '../../support/simulator/cluster.ts';
 import type { Host, Witness } from '../../support/simulator/host.ts';
-import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
-import { SENDS_PER_INTEGRATION } from '../../../src/projections/decisions/next-commands.ts';
-import type { Effect } from '../../../src/raft/types.ts';
-import { check, config, inhibit, receiver, route } from '../../support/scenario-config.ts';
-import { configCommand, observed, pushed, silence } from '../../io/daemon/node/world.ts';
 
 export interface Storm {
   /** They match none of the alerts. */

@@ -3,11 +3,11 @@
 import path from 'node:path';
 import { describe, expect, test, type TestContext } from 'vitest';
 import { releasedBuild } from '../../released/builds.ts';
-import type { Program } from '../../support/simulator/process.ts';
+import { importFromBuild } from '../../released/modules.ts';
 import { SEED } from '../../support/seed.ts';
+import type { Program } from '../../support/simulator/process.ts';
 import { thorough } from '../../support/thorough.ts';
 import { play, SCENARIO_NAMES, SCENARIOS, type ScenarioName } from './turnover.ts';
-import { importFromBuild } from '../../released/modules.ts';
 
 const PATIENCE = { timeout: 600_000 };
 const SEEDS = Array.from({ length: thorough(4, 1) }, (_, i) => SEED + i);

@@ -8,10 +8,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect } from 'vitest';
-import type { DefinitionItem } from '../../../src/io/service/api/definitions.ts';
-import type { SetupProgress } from '../../../src/io/service/api/forms.ts';
 import { initCommand } from '../../../src/io/cli/run/init.ts';
 import { reachOf } from '../../../src/io/daemon/app/reach.ts';
+import type { DefinitionItem } from '../../../src/io/service/api/definitions.ts';
+import type { SetupProgress } from '../../../src/io/service/api/forms.ts';
 import {
   proposedQuietRoute,
   withQuietRoute,

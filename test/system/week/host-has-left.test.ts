@@ -3,11 +3,11 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { expect, onTestFinished, test } from 'vitest';
+import { timeZones } from '../../../src/io/base/lib/time/zone.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
-import { timeZones } from '../../../src/io/base/lib/time/zone.ts';
 import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
 import { notifiedAlert } from '../../../src/projections/alerting/notifications/contents.ts';
 import type { Notification } from '../../../src/projections/state/state.ts';

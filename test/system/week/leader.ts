@@ -3,14 +3,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
+import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
+import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
+import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
 import type { AnswerModules } from '../../../src/io/daemon/answers/answer.ts';
 import { MessageEditor } from '../../../src/io/daemon/answers/editor.ts';
 import { Sirens } from '../../../src/io/daemon/answers/sirens.ts';
-import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
-import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { Dispatcher } from '../../../src/io/daemon/node/delivery/dispatcher.ts';
 import { StatusPoller } from '../../../src/io/daemon/node/delivery/status-poller.ts';
-import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
 import { nextCommands, nextWakeAt } from '../../../src/projections/decisions/next-commands.ts';
 import type { ApiHarness } from '../../io/daemon/http/harness.ts';
 import { HandClock } from '../../support/hand-clock.ts';

@@ -1,7 +1,7 @@
 /** Renders a notification for each channel that the team does not use, with its default settings. Nothing is sent. */
 
-import { readConfig } from '../../../src/io/config/read.ts';
 import type { Delivery, Notifier } from '../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
 
 const URL = "'http://127.0.0.1:1/'";
 

@@ -11,21 +11,21 @@
 
 import { expect, onTestFinished } from 'vitest';
 import type { IntakeEvent } from '../../../src/commands/input/intakes.ts';
+import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
+import type { Delivery, Notifier } from '../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
+import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
 import { takePress } from '../../../src/io/daemon/answers/press.ts';
 import { takeSms } from '../../../src/io/daemon/answers/sms.ts';
-import { readConfig } from '../../../src/io/config/read.ts';
-import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
-import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
-import type { Delivery, Notifier } from '../../../src/io/base/ports/notifier.ts';
 import { lostPolicyWarnings } from '../../../src/io/service/queries/on-call/lost-policies.ts';
 import { movedShiftWarnings } from '../../../src/io/service/queries/on-call/moved-shifts.ts';
 import { movedStepWarnings } from '../../../src/io/service/queries/on-call/moved-steps.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
 import type { SlackMessage } from '../../io/daemon/answers/chat/slack-mock.ts';
+import type { Call } from '../../io/daemon/answers/phone/twilio-mock.ts';
 import { openHarness, type ApiHarness } from '../../io/daemon/http/harness.ts';
 import { event, type Sketch } from '../../io/daemon/http/tocsin/intake-harness.ts';
-import type { Call } from '../../io/daemon/answers/phone/twilio-mock.ts';
 import { initialFile, runGuidedSetup } from './guided.ts';
 import { Leader } from './leader.ts';
 import { onOtherChannels } from './other-channels.ts';

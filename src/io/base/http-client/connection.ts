@@ -8,13 +8,13 @@
 import type { X509Certificate } from 'node:crypto';
 import net from 'node:net';
 import tls from 'node:tls';
-import { unlessAborted } from '../lib/time/within.ts';
-import type { Cancellation } from '../ports/cancellation.ts';
+import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { linkedCertificates } from '../lib/net/certificate-chains.ts';
 import { lookUp } from '../lib/net/look-up.ts';
-import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { proxyFor, type ProxyRules } from '../lib/net/proxy.ts';
 import { tlsOptionsFor, type TlsSettings } from '../lib/net/trusted-roots.ts';
+import { unlessAborted } from '../lib/time/within.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import type { Clock } from '../ports/system.ts';
 import { HttpClientError } from './errors.ts';
 import { headText, type Headers } from './head.ts';

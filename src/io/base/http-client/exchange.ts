@@ -18,8 +18,8 @@ import { decompress } from './content-coding.ts';
 import { HttpClientError, problemOf } from './errors.ts';
 import { headText, type Headers } from './head.ts';
 import type { KeptConnections } from './kept-connections.ts';
-import { ReusableConnection, type ConnectionUser } from './reusable-connection.ts';
 import { ResponseReader, type HttpResponse } from './response-reader.ts';
+import { ReusableConnection, type ConnectionUser } from './reusable-connection.ts';
 
 export interface HttpRequest {
   /** The user and password in the URL are not sent. A caller that needs them sets the `authorization` header. */

@@ -9,13 +9,13 @@
  */
 
 import { Canceller } from '../lib/cancellation.ts';
-import { unlessAborted } from '../lib/time/within.ts';
-import type { Cancellation } from '../ports/cancellation.ts';
-import { JWT_BEARER, type HttpConfig } from '../schema/http-config.ts';
-import { jsonObject } from '../lib/text/json-values.ts';
 import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { readSecret, UnusableSetting } from '../lib/secret-files.ts';
 import { TemporaryValues } from '../lib/temporary-values.ts';
+import { jsonObject } from '../lib/text/json-values.ts';
+import { unlessAborted } from '../lib/time/within.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
+import { JWT_BEARER, type HttpConfig } from '../schema/http-config.ts';
 import { basicAuthorization, CONNECT_MS_MAX } from './connection.ts';
 import { HttpClientError } from './errors.ts';
 import type { ExchangeModules } from './exchange.ts';

@@ -7,10 +7,10 @@
  */
 
 import type { SecureVersion } from 'node:tls';
-import type { HttpConfig } from '../schema/http-config.ts';
 import { environmentProxies, proxyUrlOf } from '../lib/net/proxy.ts';
-import { readSecret, readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
 import { certificatesIn, type TlsSettings } from '../lib/net/trusted-roots.ts';
+import { readSecret, readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
+import type { HttpConfig } from '../schema/http-config.ts';
 import { basicAuthorization, CONNECT_MS_MAX, type Route } from './connection.ts';
 import { secretsOfUser } from './url-secrets.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import { createSign, randomUUID } from 'node:crypto';
-import type { HttpConfig } from '../schema/http-config.ts';
 import { UnusableSetting } from '../lib/secret-files.ts';
+import type { HttpConfig } from '../schema/http-config.ts';
 
 /** Seconds for which the server may accept an assertion. */
 const LASTS_S = 600;

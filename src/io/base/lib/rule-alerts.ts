@@ -6,6 +6,7 @@
  * pushed alert.
  */
 
+import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
 import { RULE_ALERTS_MAX } from '../../../commands/input/evaluation.ts';
 import {
   fingerprint,
@@ -17,9 +18,8 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { cutName, cutText, fewerPairs, valueLengthFor } from './text/cut-labels.ts';
+import type { RuleAlert } from '../../../projections/views/prometheus/changes.ts';
 import { Budget } from '../template/budget.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import type { Sample } from '../template/prometheus/functions.ts';
@@ -32,7 +32,7 @@ import {
 } from '../template/prometheus/rule-texts.ts';
 import { readsVmalertData, vmalertData } from '../template/prometheus/vmalert.ts';
 import type { GoStruct } from '../template/values.ts';
-import type { RuleAlert } from '../../../projections/views/prometheus/changes.ts';
+import { cutName, cutText, fewerPairs, valueLengthFor } from './text/cut-labels.ts';
 
 /** The maximum number of characters in the labels of one alert. The same limit applies to its annotations. */
 const ALERT_TEXT_MAX = 262_144;

@@ -8,12 +8,12 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from '../lib/time/durations.ts';
 import { jsonSchemaOf, matching, orNull, TEXT, writtenAs, type JsonSchema } from './json-schema.ts';
-import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { numberHint } from './number-hint.ts';
-import { parseHttpUrl, parseProxyUrl } from './urls.ts';
 import { isFields, Scalar, type Fields, type Value } from './tree.ts';
+import { parseHttpUrl, parseProxyUrl } from './urls.ts';
 
 export type Shape = Readonly<Record<string, z.ZodType>>;
 

@@ -9,6 +9,7 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
+import { bad, good } from '../lib/parsed.ts';
 import {
   asObject,
   exclusive,
@@ -24,7 +25,6 @@ import {
   secret,
   text,
 } from './fields.ts';
-import { bad, good } from '../lib/parsed.ts';
 
 const anyText = text(LIMITS.labelValue);
 const someText = maybe(anyText);

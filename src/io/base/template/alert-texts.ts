@@ -13,11 +13,11 @@ import { allowanceOf, Budget } from './budget.ts';
 import { OutputLimitError, TemplateError } from './errors.ts';
 import { programOf, renderProgram } from './executor.ts';
 import { mapOf } from './functions/functions.ts';
+import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './functions/rule-functions.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
 import type { FunctionSet } from './operands.ts';
-import { ParsedTexts } from './parsed-texts.ts';
 import { parseSource } from './parse/parser.ts';
-import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './functions/rule-functions.ts';
+import { ParsedTexts } from './parsed-texts.ts';
 import { STRING_MAP } from './types.ts';
 import { GoStruct, type Allowance, type GoStructType, type RenderContext } from './values.ts';
 

@@ -12,8 +12,8 @@
  */
 
 import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
-import type { Source } from './parse/ast.ts';
 import { DEFAULT_EMAIL, IS_ACK, IS_NOTICE } from './default-email.ts';
+import type { Source } from './parse/ast.ts';
 
 /** The condition that a message is about a page by hand. Its annotations are its summary and its author. */
 const IS_PAGE = `(eq .CommonLabels.alertname "${PAGE_ALERT_NAME}")`;

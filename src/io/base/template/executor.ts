@@ -6,12 +6,12 @@
  * `TEMPLATE_LIMITS.output` characters.
  */
 
-import type { At, BranchNode, CallNode, Node, Pipeline, RangeNode } from './parse/ast.ts';
 import { joinLoneBytes } from './bytes.ts';
 import { TemplateError } from './errors.ts';
 import { sortedKeys, textOf } from './format.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
 import { Operands, Scope, type FunctionSet } from './operands.ts';
+import type { At, BranchNode, CallNode, Node, Pipeline, RangeNode } from './parse/ast.ts';
 import { toTemplateError, Run, tooLarge, type Frame, type Lookup, type Program } from './run.ts';
 import { isTrue, scalarOf, typeName } from './types.ts';
 import { GoList, GoMap, GoNamed, type GoValue, type RenderContext } from './values.ts';

@@ -3,8 +3,8 @@
  * in Go, with Go's error messages. Pure.
  */
 
-import type { At, Command, Operand, Pipeline } from './parse/ast.ts';
 import { TemplateError } from './errors.ts';
+import type { At, Command, Operand, Pipeline } from './parse/ast.ts';
 import { toTemplateError, type Frame } from './run.ts';
 import { DURATION, LOCATION, duration, TIME_METHODS } from './time.ts';
 import { ANY_LIST, isTrue, STRINGS, typeName } from './types.ts';

@@ -1,9 +1,9 @@
 /** The state of one rendering: its output, its variables, and the steps that it has used. Pure. */
 
-import type { At } from './parse/ast.ts';
 import { allowanceOf } from './budget.ts';
 import { OutputLimitError, TemplateError } from './errors.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
+import type { At } from './parse/ast.ts';
 import type { Allowance, GoRun, GoValue, RenderContext, Zones } from './values.ts';
 
 /** The scope of one template while it is rendered. */

@@ -6,14 +6,14 @@
  * TemplateError} that names the file, the line and the column.
  */
 
-import { isBlank, type Definition, type Node, type Source } from './parse/ast.ts';
-import { BUILTINS } from './functions/builtins.ts';
 import { TemplateError } from './errors.ts';
 import { programOf, renderProgram } from './executor.ts';
-import { ALERTMANAGER_FUNCTIONS } from './functions/functions.ts';
+import { BUILTINS } from './functions/builtins.ts';
 import { hintForFunction } from './functions/foreign-functions.ts';
+import { ALERTMANAGER_FUNCTIONS } from './functions/functions.ts';
 import { HtmlPrograms } from './html/programs.ts';
 import type { FunctionSet } from './operands.ts';
+import { isBlank, type Definition, type Node, type Source } from './parse/ast.ts';
 import { parseSource, type ParsedSource } from './parse/parser.ts';
 import { ParsedTexts } from './parsed-texts.ts';
 import type { Lookup, Program } from './run.ts';

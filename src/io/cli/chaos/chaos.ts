@@ -14,20 +14,20 @@ import { mkdir, mkdtemp, readdir, rm, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { parseDuration } from '../../base/lib/time/durations.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
 import type { HostPort } from '../../daemon/app/options.ts';
-import { notEmpty, parseAddress } from '../shared/flag-values.ts';
-import { DEFAULT_KINDS, FAULT_KINDS, REPLACE_NODES_MIN, type FaultKind } from './faults.ts';
-import { runChaos, type ChaosOptions } from './run.ts';
-import { problemOfShadow, type ShadowOptions } from './shadow.ts';
-import { exitOf } from './report.ts';
-import { verdictLines } from './print.ts';
+import { replaceSignalHandlers } from '../run/signals.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { envOption } from '../shared/environment.ts';
+import { notEmpty, parseAddress } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
-import { replaceSignalHandlers } from '../run/signals.ts';
+import { DEFAULT_KINDS, FAULT_KINDS, REPLACE_NODES_MIN, type FaultKind } from './faults.ts';
+import { verdictLines } from './print.ts';
+import { exitOf } from './report.ts';
+import { runChaos, type ChaosOptions } from './run.ts';
+import { problemOfShadow, type ShadowOptions } from './shadow.ts';
 
 const CHAOS_FORMATS = ['table', 'json'] as const;
 

@@ -7,14 +7,14 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
-import type { HostPort } from '../../daemon/app/options.ts';
 import { addressText } from '../../base/lib/net/addresses.ts';
 import type { Random } from '../../base/ports/system.ts';
+import type { HostPort } from '../../daemon/app/options.ts';
 import { CHAOS_GUARD } from '../programs.ts';
-import { Member, type MemberLocation, type MemberModules, type UnexpectedExit } from './member.ts';
 import { alertsOf, hasPendingNotifications, statusOf, type MemberStatus } from './member-status.ts';
-import { canListen, freePorts } from './ports.ts';
+import { Member, type MemberLocation, type MemberModules, type UnexpectedExit } from './member.ts';
 import { HIDDEN_HOST, PeerProxies } from './peer-proxies.ts';
+import { canListen, freePorts } from './ports.ts';
 
 export interface ClusterOptions {
   readonly nodes: number;

@@ -1,9 +1,9 @@
 /** Formats the report of `tocsin chaos` as a table or as JSON. */
 
-import { tableLines, type Column } from '../shared/render-table.ts';
-import type { Percentiles, ChaosReport, ClusterReport, ShadowReport } from './report.ts';
 import { counted, withCommas } from '../../base/lib/text/counted.ts';
 import { preciseSpanText } from '../../base/lib/time/time-text.ts';
+import { tableLines, type Column } from '../shared/render-table.ts';
+import type { Percentiles, ChaosReport, ClusterReport, ShadowReport } from './report.ts';
 
 export interface Run {
   readonly nodes: number;

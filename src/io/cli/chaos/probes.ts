@@ -7,8 +7,8 @@
  */
 
 import { Agent, request } from 'undici';
-import type { PostedAlert } from '../../service/api/alertmanager.ts';
 import type { Random } from '../../base/ports/system.ts';
+import type { PostedAlert } from '../../service/api/alertmanager.ts';
 
 /** The `alertname` of the probe alert. Its annotation `probe` holds the number of the probe. */
 export const PROBE_ALERT = 'TocsinChaosProbe';

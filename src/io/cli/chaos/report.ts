@@ -6,6 +6,7 @@
 
 import { groupBy } from '../../../projections/state/store/collections.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';
 import type { Ledger, Traffic } from './ledger.ts';
@@ -13,7 +14,6 @@ import type { Push } from './load.ts';
 import type { UnexpectedExit } from './member.ts';
 import type { Probes } from './probes.ts';
 import type { ReplayResult } from './replays.ts';
-import { counted } from '../../base/lib/text/counted.ts';
 
 /** What is observed of the cluster in every run, whatever its input. */
 export interface ClusterObservations {

@@ -10,6 +10,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '../../base/lib/seeded-random.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import { Cluster } from './cluster.ts';
 import { configText } from './config.ts';
 import { FaultMaker, nextFault, nextPauseMs, type FaultKind } from './faults.ts';
@@ -18,7 +19,6 @@ import { clockText, type Run } from './print.ts';
 import type { ChaosReport, ShadowReport } from './report.ts';
 import { addressLines, shadowFlags, type ShadowOptions } from './shadow.ts';
 import { builtInWorkload, shadowWorkload, type Workload } from './workloads.ts';
-import { counted } from '../../base/lib/text/counted.ts';
 
 export interface ChaosOptions {
   readonly directory: string;

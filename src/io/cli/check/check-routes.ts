@@ -16,20 +16,20 @@ import {
   type RouteNode,
   type Routing,
 } from '../../../projections/state/match/routing.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { curlLine } from '../../base/lib/text/curl-line.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { firstNotifications } from '../../tools/pipeline-test/alerts-at-once.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import type { ListRow } from '../shared/documents.ts';
 import { readJsonList } from '../shared/json-file.ts';
 import { collectLabels, type LabelPairs } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
-import type { ListRow } from '../shared/documents.ts';
 
 interface Flags {
   readonly output: Format;

@@ -6,20 +6,20 @@
  */
 
 import { Command } from 'commander';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import type { ReadConfig } from '../../config/read.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { checkReceiverCommand } from '../client/check-receiver.ts';
 import { listChecksCommand } from '../client/definition.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
-import { checkOwnerCommand } from './check-owner.ts';
-import { checkRoutesCommand } from './check-routes.ts';
-import { checkShardsCommand } from './check-shards.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { toggleOption } from '../shared/environment.ts';
 import { Output } from '../shared/render-output.ts';
 import { outputOption } from '../shared/render-table.ts';
+import { checkOwnerCommand } from './check-owner.ts';
+import { checkRoutesCommand } from './check-routes.ts';
+import { checkShardsCommand } from './check-shards.ts';
 
 const CHECK_FORMATS = ['text', 'json'] as const;
 

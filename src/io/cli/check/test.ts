@@ -6,20 +6,20 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { problemText } from '../../config/problems.ts';
+import { EntryLimitReached } from '../../replay/what-if/virtual-leader.ts';
 import { compareRun } from '../../tools/pipeline-test/compare.ts';
 import type { TestFile } from '../../tools/pipeline-test/pipeline-test.ts';
-import { runTest } from '../../tools/pipeline-test/run-test.ts';
 import { readTests } from '../../tools/pipeline-test/read-tests.ts';
-import { EntryLimitReached } from '../../replay/what-if/virtual-leader.ts';
-import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { runTest } from '../../tools/pipeline-test/run-test.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/range-options.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { recordTest } from './test-record.ts';
-import { resultLines, TEST_FORMATS, type TestFormat, type TestResult } from './test-output.ts';
 import { outputOption } from '../shared/render-table.ts';
+import { resultLines, TEST_FORMATS, type TestFormat, type TestResult } from './test-output.ts';
+import { recordTest } from './test-record.ts';
 
 interface Flags extends RangeFlags {
   readonly run?: RegExp;

@@ -10,6 +10,10 @@ import { z } from 'zod';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { didYouMean } from '../../config/nearest.ts';
 import {
   ackSchema,
   escalationSchema,
@@ -21,18 +25,14 @@ import {
 import { accessSchema } from '../../service/api/administration.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { onCallSchema } from '../../service/api/schedules.ts';
-import { didYouMean } from '../../config/nearest.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { matchersArgument } from '../shared/label-arguments.ts';
 import { urlOf } from '../shared/failover.ts';
+import { matchersArgument } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
 import { tableLines, type Column } from '../shared/render-table.ts';
-import { durationOf, userName } from './change-flags.ts';
 import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
+import { durationOf, userName } from './change-flags.ts';
 
 const PATH = `${TOCSIN_API}/acks`;
 

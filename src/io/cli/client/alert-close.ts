@@ -7,10 +7,10 @@
 
 import { Command } from 'commander';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { closeAnswerSchema, type CloseRequest } from '../../service/api/pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { closeAnswerSchema, type CloseRequest } from '../../service/api/pages.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { collectMatchers } from '../shared/label-arguments.ts';

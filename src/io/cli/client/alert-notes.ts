@@ -9,6 +9,11 @@ import { Command } from 'commander';
 import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { countedWithCommas } from '../../base/lib/text/counted.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
+import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
+import { precisionMsOf } from '../../base/ports/noted-incidents.ts';
 import {
   noteAnswerSchema,
   reassignAnswerSchema,
@@ -17,11 +22,6 @@ import {
 } from '../../service/api/acks.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { upgradeSchema } from '../../service/api/status.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
-import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { precisionMsOf } from '../../base/ports/noted-incidents.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';

@@ -8,9 +8,13 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { labelsFrom } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import type { AckAnswer } from '../../service/api/acks.ts';
-import { alertSchema, type AlertAnswer, type PostedAlert } from '../../service/api/alertmanager.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { numberText } from '../../base/lib/text/evaluation-text.ts';
+import { intakeHeadline } from '../../base/lib/text/intake-text.ts';
+import type { AckAnswer } from '../../service/api/acks.ts';
+import type { AlertDetails } from '../../service/api/alert-details.ts';
+import { alertSchema, type AlertAnswer, type PostedAlert } from '../../service/api/alertmanager.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -30,17 +34,6 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
-import { ackCommands, askAcks } from './alert-acks.ts';
-import { listPending } from './alert-pending.ts';
-import { closeCommand } from './alert-close.ts';
-import { noteCommands } from './alert-notes.ts';
-import type { AlertDetails } from '../../service/api/alert-details.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { intakeHeadline } from '../../base/lib/text/intake-text.ts';
-import { numberText } from '../../base/lib/text/evaluation-text.ts';
-import { askDetails, keepAlertsOfTeam } from './alert-values.ts';
-import { askStaleness } from './stale-alerts.ts';
-import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import {
   periodOf,
   timeParser,
@@ -48,6 +41,13 @@ import {
   zoneOption,
   type PeriodFlags,
 } from '../shared/time-flags.ts';
+import { ackCommands, askAcks } from './alert-acks.ts';
+import { closeCommand } from './alert-close.ts';
+import { noteCommands } from './alert-notes.ts';
+import { listPending } from './alert-pending.ts';
+import { askDetails, keepAlertsOfTeam } from './alert-values.ts';
+import { askStaleness } from './stale-alerts.ts';
+import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 
 interface ListFlags extends TeamFlags {
   readonly output: Format;

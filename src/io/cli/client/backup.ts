@@ -11,23 +11,23 @@ import { access, link, open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
 import { Command } from 'commander';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { syncDirectory } from '../../base/lib/durable-files.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import {
   BACKUP_KEY_FILE,
   BACKUP_KEY_FILE_HEADER,
   BACKUP_KEY_HEADER,
 } from '../../service/api/backup-key.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { BackupDamaged, readBackup, type BackupHead } from '../../storage/disk/backup-format.ts';
-import { syncDirectory } from '../../base/lib/durable-files.ts';
 import { withNodeOptions } from '../shared/client.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
+import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
 import { Output } from '../shared/render-output.ts';
-import { withCleanup } from '../shared/unfinished.ts';
-import { CommandFailed } from '../shared/command-failed.ts';
-import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
 import { zoneOption } from '../shared/time-flags.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import { withCleanup } from '../shared/unfinished.ts';
 
 export function backupCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('backup'))

@@ -3,6 +3,7 @@
  */
 
 import { z } from 'zod';
+import { calendarLinkId, tokenOfFileName } from '../../base/lib/calendar-tokens.ts';
 import {
   calendarLinkIdSchema,
   calendarLinkSchema,
@@ -11,7 +12,6 @@ import {
   type PostedCalendarLink,
 } from '../../service/api/calendar-links.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
-import { calendarLinkId, tokenOfFileName } from '../../base/lib/calendar-tokens.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';

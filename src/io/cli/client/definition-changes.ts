@@ -15,12 +15,12 @@ import {
   KINDS,
   NOTIFIED_KINDS,
 } from '../../../commands/config/definitions.ts';
-import { doneSchema, pathsOfKind, type DefinitionKind } from '../../service/api/definitions.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { jsonOf } from '../../config/files/json.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import { counted } from '../../base/lib/text/counted.ts';
+import { jsonOf } from '../../config/files/json.ts';
+import { doneSchema, pathsOfKind, type DefinitionKind } from '../../service/api/definitions.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';

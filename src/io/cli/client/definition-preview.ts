@@ -3,14 +3,15 @@
  * separately.
  */
 
+import { REFERRED_KINDS } from '../../../commands/config/definitions.ts';
 import { labelsFrom, labelsText } from '../../../commands/labels.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { PREVIEW_PATH, previewSchema, type Preview } from '../../service/api/preview.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import type { WrittenPoint } from '../../replay/recording/point.ts';
 import { parseRange } from '../../replay/recording/written-range.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
+import { PREVIEW_PATH, previewSchema, type Preview } from '../../service/api/preview.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -22,9 +23,8 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
-import { readDefinitionFile } from './definition-file.ts';
-import { REFERRED_KINDS } from '../../../commands/config/definitions.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';
+import { readDefinitionFile } from './definition-file.ts';
 
 export interface PreviewFlags extends NodeFlags {
   readonly from: string;

@@ -5,6 +5,13 @@
 
 import { Argument, Command } from 'commander';
 import { z } from 'zod';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import {
+  notesText,
+  unknownInstancesText,
+  unmatchedText,
+} from '../../base/lib/text/evaluation-text.ts';
 import {
   checkStatusSchema,
   DEFINITION_KINDS,
@@ -17,18 +24,12 @@ import {
   type IntakeStatus,
 } from '../../service/api/definitions.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import {
-  notesText,
-  unknownInstancesText,
-  unmatchedText,
-} from '../../base/lib/text/evaluation-text.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { setInputZone, withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 import type { ApplyFlags } from '../vendors/apply-imported.ts';
 import {
   applyDefinitions,
@@ -39,7 +40,6 @@ import {
 import { previewDefinitions, type PreviewFlags } from './definition-preview.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
-import { setInputZone, withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 
 type Row = z.infer<typeof listedDefinitionSchema>;
 

@@ -6,14 +6,14 @@
  */
 
 import { Command } from 'commander';
-import { readStorage } from '../../daemon/app/data/alertmanager-files.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { readStorage } from '../../daemon/app/data/alertmanager-files.ts';
 import { printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { importParts, partsOf } from './import-parts.ts';
 import { Output } from '../shared/render-output.ts';
 import { vendorCommands } from '../vendors/vendor-command.ts';
+import { importParts, partsOf } from './import-parts.ts';
 
 export function importCommand(io: CommandIo): Command {
   const alertmanager = withNodeOptions(new Command('alertmanager'))

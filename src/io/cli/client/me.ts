@@ -2,6 +2,7 @@
 
 import { Argument, Command, Option } from 'commander';
 import { OWN_CHANNEL_TYPES, type OwnChannelType } from '../../../commands/on-call/channel-codes.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import {
   changedChannelsSchema,
@@ -10,14 +11,13 @@ import {
   type OwnOverview,
 } from '../../service/api/people/me.ts';
 import { receiverTestedSchema } from '../../service/api/receivers.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
-import { printTested, TEST_ANSWER_MS } from './check-receiver.ts';
 import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
+import { printTested, TEST_ANSWER_MS } from './check-receiver.ts';
 
 const PATH = `${TOCSIN_API}/me`;
 

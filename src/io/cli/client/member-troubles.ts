@@ -1,7 +1,7 @@
 /** Words the troubles of members, and the state of the majority, for `tocsin status` and `tocsin members list`. */
 
-import type { NodeStatusAnswer, TroubleAnswer } from '../../service/api/status.ts';
 import { toleranceSentence, votersOf } from '../../base/lib/text/failure-tolerance.ts';
+import type { NodeStatusAnswer, TroubleAnswer } from '../../service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 import { healthOf, type Reported } from './member-health.ts';
 

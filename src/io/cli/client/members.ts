@@ -8,16 +8,14 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { spanText } from '../../base/lib/time/time-text.ts';
 import { finalizedSchema, type TransferRequest } from '../../service/api/administration.ts';
 import { memberSchema } from '../../service/api/status.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { callNode, fetchDocument, flagsForMember, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands, type Call } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { downWarnings, healthOf } from './member-health.ts';
-import { removalWarnings } from './member-history.ts';
-import { removalOf } from './member-troubles.ts';
-import { fetchStatus } from './status.ts';
+import { urlOf } from '../shared/failover.ts';
 import { Output } from '../shared/render-output.ts';
 import {
   cellText,
@@ -26,8 +24,10 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
-import { urlOf } from '../shared/failover.ts';
-import { callNode, fetchDocument, flagsForMember, type NodeFlags } from '../shared/ask-node.ts';
+import { downWarnings, healthOf } from './member-health.ts';
+import { removalWarnings } from './member-history.ts';
+import { removalOf } from './member-troubles.ts';
+import { fetchStatus } from './status.ts';
 
 interface Flags extends NodeFlags {
   readonly output?: Format;

@@ -2,11 +2,11 @@
 
 import { z } from 'zod';
 import { isSameList } from '../../../projections/state/store/collections.ts';
+import { EXIT } from '../../base/exit.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import { HISTORY_PATHS } from '../../service/api/history.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { servedShiftsSchema, type OnCallNow } from '../../service/api/schedules.ts';
-import { EXIT } from '../../base/exit.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
 import { unknownName } from '../../service/queries/on-call/schedules.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { TimeFlag } from '../shared/time-flags.ts';

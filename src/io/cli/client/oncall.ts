@@ -7,6 +7,12 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import type { Roster } from '../../../projections/alerting/on-call/schedules/shifts.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { problemText } from '../../config/problems.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
 import {
   addedOverrideSchema,
   onCallNowSchema,
@@ -17,12 +23,6 @@ import {
   type OnCallNow,
   type PostedOverride,
 } from '../../service/api/schedules.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { problemText } from '../../config/problems.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
 import {
   onCallNow,
   shiftJson,
@@ -35,12 +35,23 @@ import type { CommandIo } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import {
+  daysLater,
+  printedZone,
+  timeParser,
+  withLocalTimes,
+  setInputZone,
+  zoneOption,
+  type TimeFlag,
+} from '../shared/time-flags.ts';
+import {
   createLink,
   listLinks,
   revokeLink,
   type LinkFlags,
   type LinksFlags,
 } from './calendar-links.ts';
+import { durationOf, userName } from './change-flags.ts';
+import { whoWasOnCall } from './oncall-past.ts';
 import {
   away,
   DRY_RUN,
@@ -52,19 +63,8 @@ import {
   type LeaveFlags,
   type ScheduleZoneFlags,
 } from './people/absences.ts';
-import { durationOf, userName } from './change-flags.ts';
-import { whoWasOnCall } from './oncall-past.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
-import {
-  daysLater,
-  printedZone,
-  timeParser,
-  withLocalTimes,
-  setInputZone,
-  zoneOption,
-  type TimeFlag,
-} from '../shared/time-flags.ts';
 
 interface ListFlags extends TeamFlags, ScheduleZoneFlags {
   readonly output: Format;

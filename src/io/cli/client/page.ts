@@ -6,9 +6,9 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { openedPageSchema, type PageRequest } from '../../service/api/pages.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -8,8 +8,10 @@
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { Command } from 'commander';
-import { unlessMissing } from '../../base/lib/missing-files.ts';
+import type { StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { unlessMissing } from '../../base/lib/missing-files.ts';
+import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import { createRestoredCluster } from '../../daemon/app/data/restored-cluster.ts';
 import { restoreJournal } from '../../daemon/app/journal/backups.ts';
 import {
@@ -18,11 +20,9 @@ import {
   type BackupHead,
   type BackupPart,
 } from '../../storage/disk/backup-format.ts';
-import type { StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
 
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')

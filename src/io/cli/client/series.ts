@@ -8,14 +8,14 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { Command } from 'commander';
 import { labelsFrom } from '../../../commands/labels.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import {
   forgottenSchema,
   NEEDS_CONFIRMATION,
   type ForgottenAnswer,
 } from '../../service/api/forgetting.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
 import { alertName } from '../../service/queries/wording/names.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';

@@ -9,20 +9,18 @@ import { randomUUID } from 'node:crypto';
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { authorText } from '../../base/lib/text/author-text.ts';
+import { HOUR_MS } from '../../base/lib/time/durations.ts';
 import {
   silenceIdSchema,
   silenceSchema,
   type SilenceAnswer,
 } from '../../service/api/alertmanager.ts';
 import { importSchema } from '../../service/api/import.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { HOUR_MS } from '../../base/lib/time/durations.ts';
-import { authorText } from '../../base/lib/text/author-text.ts';
 import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { durationOf, userName } from './change-flags.ts';
-import { importParts, partsOf } from './import-parts.ts';
 import { readJsonList } from '../shared/json-file.ts';
 import {
   collectMatchers,
@@ -40,6 +38,8 @@ import {
   zoneOption,
   type PeriodFlags,
 } from '../shared/time-flags.ts';
+import { durationOf, userName } from './change-flags.ts';
+import { importParts, partsOf } from './import-parts.ts';
 
 const PATH = '/api/v2/silences';
 

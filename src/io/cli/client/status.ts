@@ -8,15 +8,25 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../service/api/status.ts';
-import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
 import { shardText } from '../../../projections/state/match/ownership.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { unreachedText } from '../../base/lib/text/failure-text.ts';
 import { counted } from '../../base/lib/text/counted.ts';
+import { unreachedText } from '../../base/lib/text/failure-text.ts';
+import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../service/api/status.ts';
+import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import {
+  bytesText,
+  cellText,
+  tableLines,
+  outputOption,
+  type Column,
+} from '../shared/render-table.ts';
+import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
 import {
   historyLines,
@@ -28,16 +38,6 @@ import {
 import { leaderlessLines, removalOf, toleranceLines, troubleLines } from './member-troubles.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
-import { Output } from '../shared/render-output.ts';
-import {
-  bytesText,
-  cellText,
-  tableLines,
-  outputOption,
-  type Column,
-} from '../shared/render-table.ts';
-import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
-import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 
 const STATUS_FORMATS = ['table', 'json'] as const;
 

@@ -2,9 +2,9 @@
 
 import { Option } from 'commander';
 import { z } from 'zod';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { didYouMean } from '../../config/nearest.ts';
 import { EXIT } from '../../base/exit.ts';
+import { didYouMean } from '../../config/nearest.ts';
+import { TOCSIN_API } from '../../service/api/operation.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 
 export interface TeamFlags extends NodeFlags {

@@ -1,6 +1,5 @@
 /** Words what the commands say about a person or receiver that has a channel through which no message can get. */
 
-import type { Unreachable } from '../../service/api/unreachable.ts';
 import {
   affectedText,
   byOtherChannels,
@@ -8,6 +7,7 @@ import {
   isOnCall,
   type SharedCause,
 } from '../../base/lib/text/shared-causes.ts';
+import type { Unreachable } from '../../service/api/unreachable.ts';
 import { cellText } from '../shared/render-table.ts';
 
 /** Returns a short summary for a table cell. */

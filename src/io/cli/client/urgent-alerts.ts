@@ -2,13 +2,13 @@
 
 import { z } from 'zod';
 import { labelsFrom } from '../../../commands/labels.ts';
+import { intakeProblem, isNamedBySummary } from '../../base/lib/text/intake-text.ts';
 import { alertSchema } from '../../service/api/alertmanager.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
-import { intakeProblem, isNamedBySummary } from '../../base/lib/text/intake-text.ts';
 import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 import { cellText } from '../shared/render-table.ts';
-import { askDetailsOf } from './alert-values.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';
+import { askDetailsOf } from './alert-values.ts';
 
 /** The most alerts that are named. The status stays short during an outage, and `tocsin alert ls` lists the rest. */
 const ALERTS_MAX = 5;

@@ -3,12 +3,12 @@
 import { Argument, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { printable } from '../../base/lib/text/characters.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { AlertSearch, SELECTORS_MAX } from '../../replay/timeline/alert-search.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
 import type { Terminal } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { sentenceOf } from './range-options.ts';

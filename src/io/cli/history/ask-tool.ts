@@ -4,10 +4,10 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { Terminals } from '../shared/command-io.ts';
+import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
 import { CREDENTIALS_HINT, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
+import type { Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';

@@ -2,6 +2,7 @@
 
 import { stringify } from 'yaml';
 import { definitionKey, singular } from '../../../commands/config/definitions.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import {
   definitionsIn,
@@ -10,7 +11,6 @@ import {
   type WithDefinitions,
 } from '../../replay/recording/definitions.ts';
 import { definitionChanges } from '../../replay/timeline/configuration-changes.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export const DEFINITIONS_UNKNOWN = 'the definitions of the API are not known: entries are missing';
 

@@ -9,43 +9,43 @@
 import { Command } from 'commander';
 import { createTwoFilesPatch } from 'diff';
 import { integrationKey, type Config } from '../../../commands/config/config.ts';
+import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { routesOf, routingOf } from '../../../projections/state/match/routing.ts';
 import type { Alert } from '../../../projections/state/state.ts';
 import { entries } from '../../../projections/state/store/table.ts';
+import { namesakesOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import { isFiring } from '../../../projections/views/views.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import { shownDefinition } from '../../config/definitions/written.ts';
 import { redactSecrets } from '../../config/redact.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { changesBetween, type Applied } from '../../replay/timeline/configuration-changes.ts';
-import type { ConfigurationsRead } from '../../replay/recording/configurations.ts';
 import { comparable, Repetitions } from '../../replay/reader/comparable.ts';
 import { HistoryReader } from '../../replay/reader/reader.ts';
 import { revisionsOf } from '../../replay/reader/revisions.ts';
+import type { ConfigurationsRead } from '../../replay/recording/configurations.ts';
 import type { Revision } from '../../replay/recording/definition-history.ts';
 import { definitionIn, definitionsIn } from '../../replay/recording/definitions.ts';
+import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { pointIn } from '../../replay/recording/written-range.ts';
+import { changesBetween, type Applied } from '../../replay/timeline/configuration-changes.ts';
 import { actorSuffix } from '../../replay/timeline/event-fields.ts';
 import { changesText } from '../../replay/timeline/events/config.ts';
 import { detailText, whoText } from '../../replay/timeline/timeline-event.ts';
 import { unknownText } from '../../replay/timeline/unknown-events.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import type { ListRow } from '../shared/documents.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { withLocalTimes } from '../shared/time-flags.ts';
 import {
   DEFINITIONS_UNKNOWN,
   definitionsDifference,
   definitionsText,
 } from './config-definitions.ts';
-import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import { namesakesOf } from '../../../projections/views/conditions/check-of-alert.ts';
-import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
-import { pointIn } from '../../replay/recording/written-range.ts';
-import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { clockOf, POINT_HELP, sentenceOf, zoneOption, type ZoneFlag } from './range-options.ts';
 import { inRecording } from './recorded-range.ts';
-import { Output } from '../shared/render-output.ts';
-import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
-import { withLocalTimes } from '../shared/time-flags.ts';
 
 interface Flags extends ZoneFlag {
   readonly output: Format;

@@ -7,13 +7,11 @@
 
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { Stories, Story } from '../../service/api/stories.ts';
-import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { findingsOf } from '../../replay/reader/findings.ts';
+import { outageNotes } from '../../replay/reader/outages.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { integrationName } from '../../service/queries/wording/names.ts';
-import { outageNotes } from '../../replay/reader/outages.ts';
-import { findingsOf } from '../../replay/reader/findings.ts';
 import { explain } from '../../replay/story/explain.ts';
 import {
   overviewRows,
@@ -21,18 +19,20 @@ import {
   storyText,
   noStoryLines,
 } from '../../replay/story/story-text.ts';
+import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import type { Stories, Story } from '../../service/api/stories.ts';
+import { integrationName } from '../../service/queries/wording/names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
+import { wrapLine } from '../shared/render-cells.ts';
+import { Output } from '../shared/render-output.ts';
+import { terminalLines, outputOption } from '../shared/render-table.ts';
 import { ALERT_FORMS, isSelector, searchAlert } from './alert-argument.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
-import { Output } from '../shared/render-output.ts';
-import { wrapLine } from '../shared/render-cells.ts';
-import { terminalLines, outputOption } from '../shared/render-table.ts';
 import { Progress } from './replay-progress.ts';
 import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
-import { counted } from '../../base/lib/text/counted.ts';
 
 const EXPLAIN_FORMATS = ['text', 'md', 'json'] as const;
 

@@ -9,23 +9,23 @@
 import { mkdir, readdir, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { Command } from 'commander';
-import { readConfig } from '../../config/read.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { VERSION } from '../../base/version.ts';
+import { readConfig } from '../../config/read.ts';
 import { exportRange } from '../../replay/export/export.ts';
 import { NotExported } from '../../replay/export/not-exported.ts';
-import { Redaction } from '../../replay/export/redact/redaction.ts';
 import type { ReadFile } from '../../replay/export/redact/context.ts';
+import { Redaction } from '../../replay/export/redact/redaction.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { notEmpty } from '../shared/flag-values.ts';
+import { Output } from '../shared/render-output.ts';
+import { withCleanup } from '../shared/unfinished.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
-import { Output } from '../shared/render-output.ts';
 import { Progress } from './replay-progress.ts';
-import { withCleanup } from '../shared/unfinished.ts';
 
 interface Flags extends RangeFlags {
   readonly out: string;

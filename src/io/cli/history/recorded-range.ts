@@ -8,8 +8,8 @@ import type { Range } from '../../replay/recording/point.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
 import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
 import type { Terminals } from '../shared/command-io.ts';
-import { sentenceOf } from './range-options.ts';
 import { Output } from '../shared/render-output.ts';
+import { sentenceOf } from './range-options.ts';
 
 interface ReaderIo extends Omit<Terminals, 'stdout'> {
   /** True if the command can answer from the journal. It then accepts a backup file in place of a directory. */

@@ -6,23 +6,14 @@
  * only if both logs are complete and have the same notifications.
  */
 
-import type { Muted } from '../../../commands/notifications/decisions.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
+import type { Muted } from '../../../commands/notifications/decisions.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { Terminals } from '../shared/command-io.ts';
-import { Output } from '../shared/render-output.ts';
-import { fitLine } from '../shared/render-cells.ts';
-import {
-  cellLines,
-  tableLines,
-  terminalWidth,
-  type Column,
-  type Format,
-} from '../shared/render-table.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
 import { preciseSpanText, spanText, timeText } from '../../base/lib/time/time-text.ts';
 import {
   compare,
@@ -30,18 +21,27 @@ import {
   type Comparison,
   type Difference,
 } from '../../replay/against/compare.ts';
-import { alertsOnlyIn, type Content, type Span } from '../../replay/messages/message.ts';
 import { Decisions, type Decision } from '../../replay/against/decisions.ts';
-import type { Summary } from './replay-print.ts';
-import { Progress } from './replay-progress.ts';
+import { alertsOnlyIn, type Content, type Span } from '../../replay/messages/message.ts';
 import { endOf } from '../../replay/recording/range.ts';
 import { openRecording, type Recording } from '../../replay/recording/recording.ts';
-import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
-import { alertName, readableReason } from '../../service/queries/wording/names.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
+import { alertName, readableReason } from '../../service/queries/wording/names.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { fitLine } from '../shared/render-cells.ts';
+import { Output } from '../shared/render-output.ts';
+import {
+  cellLines,
+  tableLines,
+  terminalWidth,
+  type Column,
+  type Format,
+} from '../shared/render-table.ts';
+import type { Summary } from './replay-print.ts';
+import { Progress } from './replay-progress.ts';
 import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
-import { counted } from '../../base/lib/text/counted.ts';
 
 export interface AgainstArgs {
   readonly a: string;

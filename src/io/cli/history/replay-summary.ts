@@ -6,16 +6,16 @@
 import { Option } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
-import { cellText } from '../shared/render-table.ts';
-import { truncateToWidth } from '../shared/render-width.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
-import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
-import type { Summary } from './replay-print.ts';
 import { leftOutSentences } from '../../replay/journal/left-out-breaches.ts';
 import type { Findings } from '../../replay/reader/findings.ts';
-import { unknownText } from '../../replay/timeline/unknown-events.ts';
+import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
 import type { Replay } from '../../replay/recording/run.ts';
 import type { Unknown } from '../../replay/recording/unknown.ts';
+import { unknownText } from '../../replay/timeline/unknown-events.ts';
+import { cellText } from '../shared/render-table.ts';
+import { truncateToWidth } from '../shared/render-width.ts';
+import type { Summary } from './replay-print.ts';
 
 export function summaryOf(run: Replay, tookMs: number, unknown = run.unknown): Summary {
   const { tally, proof, resumedAt, damages, unreadable, tail } = run;

@@ -10,15 +10,20 @@
  */
 
 import { Command } from 'commander';
-import { parseDuration } from '../../base/lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { parseDuration } from '../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
-import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { valueOf } from '../shared/flag-values.ts';
-import { Output } from '../shared/render-output.ts';
-import { outputOption, type Format } from '../shared/render-table.ts';
-import { alertArgument, selectorOf } from './alert-argument.ts';
-import { replayAgainst } from './replay-against.ts';
+import { listJournal } from '../../replay/journal/files.ts';
+import { outageNotes, Outages } from '../../replay/reader/outages.ts';
+import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { Replay } from '../../replay/recording/run.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import {
+  parseAlertQuery,
+  AlertFilter,
+  type AlertQuery,
+} from '../../replay/timeline/alert-filter.ts';
 import {
   isNeverHidden,
   isShown,
@@ -28,30 +33,25 @@ import {
 } from '../../replay/timeline/event-filter.ts';
 import { withIntervals } from '../../replay/timeline/interval-events.ts';
 import { tableRows } from '../../replay/timeline/table-rows.ts';
-import { causeName } from '../../service/queries/wording/names.ts';
 import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
-import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
-import { linesOf, type Summary } from './replay-print.ts';
-import { Progress } from './replay-progress.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { outageNotes, Outages } from '../../replay/reader/outages.ts';
-import { listJournal } from '../../replay/journal/files.ts';
-import { Replay } from '../../replay/recording/run.ts';
-import {
-  parseAlertQuery,
-  AlertFilter,
-  type AlertQuery,
-} from '../../replay/timeline/alert-filter.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
-import { receiverProblem } from './receiver-names.ts';
-import { inRange } from './recorded-range.ts';
+import { causeName } from '../../service/queries/wording/names.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { valueOf } from '../shared/flag-values.ts';
+import { Output } from '../shared/render-output.ts';
+import { outputOption, type Format } from '../shared/render-table.ts';
 import {
   hasChange,
   isWhatIf,
   whatIfOptions,
   type WhatIfFlags,
 } from '../what-if/what-if-options.ts';
+import { alertArgument, selectorOf } from './alert-argument.ts';
+import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
+import { receiverProblem } from './receiver-names.ts';
+import { inRange } from './recorded-range.ts';
+import { replayAgainst } from './replay-against.ts';
+import { linesOf, type Summary } from './replay-print.ts';
+import { Progress } from './replay-progress.ts';
 import {
   closingLines,
   exitOf,

@@ -9,8 +9,8 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
-import { openOwnRecording } from '../../replay/recording/recording.ts';
 import { timeOrNull, timeTextIn } from '../../base/lib/time/time-text.ts';
+import { openOwnRecording } from '../../replay/recording/recording.ts';
 import {
   differingRoots,
   verify,
@@ -18,8 +18,8 @@ import {
   type StoreReport,
   type Verification,
 } from '../../replay/verify/verify.ts';
-import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { readNodeFlags } from '../shared/client.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
 import { Output } from '../shared/render-output.ts';
 import {

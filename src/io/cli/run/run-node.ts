@@ -3,8 +3,8 @@
  * wall clock. The first SIGTERM or SIGINT stops the node gracefully; a second stops it at once.
  */
 
-import type { DaemonOptions } from '../../daemon/app/options.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import type { DaemonOptions } from '../../daemon/app/options.ts';
 import { cgroupMemoryLimit } from '../../daemon/app/process/memory-limit.ts';
 import { tuneHeapFor } from '../../daemon/app/process/memory-shares.ts';
 import { CONFIG_THREAD, HISTORY_THREAD } from '../programs.ts';

@@ -4,10 +4,10 @@ import { isIPv6 } from 'node:net';
 import { posix } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { regexpFault } from '../../../projections/state/match/regexps.ts';
-import { parseDuration } from '../../base/lib/time/durations.ts';
-import { parseNetwork } from '../../config/networks.ts';
 import type { Parsed } from '../../base/lib/parsed.ts';
+import { parseDuration } from '../../base/lib/time/durations.ts';
 import { parseHttpUrl } from '../../base/schema/urls.ts';
+import { parseNetwork } from '../../config/networks.ts';
 import {
   DEFAULT_RETENTION,
   type DaemonOptions,

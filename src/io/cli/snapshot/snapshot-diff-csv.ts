@@ -7,9 +7,9 @@ import { labelsText } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { isSameData } from '../../../log/codec.ts';
 import type { Instance, Track } from '../../../projections/state/tables/conditions.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Column } from '../shared/render-table.ts';
-import { counted } from '../../base/lib/text/counted.ts';
 import { mayBeTime, type Change } from './snapshot-change.ts';
 
 /** Tables whose keys are ids of series. */

@@ -4,30 +4,30 @@
  */
 
 import { createReadStream } from 'node:fs';
+import { isSameData } from '../../../log/codec.ts';
+import type { AppliedConfig, State } from '../../../projections/state/state.ts';
+import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
+import { rowAt } from '../../../projections/state/store/paged-table.ts';
+import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import {
   pagesOf,
   stateFrom,
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
-import { isSameData } from '../../../log/codec.ts';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
-import type { AppliedConfig, State } from '../../../projections/state/state.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { isBackup, readBackup } from '../../storage/disk/backup-format.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import type { Clock } from '../../replay/recording/point.ts';
-import { exitOf, worstOf } from '../history/replay-summary.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
+import type { Clock } from '../../replay/recording/point.ts';
+import { isBackup, readBackup } from '../../storage/disk/backup-format.ts';
+import { exitOf, worstOf } from '../history/replay-summary.ts';
 import { wrapLine } from '../shared/render-cells.ts';
 import { listLines, type Format } from '../shared/render-table.ts';
-import type { RowFilter } from './snapshot-filter.ts';
 import type { Change } from './snapshot-change.ts';
 import { csvColumns } from './snapshot-diff-csv.ts';
 import { diffLines } from './snapshot-diff-text.ts';
-import { describeChanges } from './snapshot-sentences.ts';
+import type { RowFilter } from './snapshot-filter.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
-import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import {
   HIDDEN_SECRET,
   redactedConfig,
@@ -35,7 +35,7 @@ import {
   redactedState,
   type Redact,
 } from './snapshot-redact.ts';
-import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
+import { describeChanges } from './snapshot-sentences.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 
 export interface DiffArgs {

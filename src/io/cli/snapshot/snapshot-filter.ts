@@ -11,24 +11,24 @@ import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.t
 import { matcherText } from '../../../commands/matchers.ts';
 import { labelsOfLevel } from '../../../projections/sources/conditions/compiled-checks.ts';
 import { instanceKey } from '../../../projections/sources/conditions/instance-rows.ts';
-import { instancesOf } from '../../../projections/views/conditions/views.ts';
 import { alertLabels, checksOf } from '../../../projections/state/match/checks.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
 import { IndexPart, MatcherIndex } from '../../../projections/state/match/matcher-index.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
+import type { Notification, State } from '../../../projections/state/state.ts';
+import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
 import { rowAt, rowsOf } from '../../../projections/state/store/paged-table.ts';
 import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import type { TableName } from '../../../projections/state/tables.ts';
 import {
   pagesOf,
   stateFrom,
   tableOf,
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
-import type { Notification, State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../projections/state/store/table.ts';
-import type { TableName } from '../../../projections/state/tables.ts';
+import { instancesOf } from '../../../projections/views/conditions/views.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
 import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { TABLE_NAMES, tableListLines, tablesAbout } from './snapshot-table-list.ts';

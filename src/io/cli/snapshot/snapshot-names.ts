@@ -2,11 +2,11 @@
 
 import { labelPairs, labelsText, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { expressionChecksOf } from '../../../projections/sources/conditions/compiled-checks.ts';
-import { checksOf } from '../../../projections/state/match/checks.ts';
 import { integrationOfTimer } from '../../../projections/alerting/on-call/digest-windows.ts';
-import { groupOfTimer } from '../../../projections/state/off-ticks.ts';
+import { expressionChecksOf } from '../../../projections/sources/conditions/compiled-checks.ts';
 import { indexRules } from '../../../projections/sources/prometheus/definitions.ts';
+import { checksOf } from '../../../projections/state/match/checks.ts';
+import { groupOfTimer } from '../../../projections/state/off-ticks.ts';
 import { rowAt } from '../../../projections/state/store/paged-table.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import type { State, TableName } from '../../../projections/state/tables.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
 import { changedTable, entries, get } from '../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
 import { LINK_KEY, type Secret } from '../../../projections/state/tables/secrets.ts';

@@ -6,6 +6,8 @@
 import type { State } from '../../../projections/state/state.ts';
 import { stateFrom, tableOf } from '../../../projections/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
+import type { Manifest } from '../../base/ports/snapshots.ts';
 import { snapshotsWithCheckpoints, type Checkpoint } from '../../replay/recording/checkpoints.ts';
 import { directoriesIn } from '../../replay/recording/directories.ts';
 import { exportNotesOf } from '../../replay/recording/export-note.ts';
@@ -16,10 +18,8 @@ import type {
   OpenedReadOnlySnapshots,
   ReadOnlySnapshots,
 } from '../../storage/snapshots/read-only.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
 import { Output, type Streams } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
 import { DamageReport, type LostPage } from './snapshot-damage.ts';
 import { NAMING_TABLES } from './snapshot-names.ts';
 import type { Redact } from './snapshot-redact.ts';

@@ -1,16 +1,17 @@
 /** `tocsin snapshot show` prints a snapshot, or the state at any point of the log, as tables or as JSON. */
 
+import type { State } from '../../../projections/state/state.ts';
+import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
 import {
   pagesOf,
   stateFrom,
   storedPage,
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
-import type { State } from '../../../projections/state/state.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import type { Manifest } from '../../base/ports/snapshots.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf } from '../history/replay-summary.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
 import { wrapLine } from '../shared/render-cells.ts';
 import type { Format } from '../shared/render-table.ts';
 import { damageOf, type LostPage } from './snapshot-damage.ts';
@@ -19,7 +20,6 @@ import { StateNames } from './snapshot-names.ts';
 import { overviewLines } from './snapshot-overview.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
 import { redactedPage, redactedState, type Redact } from './snapshot-redact.ts';
-import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { pointLines, stateLines, summaryLines, type Summary } from './snapshot-tables.ts';
 

@@ -1,15 +1,15 @@
 /** Prints a state as text tables, such as its series, firing alerts, notifications and timers. */
 
 import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
-import { pagesOf, sizesOf, tableOf } from '../../../projections/state/tables/snapshot-pages.ts';
 import { TABLES, type State, type TableName } from '../../../projections/state/tables.ts';
 import type { SectionRows } from '../../../projections/state/tables/layout.ts';
+import { pagesOf, sizesOf, tableOf } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { ConfState } from '../../../raft/types.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
-import type { Damage } from './snapshot-damage.ts';
-import type { ShownRows } from './snapshot-filter.ts';
 import { bytesText, cellText, terminalLines, type Column } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
+import type { Damage } from './snapshot-damage.ts';
+import type { ShownRows } from './snapshot-filter.ts';
 import type { StateNames } from './snapshot-names.ts';
 import { TABLE_CONTENTS } from './snapshot-table-list.ts';
 

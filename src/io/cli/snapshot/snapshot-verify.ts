@@ -1,12 +1,12 @@
 /** `tocsin snapshot verify` reads every chunk of every snapshot, and reports the damaged chunks. */
 
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import type { ListRow } from '../shared/documents.ts';
+import { listLines, type Column, type Format } from '../shared/render-table.ts';
+import { printedZone, type ZoneFlag } from '../shared/time-flags.ts';
 import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';
-import type { ListRow } from '../shared/documents.ts';
-import { printedZone, type ZoneFlag } from '../shared/time-flags.ts';
 
 export function verifyCommand(
   dataDir: string,

@@ -5,8 +5,8 @@
 
 import { Command, Option } from 'commander';
 import { redactSecrets } from '../../config/redact.ts';
-import type { CommandIo } from '../shared/command-io.ts';
 import { clockOf, POINT_HELP, zoneOption, type ZoneFlag } from '../history/range-options.ts';
+import type { CommandIo } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { FORMATS, outputOption, type Format } from '../shared/render-table.ts';
 import { diffCommand } from './snapshot-diff.ts';

@@ -3,11 +3,14 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { printable } from '../../base/lib/text/characters.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { shellQuoted } from '../../base/lib/text/text.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
+import { problemText } from '../../config/problems.ts';
 import { realClock } from '../../daemon/app/process/system-ports.ts';
 import { isProved, reportText } from '../../tools/importer/report/report.ts';
-import { unfinishedResponses } from '../../tools/importer/source/response-folders.ts';
 import { writePrivateFile } from '../../tools/importer/source/files.ts';
 import {
   checkDefinitionsFile,
@@ -22,6 +25,7 @@ import { KeysFile } from '../../tools/importer/source/keys.ts';
 import { fetchResponses } from '../../tools/importer/source/live.ts';
 import { NamesFile } from '../../tools/importer/source/names.ts';
 import type { Timer } from '../../tools/importer/source/pace.ts';
+import { unfinishedResponses } from '../../tools/importer/source/response-folders.ts';
 import { readOverrides, saveOverrides } from '../../tools/importer/source/saved-overrides.ts';
 import { readSaved } from '../../tools/importer/source/saved.ts';
 import { apiUrlOf } from '../../tools/importer/source/source.ts';
@@ -32,14 +36,10 @@ import {
   readPersonTemplate,
   type PersonTemplate,
 } from '../../tools/importer/write/person-template.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
 import { definitionsIn } from '../client/definition-file.ts';
 import type { Terminals } from '../shared/command-io.ts';
-import { readInput } from '../shared/json-file.ts';
 import { urlOf } from '../shared/failover.ts';
+import { readInput } from '../shared/json-file.ts';
 import { Output } from '../shared/render-output.ts';
 import { recordImport } from './apply-record.ts';
 import type { ConvertTask, ImportTask, OverridesTask } from './import-task.ts';

@@ -6,25 +6,24 @@
 
 import { Command } from 'commander';
 import type { ApplyConfig } from '../../../commands/config/config.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { isFields, type Fields } from '../../base/schema/tree.ts';
 import {
   differencesBetween,
   withDifferences,
   type Difference,
 } from '../../config/config-difference.ts';
-import { isFields, type Fields } from '../../base/schema/tree.ts';
 import { readConfigFile } from '../../config/files/file.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { parseYaml } from '../../config/files/yaml.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { redactSecrets, SECRET } from '../../config/redact.ts';
-import { parseYaml } from '../../config/files/yaml.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import { findCausingEdits, type Expected } from '../../replay/what-if/bisect/search.ts';
 import type { WhatIf } from '../../replay/what-if/what-if.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import {
   POINT_HELP,
   rangeOf,
@@ -32,10 +31,12 @@ import {
   sentenceOf,
   type RangeFlags,
 } from '../history/range-options.ts';
-import { Output } from '../shared/render-output.ts';
-import { truncateToWidth } from '../shared/render-width.ts';
 import { Progress } from '../history/replay-progress.ts';
 import { worstOf } from '../history/replay-summary.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import { truncateToWidth } from '../shared/render-width.ts';
 import { withFilesOf } from './what-if-edits.ts';
 import {
   coverageExitOf,
@@ -46,7 +47,6 @@ import {
   inWhatIf,
   type Span,
 } from './what-if-run.ts';
-import { CommandFailed } from '../shared/command-failed.ts';
 
 interface Flags extends RangeFlags {
   readonly expect: string;

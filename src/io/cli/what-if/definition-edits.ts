@@ -8,15 +8,15 @@ import {
 } from '../../../commands/config/definitions.ts';
 import { targetsOf, usesOf } from '../../../projections/admin/definitions/references.ts';
 import type { AppliedConfig } from '../../../projections/state/state.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
+import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
 import { comingOf, readDefinition } from '../../config/definitions/read.ts';
 import { withEdit, type Edit } from '../../config/edits.ts';
 import { parseYaml } from '../../config/files/yaml.ts';
 import { readConfig } from '../../config/read.ts';
-import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
-import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
+import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
 
 /**
  * Returns the definition with those `edits` applied whose paths name it, and adds them to `used`. A path with a numeric

@@ -6,23 +6,22 @@
 import { Command, Option } from 'commander';
 import type { Condition } from '../../../commands/config/config.ts';
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
-import type { ListRow } from '../shared/documents.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { spanText } from '../../base/lib/time/time-text.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { missingMsOf } from '../../replay/checks/breach-words.ts';
 import {
   allChecks,
   isPlain,
   levelsOf,
   type AnyCheck,
 } from '../../../projections/views/conditions/check-of-alert.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { spanText } from '../../base/lib/time/time-text.ts';
+import { missingMsOf } from '../../replay/checks/breach-words.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
-import { ChangeRefused } from '../../replay/what-if/changes.ts';
-import { tryValues, type Knob, type TuneCallbacks } from '../../replay/what-if/tune.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { ChangeRefused } from '../../replay/what-if/changes.ts';
+import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
+import { rulesNamed } from '../../replay/what-if/rule-edits.ts';
+import { tryValues, type Knob, type TuneCallbacks } from '../../replay/what-if/tune.ts';
 import {
   POINT_HELP,
   rangeOf,
@@ -30,13 +29,14 @@ import {
   sentenceOf,
   type RangeFlags,
 } from '../history/range-options.ts';
+import { Progress } from '../history/replay-progress.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import type { ListRow } from '../shared/documents.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
-import { Progress } from '../history/replay-progress.ts';
-import { rulesNamed } from '../../replay/what-if/rule-edits.ts';
+import { parseSettings } from './what-if-edits.ts';
 import { allSeriesOption } from './what-if-options.ts';
 import { leftOutText } from './what-if-print.ts';
-import { parseSettings } from './what-if-edits.ts';
 import {
   coverageExitOf,
   PARTLY_UNKNOWN,

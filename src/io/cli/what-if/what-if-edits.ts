@@ -1,22 +1,22 @@
 /** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
-import { withLists } from '../../../projections/state/config/lists.ts';
 import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
-import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
+import { withLists } from '../../../projections/state/config/lists.ts';
+import { allChecks } from '../../../projections/views/conditions/check-of-alert.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
-import { allChecks } from '../../../projections/views/conditions/check-of-alert.ts';
 import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
+import { ruleSettingOf, withoutRule } from '../../replay/what-if/rule-edits.ts';
+import { withIntakeKeysOf } from '../../replay/what-if/second-fold/intakes.ts';
 import {
   withEditsInDefinition,
   withoutInDefinitions,
   withoutInterval,
 } from './definition-edits.ts';
-import { withIntakeKeysOf } from '../../replay/what-if/second-fold/intakes.ts';
-import { ruleSettingOf, withoutRule } from '../../replay/what-if/rule-edits.ts';
 
 export interface WantedEdit {
   readonly wanted: RequestedChange;

@@ -3,16 +3,18 @@
  * differ. A is the recorded history, and B is the simulated one.
  */
 
-import type { WhatIfDocument } from '../../service/api/what-if.ts';
+import { counted, withCommas } from '../../base/lib/text/counted.ts';
 import { preciseSpanText, spanText, timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
+import type { RecordedReceivers } from '../../replay/what-if/receivers.ts';
 import {
   deferredSentence,
   deferredText,
   lacksMemory,
 } from '../../replay/what-if/results/deferrals.ts';
 import type { Differences } from '../../replay/what-if/results/differences.ts';
-import type { RecordedReceivers } from '../../replay/what-if/receivers.ts';
 import type { WhatIf } from '../../replay/what-if/what-if.ts';
+import type { WhatIfDocument } from '../../service/api/what-if.ts';
+import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
 import {
   cellLines,
   tableLines,
@@ -22,8 +24,6 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import type { Span } from './what-if-run.ts';
-import { counted, withCommas } from '../../base/lib/text/counted.ts';
-import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
 
 type Row = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];

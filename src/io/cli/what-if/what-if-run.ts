@@ -1,26 +1,26 @@
 /** Runs one what-if over a range. `tocsin what-if`, `tocsin tune` and `tocsin bisect` share this code. */
 
-import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
-import type { Parsed } from '../../base/lib/parsed.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import type { Parsed } from '../../base/lib/parsed.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
-import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
+import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { touches } from '../../replay/recording/unknown.ts';
-import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
-import type { Differences } from '../../replay/what-if/results/differences.ts';
-import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
-import { warmUpOf } from '../../replay/what-if/warm-up.ts';
-import type { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
-import { AFTER_MS, WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';
 import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
-import { Output } from '../shared/render-output.ts';
-import { timeAt, type WhatIfQuery } from './what-if-options.ts';
-import { CommandFailed } from '../shared/command-failed.ts';
+import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
+import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
+import type { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
+import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
+import type { Differences } from '../../replay/what-if/results/differences.ts';
+import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
+import { warmUpOf } from '../../replay/what-if/warm-up.ts';
+import { AFTER_MS, WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';
 import { sentenceOf } from '../history/range-options.ts';
 import { inRecording } from '../history/recorded-range.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
 import type { Terminals } from '../shared/command-io.ts';
-import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
+import { Output } from '../shared/render-output.ts';
+import { timeAt, type WhatIfQuery } from './what-if-options.ts';
 
 /** A range in epoch milliseconds. A bound is infinite where the range is open. */
 export interface Span {

@@ -5,8 +5,8 @@ import {
   COUNTED_READINGS_MAX,
   EXPRESSION_LENGTH_MAX,
 } from '../../../commands/config/expression-checks.ts';
-import { LIMITS } from '../../../commands/limits.ts';
 import { normalizeDots } from '../../../commands/input/series-path.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { parseDuration, YEAR_MS } from '../../base/lib/time/durations.ts';
 import {

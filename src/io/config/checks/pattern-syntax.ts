@@ -4,8 +4,8 @@
  */
 
 import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/config/expression-checks.ts';
-import { LIMITS } from '../../../commands/limits.ts';
 import { normalizeDots } from '../../../commands/input/series-path.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import { compileFormula } from '../../../projections/sources/conditions/formula.ts';
 import { globMatches, globProblem, parseGlob } from '../../../projections/state/match/glob.ts';
 import {

@@ -5,10 +5,10 @@
 
 import { DEFINITION_KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
 import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
-import { hasSecrets, isMasked } from './written.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { SECRET } from '../redact.ts';
+import { hasSecrets, isMasked } from './written.ts';
 
 export interface MaskedSecret {
   readonly kind: DefinitionKind;

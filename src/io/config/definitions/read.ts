@@ -5,7 +5,6 @@
  * This code reads no file and no environment variable, and does not parse the applied file again.
  */
 
-import { isOfKind, itemsIn } from '../../../projections/state/config/lists.ts';
 import type { ApplyConfig, Config, Receiver } from '../../../commands/config/config.ts';
 import {
   defineSchema,
@@ -26,6 +25,7 @@ import {
   kindOfNamesake,
   type DefinitionName,
 } from '../../../projections/admin/definitions/references.ts';
+import { isOfKind, itemsIn } from '../../../projections/state/config/lists.ts';
 import { instructionCountOf, writtenOutSize } from '../../../projections/state/match/regexps.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
 import { keyHashOf } from '../../base/lib/key-hash.ts';
@@ -34,6 +34,7 @@ import { storedNumber } from '../../base/lib/text/pasted-number.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../base/schema/global.ts';
 import type { JsonSchema } from '../../base/schema/json-schema.ts';
+import { NUMBER_KEYS } from '../../base/schema/providers.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../../base/schema/tree.ts';
 import { pathText, type Problem } from '../problems.ts';
 import { warnOfOddValues } from '../read.ts';
@@ -54,15 +55,14 @@ import {
   subscriptionModelOf,
   type WrittenSubscription,
 } from '../sections/subscriptions.ts';
-import { warnOfAnnouncements } from '../warnings/announcements.ts';
-import { warnOfSubscriptions } from '../warnings/subscriptions.ts';
+import { readOwnerships, readTeams } from '../sections/teams.ts';
 import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
+import { warnOfAnnouncements } from '../warnings/announcements.ts';
 import { warnOfSkippedPerson, warnOfSteps } from '../warnings/escalations.ts';
 import { warnOfCopiedPeople } from '../warnings/receivers.ts';
-import { NUMBER_KEYS } from '../../base/schema/providers.ts';
+import { warnOfSubscriptions } from '../warnings/subscriptions.ts';
 import { withHashedKey } from './stored-keys.ts';
 import { formsBelow, faultOfJson, formsOf, treeOf } from './tree.ts';
-import { readOwnerships, readTeams } from '../sections/teams.ts';
 
 export interface DefinitionContext {
   /** The applied configuration: `state.config.command`, or the command that a file was read into. */

@@ -10,13 +10,13 @@ import type { DefinitionKind } from '../../../commands/config/definitions.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import { asObject } from '../../base/schema/fields.ts';
 import type { Path } from '../../base/schema/tree.ts';
-import { hiddenValue, isMasked } from './written.ts';
 import { jsonOf } from '../files/json.ts';
 import { pathText } from '../problems.ts';
 import { SECRET } from '../redact.ts';
 import { originsOf, type Origin, type Stored } from './origins.ts';
 import type { DefinitionProblem } from './read.ts';
 import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
+import { hiddenValue, isMasked } from './written.ts';
 
 const NOTHING: Stored = { value: undefined, shown: undefined, tagged: undefined };
 

@@ -24,12 +24,12 @@ import {
   type Path,
   type Value,
 } from '../../base/schema/tree.ts';
-import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
-import { formsBelow, formsOf, treeOf, typedValue } from './tree.ts';
 import { parseYaml } from '../files/yaml.ts';
-import { SecretMasker } from '../secret-masker.ts';
 import { SECRET, withoutUrlSecrets } from '../redact.ts';
 import { isSecret } from '../secret-keys.ts';
+import { SecretMasker } from '../secret-masker.ts';
+import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
+import { formsBelow, formsOf, treeOf, typedValue } from './tree.ts';
 
 /** Returns the items of each kind. `source` must be a valid configuration. */
 export function writtenDefinitions(source: string): WrittenDefinitions {

@@ -10,10 +10,7 @@ import type { TemplateFile } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { decodeText } from '../../base/lib/text/text.ts';
 import { forgetZones } from '../../base/lib/time/zone-database.ts';
-import { withKeyFiles } from './key-files.ts';
-import { warnOfUnusable } from './named-files.ts';
 import type { Problem } from '../problems.ts';
-import { BadPattern, matchingPaths, resolvePath } from './file-glob.ts';
 import {
   readConfig,
   refused,
@@ -25,10 +22,13 @@ import {
 } from '../read.ts';
 import { readRuleFiles } from '../rule-files/rule-files.ts';
 import { warnOfGaps } from '../schedule-gaps.ts';
-import { warnOfRotations } from '../warnings/rotations.ts';
 import { withPrefixFile } from '../sections/hosted-graphite.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
 import { divide, readOwnPart, type Division } from '../sharding/own-part.ts';
+import { warnOfRotations } from '../warnings/rotations.ts';
+import { BadPattern, matchingPaths, resolvePath } from './file-glob.ts';
+import { withKeyFiles } from './key-files.ts';
+import { warnOfUnusable } from './named-files.ts';
 
 export interface ConfigFileOptions extends ReadConfigOptions {
   /** The file that `--sharding-config` names. If it is set, only this shard's part of the configuration is read. */

@@ -6,9 +6,9 @@
 import { stat } from 'node:fs/promises';
 import { readSecretFile, UnusableSetting } from '../../base/lib/secret-files.ts';
 import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
-import { resolvePath } from './file-glob.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
+import { resolvePath } from './file-glob.ts';
 import type { TextPosition } from './yaml.ts';
 
 /** The name of a file, and the position in the configuration that names it. */

@@ -21,9 +21,9 @@ import {
   type YAMLError,
   type YAMLMap,
 } from 'yaml';
-import { composeYaml, DEPTH_MAX } from '../compose.ts';
 import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '../../base/lib/text/yaml-losses.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../../base/schema/tree.ts';
+import { composeYaml, DEPTH_MAX } from '../compose.ts';
 import { strayCharacters } from './stray-characters.ts';
 
 /** A problem in the YAML text itself. `at` is an offset into the text. */

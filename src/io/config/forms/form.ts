@@ -7,10 +7,10 @@
  */
 
 import { kindsNamedAt } from '../../../commands/config/definitions.ts';
-import { NO_PROVIDERS, type FormField, type FormKind, type Hint } from '../../base/ports/forms.ts';
 import { DURATION } from '../../base/lib/time/durations.ts';
-import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
+import { NO_PROVIDERS, type FormField, type FormKind, type Hint } from '../../base/ports/forms.ts';
 import type { JsonSchema } from '../../base/schema/json-schema.ts';
+import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
 import { NAMES_FILE } from '../definitions/read.ts';
 import { formsBelow, formsOf } from '../definitions/tree.ts';
 import { COMMON_HINTS, HINTS } from './hints.ts';

@@ -4,8 +4,8 @@
  * None of these keys makes a file invalid, whatever its value. Each key is either honoured or ignored with a warning.
  */
 
-import { LIMITS } from '../../../commands/limits.ts';
 import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import { duration, goDuration } from '../../base/schema/fields.ts';
 import {
   scalarText,

@@ -6,13 +6,13 @@
  */
 
 import type { z } from 'zod';
-import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
 import {
   GROUP_RULES_MAX,
   type AlertingRule,
   type RuleGroup,
 } from '../../../commands/config/rule-groups.ts';
+import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import { alertsSeriesIn } from '../../../projections/views/prometheus/alerts-series.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import {

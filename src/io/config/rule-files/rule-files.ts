@@ -7,9 +7,9 @@
 
 import { dirname, normalize } from 'node:path';
 import type { Config, Monitor } from '../../../commands/config/config.ts';
+import { RULE_GROUPS_MAX, type RuleGroup } from '../../../commands/config/rule-groups.ts';
 import { fingerprint } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { RULE_GROUPS_MAX, type RuleGroup } from '../../../commands/config/rule-groups.ts';
 import { lacksRules } from '../../../projections/sources/prometheus/definitions.ts';
 import { isFields, Scalar, type Path } from '../../base/schema/tree.ts';
 import { BadPattern, matchingPaths, resolvePath } from '../files/file-glob.ts';

@@ -17,16 +17,16 @@ import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
 import { checkPatternSyntax } from '../checks/pattern-syntax.ts';
 import { readExclude, warnOfIdleCapture } from '../checks/patterns.ts';
-import { readLevels } from '../checks/thresholds.ts';
 import { reviewSteps } from '../checks/steps.ts';
+import { readLevels } from '../checks/thresholds.ts';
 import type { Reader } from '../reader.ts';
 import {
   polledTargetsOf,
   warnOfRenamedSeries,
   warnOfShortPolls,
 } from '../warnings/graphite-monitors.ts';
-import { checkAnnotations } from './templates.ts';
 import type { AlertSource } from './own-routes.ts';
+import { checkAnnotations } from './templates.ts';
 
 /** The labels that a check sets itself, each with the reason why the file cannot set it. */
 const OWN_LABELS: Readonly<Record<string, string>> = {

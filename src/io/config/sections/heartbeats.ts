@@ -28,8 +28,8 @@ import { zoneField } from './location.ts';
 import { uniqueNames } from './names.ts';
 import type { AlertSource } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
-import { checkAnnotations } from './templates.ts';
 import { teamKey } from './teams.ts';
+import { checkAnnotations } from './templates.ts';
 
 const heartbeatName = leaf((value) => {
   if (value.length > HEARTBEAT_NAME_MAX) return bad(`has over ${HEARTBEAT_NAME_MAX} characters`);

@@ -32,8 +32,8 @@ import { KEY_HINT, Keys, readKey } from './keys.ts';
 import { uniqueNames } from './names.ts';
 import type { IntakeRoutes } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
-import { checkBodyTemplate } from './templates.ts';
 import { teamKey } from './teams.ts';
+import { checkBodyTemplate } from './templates.ts';
 
 const DEFAULTS = { severity: 'critical', closeAfterMs: 30 * DAY_MS, maxOpen: 10_000 } as const;
 

@@ -2,8 +2,8 @@
  * Reads `schedules`, `escalations` and `ack_timeout`. If the file omits one of these keys, the model omits its field.
  */
 
-import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import type { Config } from '../../../commands/config/config.ts';
+import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import { ESCALATIONS_MAX, type EscalationPolicy } from '../../../commands/on-call/escalations.ts';
 import {
   firstChainedBackup,

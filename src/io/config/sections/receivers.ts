@@ -7,14 +7,19 @@
 
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config/config.ts';
+import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import {
+  quietIntegrations,
+  sendsMessages,
+  takesNotices,
+} from '../../../projections/alerting/notifications/notices.ts';
+import { serves } from '../../../projections/alerting/on-call/urgency.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import type { IntegrationSchema } from '../../connectors/notify/integration.ts';
-import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
 import { asObject, fields, flag, list, maybe, name } from '../../base/schema/fields.ts';
+import { withFilesIn } from '../../base/schema/http-config.ts';
 import { jsonSchemaOf, writtenAs } from '../../base/schema/json-schema.ts';
 import { withProvider, withStoredNumbers } from '../../base/schema/providers.ts';
 import {
@@ -25,29 +30,24 @@ import {
   type Path,
   type Value,
 } from '../../base/schema/tree.ts';
-import type { GlobalConfig } from './global.ts';
-import { withFilesIn } from '../../base/schema/http-config.ts';
+import type { IntegrationSchema } from '../../connectors/notify/integration.ts';
+import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
 import { jsonOf } from '../files/json.ts';
 import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfIntegration } from '../warnings/integrations.ts';
 import { otherServerWarning } from '../warnings/other-servers.ts';
 import { warnOfReceivers } from '../warnings/receivers.ts';
-import { IDENTITY_FIELDS, readIdentities, refuseSharedIdentities } from './identities.ts';
-import {
-  quietIntegrations,
-  sendsMessages,
-  takesNotices,
-} from '../../../projections/alerting/notifications/notices.ts';
-import { serves } from '../../../projections/alerting/on-call/urgency.ts';
-import type { Names } from './names.ts';
-import { period, deliveryFields, shiftNoticeField, urgencyField } from './on-call-fields.ts';
 import {
   refuseFallbackCycles,
   warnOfEmptyFallbacks,
   withDeliveryKeys,
   type DeliveryContext,
 } from './delivery-keys.ts';
+import type { GlobalConfig } from './global.ts';
+import { IDENTITY_FIELDS, readIdentities, refuseSharedIdentities } from './identities.ts';
+import type { Names } from './names.ts';
+import { period, deliveryFields, shiftNoticeField, urgencyField } from './on-call-fields.ts';
 
 const SUFFIX = '_configs';
 

@@ -1,8 +1,8 @@
 /** Reads the section `subscriptions`. Each subscription becomes one route that is tried beside the routing tree. */
 
-import { SUBSCRIPTIONS_MAX } from '../../../commands/config/kinds.ts';
 import type { Config, Route } from '../../../commands/config/config.ts';
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
+import { SUBSCRIPTIONS_MAX } from '../../../commands/config/kinds.ts';
 import { routeOfSubscription } from '../../../commands/config/route-inheritance.ts';
 import {
   SUBSCRIPTION_NAME_MAX,

@@ -6,13 +6,13 @@
 import type { Config, Receiver, Route } from '../../../commands/config/config.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
-import { matches } from '../../../projections/state/match/matching.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
 import {
   directoryOf,
   policiesOfCriticalAlert,
 } from '../../../projections/alerting/on-call/directory.ts';
 import { serves } from '../../../projections/alerting/on-call/urgency.ts';
+import { matches } from '../../../projections/state/match/matching.ts';
+import { routingOf } from '../../../projections/state/match/routing.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';

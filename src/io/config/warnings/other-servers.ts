@@ -5,7 +5,6 @@
  */
 
 import { linkOf } from '../../base/lib/replica-urls.ts';
-import type { SettingsWarning } from '../../connectors/notify/integration.ts';
 import {
   PUBLIC_URLS,
   withProvider,
@@ -13,6 +12,7 @@ import {
   type ProviderType,
 } from '../../base/schema/providers.ts';
 import { isFields, scalarText, type Value } from '../../base/schema/tree.ts';
+import type { SettingsWarning } from '../../connectors/notify/integration.ts';
 
 const CAUSE = 'has its own credentials or http_config, but no api_url';
 

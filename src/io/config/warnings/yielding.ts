@@ -7,13 +7,13 @@
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
 import { teamOf } from '../../../projections/admin/definitions/teams.ts';
+import { FINALIZE_COMMAND, hasRule } from '../../../projections/state/fold-rules.ts';
 import {
   draftsIn,
   routingWithDrafts,
 } from '../../../projections/state/match/draft-subscriptions.ts';
 import { exampleAlert } from '../../../projections/state/match/example-alerts.ts';
 import { configOf, routingOf, type RouteNode } from '../../../projections/state/match/routing.ts';
-import { FINALIZE_COMMAND, hasRule } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 

@@ -20,15 +20,15 @@ import {
   textLengthOf,
   type Labels,
 } from '../../../commands/labels.ts';
-import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
+import { rankOfSeverity } from '../../../projections/alerting/alerts/severity-ranks.ts';
 import { cutText, fewerPairs, valueLengthFor } from '../../base/lib/text/cut-labels.ts';
 import { firstText, textOf, type Draft, type Fields } from './draft.ts';
 import { withoutKey } from './hidden-key.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 import type { Render } from './mapping.ts';
 import { urlWithoutCredentials, withoutUrlCredentials } from './url-credentials.ts';
-import { rankOfSeverity } from '../../../projections/alerting/alerts/severity-ranks.ts';
 
 export interface EventRules {
   /** The key with which the request came, or the empty string. It is removed from every text of the event. */

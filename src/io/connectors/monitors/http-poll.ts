@@ -5,7 +5,6 @@
  * host, but never the path or credentials.
  */
 
-import type { HttpConfig } from '../../base/schema/http-config.ts';
 import {
   basicAuthorization,
   credentialsOf,
@@ -14,6 +13,7 @@ import {
 import { logIn } from '../../base/http-client/oauth2.ts';
 import { exchangeFollowing } from '../../base/http-client/redirects.ts';
 import type { Clock } from '../../base/ports/system.ts';
+import type { HttpConfig } from '../../base/schema/http-config.ts';
 
 export interface HttpPoll {
   readonly url: string;

@@ -13,8 +13,8 @@ import { labelValue } from '../../../commands/labels.ts';
 import type { NotifiedAlert } from '../../../projections/state/state.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
 import { counted } from '../../base/lib/text/counted.ts';
-import type { NotificationTexts } from './notification-texts.ts';
 import type { KeyValues } from '../../base/template/data.ts';
+import type { NotificationTexts } from './notification-texts.ts';
 
 /** The maximum number of lines in the list, and of alerts whose labels it shows. No message has space for more. */
 const LISTED_MAX = 2_000;

@@ -6,8 +6,8 @@
  * that has exceeded it before, so that a slow receiver does not get endless duplicates.
  */
 
-import type { Canceller } from '../../base/lib/cancellation.ts';
 import { HttpClientError } from '../../base/http-client/errors.ts';
+import type { Canceller } from '../../base/lib/cancellation.ts';
 import { AdaptiveTimeout } from '../../base/lib/net/adaptive-timeout.ts';
 import type { Delivery } from '../../base/ports/notifier.ts';
 import type { Clock } from '../../base/ports/system.ts';

@@ -5,9 +5,9 @@
  */
 
 import { isNotice } from '../../../commands/notifications/decisions.ts';
+import type { TextLimit } from '../../base/lib/text/truncate.ts';
 import { alertNames } from './alert-list.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import type { TextLimit } from '../../base/lib/text/truncate.ts';
 import { cutText, lostNames } from './text-limits.ts';
 
 type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;

@@ -13,15 +13,18 @@
  */
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../../commands/notifications/delivery.ts';
-import { Canceller } from '../../base/lib/cancellation.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { HttpConfig } from '../../base/schema/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../../base/http-client/connection.ts';
 import { problemOf } from '../../base/http-client/errors.ts';
 import type { Headers } from '../../base/http-client/head.ts';
 import { logIn } from '../../base/http-client/oauth2.ts';
 import { namesFile, readHttpSettings, type HttpSettings } from '../../base/http-client/settings.ts';
+import { secretsOfUrl } from '../../base/http-client/url-secrets.ts';
+import { Canceller } from '../../base/lib/cancellation.ts';
+import { turnToRender } from '../../base/lib/long-work.ts';
+import type { Cancellation } from '../../base/ports/cancellation.ts';
 import type { Delivery, DeliveryResult, ReadableMessage } from '../../base/ports/notifier.ts';
+import type { HttpConfig } from '../../base/schema/http-config.ts';
+import { secretsInMaps } from '../../base/schema/secret-names.ts';
 import { TemplateError } from '../../base/template/errors.ts';
 import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyReservation } from './body-memory.ts';
@@ -35,11 +38,8 @@ import type {
   IntegrationSchema,
   Repeatability,
 } from './integration.ts';
-import { turnToRender } from '../../base/lib/long-work.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { alertsInWords, renderedMessage, type ReadableExtractor } from './readable-message.ts';
-import { secretsOfUrl } from '../../base/http-client/url-secrets.ts';
-import { secretsInMaps } from '../../base/schema/secret-names.ts';
 
 /** The settings that every HTTP integration has. */
 export interface HttpIntegrationSettings {

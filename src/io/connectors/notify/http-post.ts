@@ -7,24 +7,24 @@
  * become a GET and the notification would be lost, so these are not followed.
  */
 
-import type { Cancellation } from '../../base/ports/cancellation.ts';
 import type {
   ExchangeResult,
   ExchangeModules,
   ExchangeOptions,
 } from '../../base/http-client/exchange.ts';
 import type { Headers } from '../../base/http-client/head.ts';
-import { exchangeFollowing, type Redirect } from '../../base/http-client/redirects.ts';
-import type { HttpResponse } from '../../base/http-client/response-reader.ts';
-import type { HttpSettings } from '../../base/http-client/settings.ts';
-import type { Confirmation } from '../../base/ports/notifier.ts';
 import {
   blankOut,
   blankOutCut,
   printable,
   redactionMargin,
 } from '../../base/http-client/redaction.ts';
+import { exchangeFollowing, type Redirect } from '../../base/http-client/redirects.ts';
+import type { HttpResponse } from '../../base/http-client/response-reader.ts';
 import { retryAfterMs } from '../../base/http-client/retry-after.ts';
+import type { HttpSettings } from '../../base/http-client/settings.ts';
+import type { Cancellation } from '../../base/ports/cancellation.ts';
+import type { Confirmation } from '../../base/ports/notifier.ts';
 
 export interface Post {
   readonly url: URL;

@@ -5,8 +5,8 @@
  * finish at once, and rendering all their templates would block the event loop.
  */
 
-import * as files from '../../base/lib/secret-files.ts';
 import { turnToRender } from '../../base/lib/long-work.ts';
+import * as files from '../../base/lib/secret-files.ts';
 
 export { UnusableSetting } from '../../base/lib/secret-files.ts';
 

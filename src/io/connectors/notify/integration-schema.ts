@@ -9,6 +9,7 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
+import { good, type Parsed } from '../../base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -26,7 +27,6 @@ import {
 } from '../../base/schema/fields.ts';
 import type { GlobalSettings } from '../../base/schema/global.ts';
 import { httpConfig, type HttpConfig } from '../../base/schema/http-config.ts';
-import { good, type Parsed } from '../../base/lib/parsed.ts';
 import type { SettingsWarning, IntegrationSchema } from './integration.ts';
 
 /**

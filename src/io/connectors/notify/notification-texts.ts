@@ -6,14 +6,17 @@
  */
 
 import { isNotice } from '../../../commands/notifications/decisions.ts';
-import type { NotifiedAlert } from '../../../projections/state/state.ts';
 import { isSilent } from '../../../projections/alerting/on-call/urgency.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
+import type { NotifiedAlert } from '../../../projections/state/state.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { labelsObject } from '../../../projections/views/views.ts';
+import { runInSlices, turnToRender } from '../../base/lib/long-work.ts';
+import { cutText } from '../../base/lib/text/cut-labels.ts';
 import type { Delivery } from '../../base/ports/notifier.ts';
 import type { Clock } from '../../base/ports/system.ts';
 import type { Spend } from '../../base/template/alert-texts.ts';
 import { allowanceOf, Budget } from '../../base/template/budget.ts';
+import { DEFAULTS } from '../../base/template/defaults.ts';
 import { TemplateError } from '../../base/template/errors.ts';
 import { TEMPLATE_LIMITS } from '../../base/template/limits.ts';
 import type { OnCallData } from '../../base/template/on-call-data.ts';
@@ -21,9 +24,7 @@ import { escapeHtml } from '../../base/template/quoting.ts';
 import { routeLabelRenderer } from '../../base/template/route-labels.ts';
 import type { Allowance, GoValue, RenderContext, Zones } from '../../base/template/values.ts';
 import { byPriority } from './alert-priority.ts';
-import { isUrgent, keepsPriority } from './urgency.ts';
-import { cutText } from '../../base/lib/text/cut-labels.ts';
-import { runInSlices, turnToRender } from '../../base/lib/long-work.ts';
+import { shownAlerts } from './shown-alerts.ts';
 import {
   onCallData,
   templateData,
@@ -32,9 +33,8 @@ import {
   type GroupData,
   type Summary,
 } from './template-data.ts';
-import { DEFAULTS } from '../../base/template/defaults.ts';
-import { shownAlerts } from './shown-alerts.ts';
 import { callsOnlyDefault, summaryTemplatesOf, templatesOf } from './template-set.ts';
+import { isUrgent, keepsPriority } from './urgency.ts';
 
 export interface NotificationTexts {
   /** The data about the whole group that templates can read. */

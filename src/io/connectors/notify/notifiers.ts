@@ -7,12 +7,13 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
+import { KeptConnections } from '../../base/http-client/kept-connections.ts';
+import { endTokenRequests } from '../../base/http-client/oauth2.ts';
+import type { ReusableConnection } from '../../base/http-client/reusable-connection.ts';
 import { Canceller } from '../../base/lib/cancellation.ts';
+import { runInSlices } from '../../base/lib/long-work.ts';
 import type { Interactive } from '../../base/ports/answers.ts';
 import type { Cancellation } from '../../base/ports/cancellation.ts';
-import { KeptConnections } from '../../base/http-client/kept-connections.ts';
-import type { ReusableConnection } from '../../base/http-client/reusable-connection.ts';
-import { endTokenRequests } from '../../base/http-client/oauth2.ts';
 import type {
   AcceptedMessage,
   Delivery,
@@ -24,7 +25,6 @@ import { TemplateError } from '../../base/template/errors.ts';
 import { BodyMemory, PREVIEW_RESERVATION } from './body-memory.ts';
 import { isOfHostedGraphite, withCurrentText, withUsersNames } from './hosted-graphite.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
 import { acknowledgedAlertsText } from './summary/hand-over.ts';

@@ -3,11 +3,11 @@
  * sends with them.
  */
 
-import type { Integration } from './integration.ts';
 import { discord } from './discord/discord.ts';
 import { email } from './email/email.ts';
 import { forward } from './forward/forward.ts';
 import { incidentio } from './incidentio/incidentio.ts';
+import type { Integration } from './integration.ts';
 import { jira } from './jira/jira.ts';
 import { mattermost } from './mattermost/mattermost.ts';
 import { msteams } from './msteams/msteams.ts';

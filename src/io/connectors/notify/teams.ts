@@ -2,6 +2,8 @@
  * Code shared by the two Microsoft Teams integrations: fitting a card into the size limit, and classifying responses.
  */
 
+import { fits } from '../../base/lib/text/truncate.ts';
+import { cutTitle } from './fitted-fields.ts';
 import { goJson } from './go-json.ts';
 import {
   classifyByStatus,
@@ -12,8 +14,6 @@ import {
 } from './http-integration.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { shrinkIfTooLarge } from './smaller-message.ts';
-import { cutTitle } from './fitted-fields.ts';
-import { fits } from '../../base/lib/text/truncate.ts';
 import { cutMessage } from './text-limits.ts';
 
 /**

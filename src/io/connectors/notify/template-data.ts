@@ -7,21 +7,29 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { byAlertLabels } from '../../../projections/views/alert-order.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
 import {
   runToCompletion,
   sortInterruptibly,
   type Interruptible,
 } from '../../../projections/state/store/interruptible.ts';
-import { noticeText } from '../../../projections/views/shift-notice-text.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { ShiftNotice } from '../../../projections/state/tables/notifications.ts';
+import { byAlertLabels } from '../../../projections/views/alert-order.ts';
+import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
+import {
+  silentMembersOf,
+  type SilentMembers,
+} from '../../../projections/views/census/silent-members.ts';
+import { noticeText } from '../../../projections/views/shift-notice-text.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
 import { alertLink } from '../../base/lib/alert-link.ts';
 import { isOfIntake } from '../../base/lib/text/alert-places.ts';
 import { describeBreach } from '../../base/lib/text/breach-text.ts';
+import { listText, oneLine, timeText } from '../../base/lib/text/message-words.ts';
 import type { DescribedAlert } from '../../base/lib/text/problem-text.ts';
 import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
+import type { Delivery } from '../../base/ports/notifier.ts';
 import { alertTexts, type Spend } from '../../base/template/alert-texts.ts';
 import {
   alertOfFields,
@@ -37,14 +45,6 @@ import {
 import type { OnCallData } from '../../base/template/on-call-data.ts';
 import { summaryValue, type SummaryTexts } from '../../base/template/summary-data.ts';
 import type { GoStruct, GoValue } from '../../base/template/values.ts';
-import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
-import {
-  silentMembersOf,
-  type SilentMembers,
-} from '../../../projections/views/census/silent-members.ts';
-import { get } from '../../../projections/state/store/table.ts';
-import { listText, oneLine, timeText } from '../../base/lib/text/message-words.ts';
-import type { Delivery } from '../../base/ports/notifier.ts';
 import { withFailureCause } from './failure-causes.ts';
 
 /** The summary of a notification, which `summary/summary.ts` builds. */

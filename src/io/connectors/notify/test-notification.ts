@@ -10,10 +10,10 @@ import {
   type Integration,
   type Receiver,
 } from '../../../commands/config/config.ts';
+import { senderName } from '../../../commands/input/senders.ts';
+import { fingerprint, labelsFrom, labelsText } from '../../../commands/labels.ts';
 import { UNDELIVERED_DETAIL } from '../../../commands/notifications/delivery.ts';
 import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
-import { fingerprint, labelsFrom, labelsText } from '../../../commands/labels.ts';
-import { senderName } from '../../../commands/input/senders.ts';
 import { downConnections } from '../../../projections/alerting/answers/connections.ts';
 import {
   interactiveIntegrations,

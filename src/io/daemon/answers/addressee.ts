@@ -10,8 +10,8 @@ import { configOf, routingOf } from '../../../projections/state/match/routing.ts
 import type { Notification, State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { RECIPIENT_HAS_LEFT } from '../../service/actions/may-act.ts';
 import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
+import { RECIPIENT_HAS_LEFT } from '../../service/actions/may-act.ts';
 
 export interface Addressee {
   /** The person or receiver that got the notification. Acknowledgements through the link are made in this name. */

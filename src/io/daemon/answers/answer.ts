@@ -10,18 +10,16 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { TakeAnswer } from '../../../commands/on-call/acks.ts';
 import { actorOf, type Actor, type AnswerChannel } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
-import { receiptProblem, type Receipt } from '../../../commands/notifications/delivery.ts';
 import { splitIntoEntries } from '../../../commands/entry-size.ts';
+import { receiptProblem, type Receipt } from '../../../commands/notifications/delivery.ts';
+import type { TakeAnswer } from '../../../commands/on-call/acks.ts';
 import { hasPerson } from '../../../projections/alerting/on-call/directory.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import type { AckTerms } from '../../service/actions/acknowledge.ts';
-import { mayAct } from '../../service/actions/may-act.ts';
 import type { AckLink } from '../../base/lib/ack-links.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';
 import type { Reply } from '../../base/ports/answers.ts';
@@ -29,6 +27,8 @@ import type { Proposed } from '../../base/ports/ingest.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import type { Random } from '../../base/ports/system.ts';
+import type { AckTerms } from '../../service/actions/acknowledge.ts';
+import { mayAct } from '../../service/actions/may-act.ts';
 import { planOf, refusalText, type PlannedAction, type Situation } from './actions.ts';
 import { needsKnownPerson } from './addressee.ts';
 import { coverageOf } from './coverage.ts';

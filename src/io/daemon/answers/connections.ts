@@ -3,11 +3,11 @@
  * leader records which connections are down, so that every member can show it.
  */
 
+import { LIMITS } from '../../../commands/limits.ts';
 import {
   CONNECTIONS_MAX,
   type ReportConnections,
 } from '../../../commands/notifications/delivery.ts';
-import { LIMITS } from '../../../commands/limits.ts';
 import type { InteractiveIntegration } from '../../../projections/alerting/answers/interactive.ts';
 import {
   obstacleKeysOf,

@@ -16,13 +16,13 @@ import {
   interactiveIntegrations,
   type InteractiveIntegration,
 } from '../../../projections/alerting/answers/interactive.ts';
-import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
 import { firingInMessage } from '../../../projections/alerting/answers/messages.ts';
 import { deliveriesInterruptibly } from '../../../projections/alerting/notifications/deliveries.ts';
+import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
+import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
 import type { Notification, State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
 import { ackUrlOf, nameHash, tokenOf, withoutToken } from '../../base/lib/ack-links.ts';
 import { buttonsOf } from '../../base/lib/buttons.ts';

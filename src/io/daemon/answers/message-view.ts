@@ -6,13 +6,13 @@ import {
 } from '../../../projections/alerting/answers/messages.ts';
 import { isOver } from '../../../projections/alerting/life-cycle/successors.ts';
 import { dipEndOf } from '../../../projections/alerting/on-call/dips.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import type { MatchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import { hasRule } from '../../../projections/state/fold-rules.ts';
 import type { Alert, State } from '../../../projections/state/state.ts';
 import { addToList } from '../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import type { MatchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
 import type { Ack } from '../../../projections/state/tables/on-call/acks.ts';
 import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
 import { LINK_LIFETIME_MS } from '../../base/lib/ack-links.ts';

@@ -17,12 +17,12 @@ import {
   type InteractiveIntegration,
 } from '../../../projections/alerting/answers/interactive.ts';
 import { firingInMessage } from '../../../projections/alerting/answers/messages.ts';
-import { configOf, integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
 import { receiverOfKey } from '../../../projections/alerting/on-call/directory.ts';
+import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
+import { configOf, integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
 import { sirenTagOf, tokenOf } from '../../base/lib/ack-links.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';

@@ -3,20 +3,20 @@
 import { auditEvents } from '../../../projections/state/audit.ts';
 import { shardOf } from '../../../projections/state/match/ownership.ts';
 import { get } from '../../../projections/state/store/table.ts';
+import type { NodeHandle } from '../../base/ports/node.ts';
+import type { Logger } from '../../base/ports/system.ts';
 import { listenCarbon, type CarbonListener } from '../../connectors/monitors/carbon/carbon.ts';
 import { turnAwayInTrouble } from '../../connectors/monitors/carbon/turn-away.ts';
 import type { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Logger } from '../../base/ports/system.ts';
 import type { ConfigFile } from './config/config-file.ts';
-import type { Cleanups } from './process/cleanups.ts';
-import { addressTaken } from './process/failure.ts';
 import type { DaemonOptions, HostPort } from './options.ts';
+import type { Cleanups } from './process/cleanups.ts';
 import { connectionShares } from './process/connection-shares.ts';
-import { senderClock } from './sender-clock.ts';
+import { addressTaken } from './process/failure.ts';
 import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock } from './process/system-ports.ts';
+import { senderClock } from './sender-clock.ts';
 
 /**
  * A member looks for the request to remove it among the newest `events` of the audit. If it still has a leader after

@@ -1,12 +1,13 @@
 /** Opens the stored data of a cluster, and creates a node on it with the real adapters. */
 
 import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { Node } from '../node/node.ts';
-import { segmentBytesMaxFor } from '../node/storage/retention.ts';
-import type { Notifiers } from '../../connectors/notify/notifiers.ts';
 import type { PeerListView } from '../../base/ports/peer-list.ts';
 import type { Logger } from '../../base/ports/system.ts';
 import type { PeerAddress, Transport } from '../../base/ports/transport.ts';
+import { VERSION } from '../../base/version.ts';
+import type { Notifiers } from '../../connectors/notify/notifiers.ts';
+import { Node } from '../node/node.ts';
+import { segmentBytesMaxFor } from '../node/storage/retention.ts';
 import type { NodeAddresses } from './addresses.ts';
 import type { ConfigFile } from './config/config-file.ts';
 import { finalizeInMs } from './data/release-time.ts';
@@ -19,10 +20,9 @@ import { shareJournal } from './journal/members.ts';
 import type { KeptHistory } from './kept-history.ts';
 import type { DaemonOptions } from './options.ts';
 import { connectionShares } from './process/connection-shares.ts';
-import { memoryShares } from './process/memory-shares.ts';
 import { storageError } from './process/failure.ts';
+import { memoryShares } from './process/memory-shares.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
-import { VERSION } from '../../base/version.ts';
 
 /** The length of a Raft tick: a tenth of the shortest election timeout. */
 const TICK_MS = 100;

@@ -7,16 +7,18 @@
  */
 
 import { actorOf, type Actor } from '../../../commands/actor.ts';
-import type { Reloaded } from '../http/modules.ts';
+import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { timeZones } from '../../base/lib/time/template-zones.ts';
-import type { TcpTransport } from '../net/transport.ts';
-import type { Node } from '../node/node.ts';
-import type { PeerList } from '../node/peer-list/peer-list.ts';
-import { createNotifiers, type Notifiers } from '../../connectors/notify/notifiers.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Verdict } from '../../base/ports/peer-list.ts';
 import type { MonitorReport } from '../../base/ports/status.ts';
 import type { Logger } from '../../base/ports/system.ts';
+import { VERSION } from '../../base/version.ts';
+import { createNotifiers, type Notifiers } from '../../connectors/notify/notifiers.ts';
+import type { Reloaded } from '../http/modules.ts';
+import type { TcpTransport } from '../net/transport.ts';
+import type { Node } from '../node/node.ts';
+import type { PeerList } from '../node/peer-list/peer-list.ts';
 import { NodeAddresses } from './addresses.ts';
 import { bindHttp, type StoredHistory } from './bind-http.ts';
 import { bindPeerPort } from './cluster/bind-peer-port.ts';
@@ -36,24 +38,22 @@ import { SignalReloads } from './config/signal-reloads.ts';
 import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
 import { optionsToHeal } from './data/healing.ts';
+import { hasPendingImports, runImports } from './data/imports.ts';
 import { forceNewCluster, lastRecovery, recordRecovery, recoverByList } from './data/standalone.ts';
 import { openStorage, type Storage } from './data/storage.ts';
-import { hasPendingImports, runImports } from './data/imports.ts';
 import { startInputs } from './inputs.ts';
 import { Instruments } from './instruments.ts';
 import { keepHistory, type KeptHistory } from './kept-history.ts';
 import { canMerge, optionsAfterRestart, orderMerge } from './merge/restart.ts';
 import { NodeProxy } from './node-proxy.ts';
 import type { DaemonOptions, DaemonSignals } from './options.ts';
-import { reachOf } from './reach.ts';
 import { Cleanups } from './process/cleanups.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { diskStartupError, exitOf, logFailure, storageError } from './process/failure.ts';
 import { withFlagNames } from './process/flag-names.ts';
 import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock, realRandom, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
-import { VERSION } from '../../base/version.ts';
+import { reachOf } from './reach.ts';
 
 /** How a daemon ends: with an exit code, or with the options for a restart in the same process. */
 type Ending = ExitCode | { readonly next: DaemonOptions };

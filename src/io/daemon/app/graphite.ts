@@ -1,9 +1,9 @@
 /** Starts pushing metrics to Graphite, if the command line asks for it. */
 
-import { startGraphitePush, type GraphitePushModules } from '../metrics/graphite-push.ts';
-import type { Cleanups } from './process/cleanups.ts';
 import { EXIT } from '../../base/exit.ts';
+import { startGraphitePush, type GraphitePushModules } from '../metrics/graphite-push.ts';
 import type { DaemonOptions } from './options.ts';
+import type { Cleanups } from './process/cleanups.ts';
 import { StartupError } from './process/startup-error.ts';
 
 type GraphiteOptions = Pick<DaemonOptions, 'cluster' | 'graphite' | 'graphitePrefix' | 'name'>;

@@ -3,12 +3,13 @@
  * over which people answer notifications.
  */
 
-import { runAnswers } from '../answers/run-answers.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Notifier } from '../../base/ports/notifier.ts';
 import type { MonitorReport } from '../../base/ports/status.ts';
 import type { Logger } from '../../base/ports/system.ts';
+import { VERSION } from '../../base/version.ts';
+import { runAnswers } from '../answers/run-answers.ts';
 import type { NodeAddresses } from './addresses.ts';
 import { bindCarbon, type CarbonModules } from './bind-carbon.ts';
 import { startGraphite } from './graphite.ts';
@@ -18,7 +19,6 @@ import { runMonitors } from './monitoring.ts';
 import type { DaemonOptions } from './options.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
-import { VERSION } from '../../base/version.ts';
 
 export interface InputModules extends Pick<CarbonModules, 'config'> {
   readonly addresses: NodeAddresses;

@@ -3,23 +3,23 @@
  * rejected.
  */
 
+import type { StateLimitName } from '../../base/ports/node.ts';
+import type { Logger } from '../../base/ports/system.ts';
+import { REVISION, VERSION } from '../../base/version.ts';
+import { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
 import type { ProcessMemory } from '../metrics/memory-gauges.ts';
 import { createMetrics, type Metrics } from '../metrics/metrics.ts';
 import type { OmittingLimit } from '../metrics/state-limits.ts';
-import { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
-import type { StateLimitName } from '../../base/ports/node.ts';
-import type { Logger } from '../../base/ports/system.ts';
 import { LimitWarnings } from './limit-warnings.ts';
 import type { DaemonOptions } from './options.ts';
+import { keepCalmHeapSmall } from './process/calm-heap.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { Descriptors } from './process/descriptors.ts';
-import { keepCalmHeapSmall } from './process/calm-heap.ts';
 import { Heap } from './process/heap.ts';
 import { anonymousBytes, cgroupMemoryLimitOr, followMemoryLimit } from './process/memory-limit.ts';
 import { MEMORY_LIMIT_MIN } from './process/memory-shares.ts';
 import { realClock } from './process/system-ports.ts';
-import { REVISION, VERSION } from '../../base/version.ts';
 
 export class Instruments {
   readonly descriptors = new Descriptors(realClock);

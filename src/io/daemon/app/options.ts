@@ -2,9 +2,9 @@
 
 import type { EtcdTlsFiles } from '../discovery/etcd-connection.ts';
 import type { HttpOptions } from '../http/modules.ts';
+import type { TlsFiles } from './cluster/tls-files.ts';
 import type { FlagNames } from './process/flag-names.ts';
 import type { LogLevel } from './process/system-ports.ts';
-import type { TlsFiles } from './cluster/tls-files.ts';
 
 export interface HostPort {
   readonly host: string;

@@ -3,9 +3,9 @@
 import type { HttpBindings } from '@hono/node-server';
 import type { Actor } from '../../../commands/actor.ts';
 import type { Proposed } from '../../base/ports/ingest.ts';
+import type { Scope } from './auth/web-settings.ts';
 import type { Exchange } from './server/exchange.ts';
 import type { RequestWork } from './server/request-work.ts';
-import type { Scope } from './auth/web-settings.ts';
 import type { User } from './sign-in/users.ts';
 
 /** The type of Tocsin's Hono context. `Bindings` gives access to Node's own request and response. */

@@ -8,9 +8,9 @@
 import type { Context, MiddlewareHandler } from 'hono';
 import { rowAt } from '../../../projections/state/store/paged-table.ts';
 import type { TableName } from '../../../projections/state/tables.ts';
+import { hasScope } from '../../base/ports/principal.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { ALERTMANAGER_PAST, API, OPERATIONS } from '../../service/api/operations.ts';
-import { hasScope } from '../../base/ports/principal.ts';
 import type { Scope } from './auth/web-settings.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';

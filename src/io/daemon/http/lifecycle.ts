@@ -3,10 +3,10 @@
  */
 
 import { Hono } from 'hono';
+import { sameSiteChanges } from './auth/origins.ts';
 import { noStore, onlyMethods } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
-import { sameSiteChanges } from './auth/origins.ts';
 import { removalText } from './require-ready.ts';
 import type { ReadLimit } from './server/read-limit.ts';
 

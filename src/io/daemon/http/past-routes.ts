@@ -7,12 +7,12 @@ import { Hono } from 'hono';
 import { actorOf } from '../../../commands/actor.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { alertmanagerRoutes } from './alertmanager/routes.ts';
+import { OPEN } from './auth/web-settings.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import { LastBodies } from './intakes/last-bodies.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
 import { RequestWork } from './server/request-work.ts';
-import { OPEN } from './auth/web-settings.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 
 /**

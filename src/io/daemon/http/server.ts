@@ -7,17 +7,19 @@
  */
 
 import { Hono } from 'hono';
+import { ACK_PATH } from '../../base/lib/ack-links.ts';
+import { LogLimiter } from '../../base/lib/log-limiter.ts';
 import { CALENDAR_PATH } from '../../service/api/calendar-links.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
-import { ACK_PATH } from '../../base/lib/ack-links.ts';
 import { ackLinkRoutes } from './ack-link/routes.ts';
 import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
+import { Access } from './auth/auth.ts';
+import { origins } from './auth/origins.ts';
+import { watchSenders } from './auth/watch-senders.ts';
+import { OPEN, type WebSettings } from './auth/web-settings.ts';
 import { problem } from './body/responses.ts';
 import { catchUpBeforeChanges } from './catch-up.ts';
-import { Access } from './auth/auth.ts';
-import { watchSenders } from './auth/watch-senders.ts';
-import { TrustedProxies } from './server/client-address.ts';
-import { Connections } from './server/connections.ts';
+import type { HttpEnv } from './env.ts';
 import { pastAnswers } from './history.ts';
 import { hostedGraphiteRoutes } from './hosted-graphite/routes.ts';
 import { HOSTED_GRAPHITE_API } from './hosted-graphite/scopes.ts';
@@ -27,19 +29,19 @@ import { IntakeRequests } from './intakes/requests.ts';
 import { mountIntakes, pathWithoutKeys } from './intakes/routes.ts';
 import { UnknownKeys } from './intakes/unknown-keys.ts';
 import { lifecycleRoutes } from './lifecycle.ts';
-import { LogLimiter } from '../../base/lib/log-limiter.ts';
 import { HTTP_LIMITS, WARN_INTERVAL_MS } from './limits.ts';
-import { Listener } from './server/listener.ts';
-import type { HttpEnv } from './env.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
-import { origins } from './auth/origins.ts';
 import { pageRoutes } from './page.ts';
 import { pingCommitter, pingRoutes, pingTargets } from './pings.ts';
 import { rootsOfRoutes, routeKey } from './route-table.ts';
+import { TrustedProxies } from './server/client-address.ts';
+import { Connections } from './server/connections.ts';
+import { Listener } from './server/listener.ts';
 import { cleanPaths, pathReader } from './server/paths.ts';
 import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
 import { nameRestorer } from './server/slashed-names.ts';
+import { urgentUnder } from './server/urgent.ts';
 import { requestWork } from './server/work-middleware.ts';
 import { nameNotifyingCluster } from './shard-hints.ts';
 import { signInRoutes } from './sign-in/routes.ts';
@@ -47,8 +49,6 @@ import { calendarFeedRoutes } from './tocsin/calendar-links.ts';
 import { EventStreams } from './tocsin/events.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 import { webAppRoutes } from './web-app.ts';
-import { urgentUnder } from './server/urgent.ts';
-import { OPEN, type WebSettings } from './auth/web-settings.ts';
 
 export interface HttpServer {
   /** The bound address as `HOST:PORT`, with the actual port. */

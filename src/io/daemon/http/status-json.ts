@@ -1,17 +1,17 @@
 /** Builds the parts of the answer to `GET /tocsin/v1/status` from the status of the node. */
 
-import type { MonitorReport } from '../../base/ports/status.ts';
-import { FINALIZE_COMMAND } from '../../../projections/state/fold-rules.ts';
-import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
 import type { DeliveryView } from '../../../projections/alerting/notifications/deliveries.ts';
-import type { Trouble } from '../../base/ports/troubles.ts';
-import type { FailedReload, HttpModules } from './modules.ts';
-import type { NodeStatusAnswer } from '../../service/api/status.ts';
-import { replacedDefinitions } from '../../service/queries/replaced-definitions.ts';
-import { senderRows } from '../../service/queries/shards/senders.ts';
+import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
+import { FINALIZE_COMMAND } from '../../../projections/state/fold-rules.ts';
 import { failureTolerance } from '../../base/lib/text/failure-tolerance.ts';
 import { lastingOffsetMs } from '../../base/lib/time/clock-records.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
+import type { MonitorReport } from '../../base/ports/status.ts';
+import type { Trouble } from '../../base/ports/troubles.ts';
+import type { NodeStatusAnswer } from '../../service/api/status.ts';
+import { replacedDefinitions } from '../../service/queries/replaced-definitions.ts';
+import { senderRows } from '../../service/queries/shards/senders.ts';
+import type { FailedReload, HttpModules } from './modules.ts';
 
 export function statusJson(
   { historyReach, monitors, node, troubles }: HttpModules,

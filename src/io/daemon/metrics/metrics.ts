@@ -8,11 +8,12 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../../commands/notifications/delivery.ts';
+import { downConnections } from '../../../projections/alerting/answers/connections.ts';
+import { deliveriesInterruptibly } from '../../../projections/alerting/notifications/deliveries.ts';
 import { unmatchedChecks } from '../../../projections/sources/conditions/check-census.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { failingRuleNames } from '../../../projections/views/census/rules.ts';
 import { unknownChecks, type UnknownChecks } from '../../../projections/views/census/unknown.ts';
-import { deliveriesInterruptibly } from '../../../projections/alerting/notifications/deliveries.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type {
   AppliedEntry,
@@ -20,8 +21,8 @@ import type {
   NodeObserver,
   StateLimitName,
 } from '../../base/ports/node.ts';
-import type { TransferReason, MonitorReport } from '../../base/ports/status.ts';
 import type { SnapshotWritten } from '../../base/ports/snapshots.ts';
+import type { TransferReason, MonitorReport } from '../../base/ports/status.ts';
 import { TROUBLE_KINDS, type Trouble } from '../../base/ports/troubles.ts';
 import { alertsReachingNobody } from '../../service/queries/alerts/reach.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
@@ -45,6 +46,7 @@ import { memoryGauges, type ProcessMemory } from './memory-gauges.ts';
 import { MetricSet } from './metric-set.ts';
 import { monitorCounters } from './monitor-counters.ts';
 import { nodeGauges } from './node-gauges.ts';
+import { failingReplicas, replicaGauges, type FailingReplica } from './replica-gauges.ts';
 import {
   countsInterruptibly,
   escalationsInterruptibly,
@@ -56,8 +58,6 @@ import {
   stateLimitGauges,
   type OmittingLimit,
 } from './state-limits.ts';
-import { failingReplicas, replicaGauges, type FailingReplica } from './replica-gauges.ts';
-import { downConnections } from '../../../projections/alerting/answers/connections.ts';
 
 export interface MetricsOptions {
   readonly version: string;

@@ -5,9 +5,9 @@
 
 import { ruleIndexOf } from '../../../projections/sources/prometheus/definitions.ts';
 import { isFailing } from '../../../projections/sources/prometheus/replicas.ts';
-import { ruleStatus } from '../../../projections/views/prometheus/views.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { ruleStatus } from '../../../projections/views/prometheus/views.ts';
 import { linkOf, urlsById } from '../../base/lib/replica-urls.ts';
 import type { MetricSet } from './metric-set.ts';
 

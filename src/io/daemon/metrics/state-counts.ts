@@ -5,13 +5,11 @@
  * state is.
  */
 
-import { waitingCounts } from '../../../projections/views/sources/registry.ts';
-import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import { canEscalate } from '../../../projections/alerting/on-call/directory.ts';
 import {
   silenceStatus,
   type SilenceStatus,
 } from '../../../projections/alerting/suppressors/silences.ts';
-import { canEscalate } from '../../../projections/alerting/on-call/directory.ts';
 import type {
   Alert,
   Notification,
@@ -25,6 +23,8 @@ import {
 } from '../../../projections/state/store/interruptible.ts';
 import type { RowPage } from '../../../projections/state/store/row-page.ts';
 import { get, pagesOf, type Table } from '../../../projections/state/store/table.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import { waitingCounts } from '../../../projections/views/sources/registry.ts';
 import { isFiring } from '../../../projections/views/views.ts';
 
 export interface StateCounts {

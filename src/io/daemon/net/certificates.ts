@@ -10,8 +10,8 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import { connect, createSecureContext, createServer, TLSSocket, type Server } from 'node:tls';
 import type { Socket } from 'node:net';
+import { connect, createSecureContext, createServer, TLSSocket, type Server } from 'node:tls';
 import type { HostPort } from '../../base/lib/net/addresses.ts';
 
 /** The contents of the PEM files. */

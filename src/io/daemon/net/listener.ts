@@ -9,8 +9,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { Server as TlsServer } from 'node:tls';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import type { LogLimiter } from '../../base/lib/log-limiter.ts';
 import { boundAddress, remoteHostOf, type HostPort } from '../../base/lib/net/addresses.ts';
+import type { Clock, Logger } from '../../base/ports/system.ts';
 import { hasChecksum, type BlockProblem, type Seals } from './blocks.ts';
 import type { TlsSide } from './certificates.ts';
 import {
@@ -33,7 +34,6 @@ import {
 } from './hello.ts';
 import { Inbound } from './inbound.ts';
 import { transcriptOf, type Key, type Keyring } from './secret.ts';
-import type { LogLimiter } from '../../base/lib/log-limiter.ts';
 
 export interface PeerListener {
   /** The HOST:PORT on which the listener is actually bound. */

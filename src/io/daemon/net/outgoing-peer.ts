@@ -5,12 +5,12 @@
  * second.
  */
 
+import type { LogLimiter } from '../../base/lib/log-limiter.ts';
 import type { Clock, Logger, Random } from '../../base/ports/system.ts';
 import type { Channel } from '../../base/ports/transport.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello, PeerHello } from './hello.ts';
 import { Link, type Failure } from './link.ts';
-import type { LogLimiter } from '../../base/lib/log-limiter.ts';
 import type { Traffic } from './traffic.ts';
 
 export interface OutgoingPeerOptions {

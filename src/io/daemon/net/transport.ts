@@ -10,6 +10,8 @@
  */
 
 import { setMaxListeners } from 'node:events';
+import { LogLimiter } from '../../base/lib/log-limiter.ts';
+import { addressText, parseAddress } from '../../base/lib/net/addresses.ts';
 import type {
   BootstrapRequest,
   BootstrapVote,
@@ -19,7 +21,6 @@ import type {
 import type { Respondent, SurveyResult } from '../../base/ports/peer-list.ts';
 import type { Clock, Logger, Random } from '../../base/ports/system.ts';
 import type { Channel, PeerAddress, PeerReceiver, Transport } from '../../base/ports/transport.ts';
-import { addressText, parseAddress } from '../../base/lib/net/addresses.ts';
 import { isOutdated, refusalOf } from './admission.ts';
 import { createTlsSide, type TlsOptions, type TlsSide } from './certificates.ts';
 import { dial, type Dialled, type DialModules } from './dial.ts';
@@ -43,7 +44,6 @@ import {
 import { OutgoingPeer } from './outgoing-peer.ts';
 import { Keyring } from './secret.ts';
 import { answerSurvey, answerVote, askToBootstrap, isSurvey, survey } from './survey.ts';
-import { LogLimiter } from '../../base/lib/log-limiter.ts';
 import { noTraffic, type Traffic } from './traffic.ts';
 
 export interface TransportOptions {

@@ -10,27 +10,27 @@
  */
 
 import type { LogPoint } from '../../../log/entry.ts';
-import type { Entry } from '../../../raft/types.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import type { Entry } from '../../../raft/types.ts';
+import { Turns } from '../../base/lib/turns.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
-import type { CatchUp } from './storage/catch-up.ts';
+import type { Clock, Logger } from '../../base/ports/system.ts';
+import type { SeriesExpiry } from './admission/series-expiry.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
-import type { Decider } from './delivery/decider.ts';
-import type { Housekeeping } from './storage/housekeeping.ts';
-import type { LatestSnapshot } from './storage/latest-snapshot.ts';
-import type { Leadership } from './leadership.ts';
 import type { Membership } from './cluster/membership.ts';
+import type { RollbackCheck } from './cluster/rollback-check.ts';
 import type { Peers } from './consensus/peers.ts';
-import type { Proposer } from './proposals/proposer.ts';
 import type { NodeEffect, RaftDriver } from './consensus/raft-driver.ts';
 import type { ReadIndex } from './consensus/read-index.ts';
-import { bytesOfHex } from './storage/restore.ts';
-import type { RollbackCheck } from './cluster/rollback-check.ts';
-import type { SeriesExpiry } from './admission/series-expiry.ts';
 import type { StateMachine } from './consensus/state-machine.ts';
-import { Turns } from '../../base/lib/turns.ts';
+import type { Decider } from './delivery/decider.ts';
+import type { Leadership } from './leadership.ts';
+import type { Proposer } from './proposals/proposer.ts';
+import type { CatchUp } from './storage/catch-up.ts';
+import type { Housekeeping } from './storage/housekeeping.ts';
+import type { LatestSnapshot } from './storage/latest-snapshot.ts';
+import { bytesOfHex } from './storage/restore.ts';
 
 export interface EffectHandlerModules {
   readonly clock: Clock;

@@ -8,30 +8,30 @@
  * - Each request for a confirmation or for a transfer is answered once.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { Outcome } from '../../../commands/notifications/delivery.ts';
-import { ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
 import type { SetReducers } from '../../../commands/cluster/membership.ts';
+import type { Command } from '../../../commands/command.ts';
+import { ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
+import type { Outcome } from '../../../commands/notifications/delivery.ts';
 import type { FirstAttempts } from '../../../projections/decisions/next-commands.ts';
 import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
 import type { Build } from '../../../projections/state/reducers.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Effect, NodeId } from '../../../raft/types.ts';
+import { Turns } from '../../base/lib/turns.ts';
 import type { Proposed } from '../../base/ports/ingest.ts';
 import type { Confirmation } from '../../base/ports/notifier.ts';
 import type { Role } from '../../base/ports/status.ts';
 import type { Clock, Logger } from '../../base/ports/system.ts';
 import type { Announcement } from './cluster/announcement.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
-import type { Decider } from './delivery/decider.ts';
-import type { LogTimeKeeper } from './time/log-time.ts';
 import { roleIn } from './cluster/member-status.ts';
-import type { Proposer } from './proposals/proposer.ts';
 import { ELECTION_TICKS, type RaftDriver } from './consensus/raft-driver.ts';
 import type { ReadIndex } from './consensus/read-index.ts';
-import type { Dispatcher } from './delivery/dispatcher.ts';
 import type { StateMachine } from './consensus/state-machine.ts';
-import { Turns } from '../../base/lib/turns.ts';
+import type { Decider } from './delivery/decider.ts';
+import type { Dispatcher } from './delivery/dispatcher.ts';
+import type { Proposer } from './proposals/proposer.ts';
+import type { LogTimeKeeper } from './time/log-time.ts';
 
 /**
  * How long a quorum's confirmation allows this node to send notifications. A member that has confirmed does not vote

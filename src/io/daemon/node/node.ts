@@ -19,9 +19,9 @@ import { isLaterEpoch } from '../../../log/epoch.ts';
 import { hasPending } from '../../../projections/state/time/gaps.ts';
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
 import { lagText } from '../../base/lib/text/lag-text.ts';
+import { clockDetail } from '../../base/lib/time/clock-records.ts';
 import type { OnReadingsLost, Proposed } from '../../base/ports/ingest.ts';
 import type { JournalPeers } from '../../base/ports/journal-copies.ts';
-import type { OlderLogPeers } from '../../base/ports/older-log.ts';
 import type {
   JoinAnswer,
   JoinRequest,
@@ -29,19 +29,19 @@ import type {
   MembershipChange,
 } from '../../base/ports/membership.ts';
 import type { AppliedListener, LogTime, NodeHandle, View } from '../../base/ports/node.ts';
+import type { OlderLogPeers } from '../../base/ports/older-log.ts';
 import type { NodeStatus } from '../../base/ports/status.ts';
 import type { FrameProblem, PeerReceiver } from '../../base/ports/transport.ts';
 import type { Trouble } from '../../base/ports/troubles.ts';
-import { recordAdmin } from './proposals/admin-records.ts';
 import { isShadowCluster, joinProblem } from './cluster/cluster-id.ts';
 import { memberStatuses } from './cluster/member-status.ts';
-import type { NodeModules, NodeOptions } from './options.ts';
-import { createParts } from './create-parts.ts';
-import type { NodeParts } from './parts.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
+import { createParts } from './create-parts.ts';
+import type { NodeModules, NodeOptions } from './options.ts';
+import type { NodeParts } from './parts.ts';
+import { recordAdmin } from './proposals/admin-records.ts';
 import type { StartPoint } from './storage/restore.ts';
 import { Ticker } from './ticker.ts';
-import { clockDetail } from '../../base/lib/time/clock-records.ts';
 
 /** How long a shutdown waits for notifications that are being sent, and for pending writes. */
 const DRAIN_MS = 3_000;

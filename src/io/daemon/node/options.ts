@@ -11,10 +11,10 @@ import type { NodeObserver } from '../../base/ports/node.ts';
 import type { Notifier } from '../../base/ports/notifier.ts';
 import type { OlderLogKeeper } from '../../base/ports/older-log.ts';
 import type { PeerListView } from '../../base/ports/peer-list.ts';
+import type { SnapshotStore } from '../../base/ports/snapshots.ts';
 import type { Vitals } from '../../base/ports/status.ts';
 import type { Clock, Logger, Random } from '../../base/ports/system.ts';
 import type { Transport } from '../../base/ports/transport.ts';
-import type { SnapshotStore } from '../../base/ports/snapshots.ts';
 import type { UpgradeOptions } from './cluster/upgrade.ts';
 import type { HousekeepingOptions } from './storage/housekeeping.ts';
 

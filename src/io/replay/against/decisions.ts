@@ -13,8 +13,8 @@ import { addToList } from '../../../projections/state/store/collections.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { contentKey, type Message, type Span } from '../messages/message.ts';
 import { labelsTextInKey } from '../recording/recorded-lookup.ts';
-import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Replay } from '../recording/run.ts';
+import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type DecisionEvent = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;
 

@@ -6,18 +6,18 @@
  * roots as the cluster, so `tocsin verify` accepts both as copies of one log.
  */
 
+import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { GENESIS } from '../../../log/entry.ts';
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
-import { decodeBatch } from '../../../log/codec.ts';
+import { firstEntryIn } from '../recording/first-entry.ts';
 import { COMMANDS, Fold } from '../recording/fold.ts';
 import { leaderAt } from '../recording/leader-at.ts';
 import type { Point, Range } from '../recording/point.ts';
 import { entryUpTo } from '../recording/range.ts';
 import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
-import { firstEntryIn } from '../recording/first-entry.ts';
 import { stateAt } from '../recording/state-at.ts';
 import { NotExported } from './not-exported.ts';
 import type { Redaction } from './redact/redaction.ts';

@@ -15,11 +15,11 @@ import { createSegment } from '../../../log/segment-file.ts';
 import { reducerVersionOf } from '../../../projections/state/reducers.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
+import type { SnapshotStore } from '../../base/ports/snapshots.ts';
 import { brotliCompressor } from '../../storage/disk/compressor.ts';
 import { nodeDigest } from '../../storage/disk/digest.ts';
 import { createRealDisk } from '../../storage/disk/real-disk.ts';
 import { openSnapshotStore } from '../../storage/snapshots/open.ts';
-import type { SnapshotStore } from '../../base/ports/snapshots.ts';
 import { EXPORT_FILE, type ExportNote } from '../recording/export-note.ts';
 
 /** Entries are buffered, and appended to the log once they have this many bytes. */

@@ -3,8 +3,8 @@
  * unknown part. Its memory holds the open incidents, and the incidents and pages of the last two days.
  */
 
-import { escalatingRoutesOf } from '../../../projections/alerting/on-call/directory.ts';
 import { DIP_MS_MAX, dipEndOf } from '../../../projections/alerting/on-call/dips.ts';
+import { escalatingRoutesOf } from '../../../projections/alerting/on-call/directory.ts';
 import type { Alert, AlertingState } from '../../../projections/state/state.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import { hasTemplates } from '../../../projections/state/tables/alerts.ts';

@@ -3,9 +3,9 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { ResolvedCause } from '../../../projections/state/transitions.ts';
 import type { AlertTexts } from '../../../projections/views/views.ts';
-import type { IncidentAnswer } from '../../service/api/incidents.ts';
 import { alertTitle } from '../../base/lib/text/alert-title.ts';
 import { alertTexts } from '../../base/template/alert-texts.ts';
+import type { IncidentAnswer } from '../../service/api/incidents.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { SentPage } from './sent-pages.ts';
 

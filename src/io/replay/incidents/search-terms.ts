@@ -6,9 +6,9 @@ import {
   type Likeness,
 } from '../../../projections/alerting/on-call/held-alerts.ts';
 import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
-import { INCIDENT_ANSWERS } from '../../service/api/incidents.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { zoneNamed } from '../../base/lib/time/zone.ts';
+import { INCIDENT_ANSWERS } from '../../service/api/incidents.ts';
 import { parseAlertQuery, parseStrictly, type AlertQuery } from '../timeline/alert-filter.ts';
 
 /** The default and the maximum number of incidents in one answer, and the most words of a search. */

@@ -1,13 +1,13 @@
 /** Searches the incidents of a range. It keeps only the newest matching incidents, and counts the others. */
 
 import { labelPairs } from '../../../commands/labels.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
 import { areAlike, broadLikenessOf } from '../../../projections/alerting/on-call/held-alerts.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import type { FoundIncidents, IncidentAnswer } from '../../service/api/incidents.ts';
 import { ENDINGS_BY_CAUSE } from '../../base/lib/text/endings.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
+import type { FoundIncidents, IncidentAnswer } from '../../service/api/incidents.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';

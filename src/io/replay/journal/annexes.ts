@@ -4,27 +4,27 @@
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
+import { valueOf } from '../../../projections/alerting/alerts/values.ts';
 import { policyOfGroup } from '../../../projections/alerting/on-call/directory.ts';
-import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
 import type { PairedIntegration } from '../../../projections/alerting/reload/pairing.ts';
 import { pairingSince } from '../../../projections/alerting/reload/renames.ts';
-import { valueOf } from '../../../projections/alerting/alerts/values.ts';
-import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
+import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import type { State } from '../../../projections/state/state.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
+import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
+import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
+import { alertTexts } from '../../base/template/alert-texts.ts';
 import type { Story } from '../../service/api/stories.ts';
 import { evaluationOfAlert } from '../../service/queries/checks/evaluations.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
 import { breachWords, type BreachWords } from '../checks/breach-words.ts';
 import { zoneOfPerson } from '../messages/nights.ts';
 import { isPageOf } from '../messages/pages.ts';
 import { SOURCE_KINDS } from '../story/definitions.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export interface Annex {
   /**

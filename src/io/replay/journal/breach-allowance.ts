@@ -7,10 +7,10 @@
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import { deferredCount, limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
 import { alertLabels } from '../../../projections/state/match/checks.ts';
-import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
+import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
 import { HOUR_MS } from '../../base/lib/time/durations.ts';
 import { WAITING_ROWS_MAX, type WaitingRows } from './waiting.ts';
 

@@ -6,8 +6,8 @@
  * neither a reader nor a crash ever meets a file that has lost records.
  */
 
-import { appendFile, copyFile, mkdir, open, rename, rm } from 'node:fs/promises';
 import { constants } from 'node:fs';
+import { appendFile, copyFile, mkdir, open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import {
   ChunkBuilder,

@@ -10,8 +10,8 @@
 
 import { createHmac } from 'node:crypto';
 import type { Receiver } from '../../../commands/config/config.ts';
-import { settingsOf } from '../../../projections/state/config/settings.ts';
 import { obstacleKeysOf } from '../../../projections/alerting/notifications/obstacles.ts';
+import { settingsOf } from '../../../projections/state/config/settings.ts';
 import type { AppliedConfig, State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { changedTable, emptyTable, get } from '../../../projections/state/store/table.ts';

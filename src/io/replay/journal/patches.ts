@@ -3,9 +3,9 @@
  * configuration for each changed definition would cost the square of their number.
  */
 
+import { isSameData } from '../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export type Patch =
   | { readonly value: unknown }

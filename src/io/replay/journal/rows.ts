@@ -4,11 +4,11 @@
  */
 
 import type { Alert, Group, State } from '../../../projections/state/state.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 import { changedDirectories, changesIn } from '../../../projections/state/store/table-changes.ts';
 import { get, LEVEL_SLOTS, type Table } from '../../../projections/state/store/table.ts';
 import { maskedDefinition } from './masks.ts';
 import type { KeyedTable } from './sections.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
 
 /** A row with its key, as a section holds it. A null row is a removal. */
 export type RowBody<Row = unknown> = readonly [key: string, row: Row | null];

@@ -1,15 +1,15 @@
 /** Follows the pending and deferred alerts for the journal, which keeps none of the tables that they are stored in. */
 
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
+import type { State } from '../../../projections/state/state.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 import {
   waitingAlertOf,
   waitingAlertsInterruptibly,
 } from '../../../projections/views/sources/registry.ts';
 import type { StateView, WaitingAlert } from '../../../projections/views/sources/source.ts';
-import type { State } from '../../../projections/state/state.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { RowBody } from './rows.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
 
 /** Changed rows, with undefined wherever other work may run. */
 type Changes = Generator<RowBody<WaitingAlert> | undefined>;

@@ -7,8 +7,8 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Labels } from '../../../commands/labels.ts';
 import { NO_TIME, timeOrArrival } from '../../../commands/input/observe.ts';
+import type { Labels } from '../../../commands/labels.ts';
 import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
 
 /** The kinds of recorded commands that a preview folds unchanged. */

@@ -7,13 +7,13 @@ import type { Condition } from '../../../commands/config/config.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { compileFormula, type Formula } from '../../../projections/sources/conditions/formula.ts';
 import { capturedIn } from '../../../projections/sources/conditions/input-patterns.ts';
-import { evaluationAt, instancesOf } from '../../../projections/views/conditions/views.ts';
 import { globMatches } from '../../../projections/state/match/glob.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import type { PreviewPlot } from '../../service/api/preview.ts';
+import { evaluationAt, instancesOf } from '../../../projections/views/conditions/views.ts';
 import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
+import type { PreviewPlot } from '../../service/api/preview.ts';
 import type { Inputs } from './inputs.ts';
 import { PreviewRun, type PreviewRunOptions } from './preview-run.ts';
 

@@ -4,21 +4,21 @@
  * The fold and the decisions use the same code as a node. Every receiver accepts at once, and nothing is sent.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { Labels } from '../../../commands/labels.ts';
 import type { Lead } from '../../../commands/cluster/leadership.ts';
+import type { Command } from '../../../commands/command.ts';
 import { timesField, type Observe } from '../../../commands/input/observe.ts';
-import { unknownCountOf } from '../../../projections/views/census/unknown.ts';
-import { expressionChecksOf } from '../../../projections/sources/conditions/compiled-checks.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
+import type { Labels } from '../../../commands/labels.ts';
 import { Projection } from '../../../projections/projection.ts';
+import { expressionChecksOf } from '../../../projections/sources/conditions/compiled-checks.ts';
 import { seriesIdsOf } from '../../../projections/sources/series/series-ids.ts';
-import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/state/reducers.ts';
 import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
+import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/state/reducers.ts';
 import type { Alert, State } from '../../../projections/state/state.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { changedTable, get } from '../../../projections/state/store/table.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
+import { unknownCountOf } from '../../../projections/views/census/unknown.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { PREVIEW_LIMITS, type PreviewQuery } from '../../base/ports/preview.ts';
 import type { Checkpoint } from '../recording/checkpoints.ts';

@@ -9,10 +9,10 @@
 
 import { labelPairs } from '../../../commands/labels.ts';
 import { globMatches } from '../../../projections/state/match/glob.ts';
-import type { Preview } from '../../service/api/preview.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '../../base/ports/preview.ts';
+import type { Preview } from '../../service/api/preview.ts';
 import { estimateText } from '../../service/queries/checks/note-texts.ts';
 import type { Checkpoint } from '../recording/checkpoints.ts';
 import type { Point } from '../recording/point.ts';

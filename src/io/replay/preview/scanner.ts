@@ -7,8 +7,8 @@
  */
 
 import { tagOf, type Command } from '../../../commands/command.ts';
-import { LIMITS } from '../../../commands/limits.ts';
 import { unpackTimes } from '../../../commands/input/observe.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
 import { rowsOf } from '../../../projections/state/store/paged-table.ts';

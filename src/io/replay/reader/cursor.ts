@@ -6,9 +6,9 @@ import type { EntryPosition } from '../journal/chunks.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { Range } from '../recording/point.ts';
 import type { Replay } from '../recording/run.ts';
-import { gapEventOf } from '../timeline/unknown-events.ts';
 import { touches, unknownOf, type Unknown, type UnknownCause } from '../recording/unknown.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { gapEventOf } from '../timeline/unknown-events.ts';
 import { Outages } from './outages.ts';
 import type { HistoryEntry, Moment, Question } from './question.ts';
 

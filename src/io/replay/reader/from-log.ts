@@ -5,18 +5,18 @@
 
 import { readingsIn } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import { waitingAlerts } from '../../../projections/views/sources/registry.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { waitingAlerts } from '../../../projections/views/sources/registry.ts';
 import { annexOf, type Annex } from '../journal/annexes.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { Folded } from '../recording/fold.ts';
 import { isBefore, type Range } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
 import { isInRange, Replay } from '../recording/run.ts';
-import { gapEventOf, isUnknownPart } from '../timeline/unknown-events.ts';
 import type { Unknown } from '../recording/unknown.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { gapEventOf, isUnknownPart } from '../timeline/unknown-events.ts';
 import type { Cursor, EntryLookup } from './cursor.ts';
 import type { Moment } from './question.ts';
 

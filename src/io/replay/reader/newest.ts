@@ -2,8 +2,8 @@
 
 import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Recording } from '../recording/recording.ts';
-import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { detailText, type TimelineEvent } from '../timeline/timeline-event.ts';
+import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { Amendments } from './amendments.ts';
 import { narrowed } from './from-log.ts';
 import { journalOf, lostByRestore, stretchesIn } from './plan.ts';

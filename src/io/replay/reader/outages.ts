@@ -6,9 +6,9 @@
  */
 
 import { GAP_MS } from '../../../projections/state/time/gaps.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { spanText, timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
+import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { BelievedClock } from '../recording/believed-clock.ts';
 import { isAfter, isBefore, type Range } from '../recording/point.ts';

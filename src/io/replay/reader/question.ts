@@ -1,15 +1,15 @@
 /** Declares what a tool asks of the history reader, and which sections of the journal such a question needs. */
 
-import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
 import type { AlertingState, AppliedConfig, State } from '../../../projections/state/state.ts';
+import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
-import type { Amendments } from './amendments.ts';
-import type { ListedJournal } from './plan.ts';
 import type { JournalFile } from '../journal/files.ts';
 import { isThin, JOURNAL_TABLES, type JournalTable, type Section } from '../journal/sections.ts';
 import type { Range } from '../recording/point.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { EVENT_KINDS, type EventKind, type TimelineEvent } from '../timeline/timeline-event.ts';
+import type { Amendments } from './amendments.ts';
+import type { ListedJournal } from './plan.ts';
 
 /** A state, with its pending and deferred alerts. */
 export interface Moment {

@@ -6,8 +6,8 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
@@ -20,9 +20,9 @@ import { earliestKnown } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Replay } from '../recording/run.ts';
 import { stateAt } from '../recording/state-at.ts';
-import { gapEventOf } from '../timeline/unknown-events.ts';
 import { touches, type Unknown, type UnknownCause } from '../recording/unknown.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { gapEventOf } from '../timeline/unknown-events.ts';
 import { Amendments } from './amendments.ts';
 import { Cursor } from './cursor.ts';
 import { FromJournal } from './from-journal.ts';

@@ -1,7 +1,7 @@
 /** Aggregates readings into the time buckets of a plot. Each bucket is `stepMs` wide. */
 
-import type { SeriesIdentity } from './series-identity.ts';
 import { MINUTE_MS, type Minutes } from './columns.ts';
+import type { SeriesIdentity } from './series-identity.ts';
 
 /** The buckets of a plot, as columns of equal length. Buckets without a reading are left out. */
 export interface PlotColumns {

@@ -5,13 +5,13 @@
  * reused, so a reading counts only if its id belonged to this series at the time.
  */
 
-import type { Recording } from '../recording/recording.ts';
 import { firstTimeIn } from '../recording/first-entry.ts';
+import type { Recording } from '../recording/recording.ts';
+import { PlotBuckets, type PlotColumns } from './buckets.ts';
 import { MINUTE_MS, MinuteColumns, type Minutes } from './columns.ts';
 import type { Rollup } from './rollup.ts';
 import { readingsIn, type SegmentRange } from './segment-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';
-import { PlotBuckets, type PlotColumns } from './buckets.ts';
 
 /** The store for the rollups of closed segments. */
 export interface Rollups {

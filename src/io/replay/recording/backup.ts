@@ -8,8 +8,8 @@
 import { createReadStream } from 'node:fs';
 import path from 'node:path';
 import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
-import { BackupDamaged, readBackup, type BackupHead } from '../../storage/disk/backup-format.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
+import { BackupDamaged, readBackup, type BackupHead } from '../../storage/disk/backup-format.ts';
 import {
   chunkList,
   rootOfList,

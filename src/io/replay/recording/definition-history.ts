@@ -6,9 +6,9 @@
  * unless missing entries make it impossible to tell that it was rejected.
  */
 
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import { Projection } from '../../../projections/projection.ts';
 import { FOLD_RULES } from '../../../projections/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { State } from '../../../projections/state/state.ts';
 import {
   eventsOf,

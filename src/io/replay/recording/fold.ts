@@ -9,8 +9,8 @@
 import { readingsIn, type Batch } from '../../../commands/command.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import { Projection } from '../../../projections/projection.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
 

@@ -8,8 +8,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { epochOf } from '../../../log/epoch.ts';
-import { isBackup } from '../../storage/disk/backup-format.ts';
 import type { ManifestHead } from '../../base/ports/snapshots.ts';
+import { isBackup } from '../../storage/disk/backup-format.ts';
 import {
   openSnapshotsReadOnly,
   type OpenedReadOnlySnapshots,

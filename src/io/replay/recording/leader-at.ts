@@ -6,9 +6,9 @@
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
+import { firstEntryIn } from './first-entry.ts';
 import { COMMANDS } from './fold.ts';
 import type { Recording } from './recording.ts';
-import { firstEntryIn } from './first-entry.ts';
 
 /** The most segments that are searched, starting with the segment in which the term begins. */
 const SEGMENTS_MAX = 4;

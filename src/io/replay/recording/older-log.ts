@@ -23,8 +23,8 @@ import {
   type ReadOnlySnapshots,
 } from '../../storage/snapshots/read-only.ts';
 import { exportNoteIn, type ExportNote } from './export-note.ts';
-import { joinedManifests } from './joined-snapshots.ts';
 import { logIn, type MemberLog } from './joined-log.ts';
+import { joinedManifests } from './joined-snapshots.ts';
 
 /** The folder of the copies, inside the data directory. */
 export const OLDER_LOG_FOLDER = 'older-log';

@@ -6,8 +6,8 @@
  * or repeated, a time of today that is still in the future, and a day that does not exist.
  */
 
-import { DAY_MS } from '../../base/lib/time/durations.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { DAY_MS } from '../../base/lib/time/durations.ts';
 import { offsetText, timeText } from '../../base/lib/time/time-text.ts';
 import {
   assumptionAbout,

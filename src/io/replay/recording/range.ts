@@ -7,10 +7,10 @@
 import { decodeBatch } from '../../../log/codec.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
+import { firstTimeIn } from './first-entry.ts';
 import { COMMANDS } from './fold.ts';
 import type { Point, Range } from './point.ts';
 import type { Recording } from './recording.ts';
-import { firstTimeIn } from './first-entry.ts';
 
 /**
  * Returns the range, with an open end if `to` is an index beyond the log. Returns an error if `from` is beyond the log,

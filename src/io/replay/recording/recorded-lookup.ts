@@ -10,8 +10,8 @@ import { fingerprint, labelsFrom, type Labels } from '../../../commands/labels.t
 import type { State } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
-import type { Folded } from './fold.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import type { Folded } from './fold.ts';
 
 type Subject = Pick<
   Extract<TimelineEvent, { readonly what: 'attempt' }>,

@@ -19,22 +19,22 @@ import {
 } from '../../../log/read-log.ts';
 import { sortSegments, segmentFileName, withFile } from '../../../log/segment-file.ts';
 import { decodeHeader, HEADER_BYTES } from '../../../log/segment-header.ts';
-import { stateFrom, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
 import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { TableName } from '../../../projections/state/tables.ts';
+import { stateFrom, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
+import { headOf, type ManifestHead } from '../../base/ports/snapshots.ts';
 import { isBackup } from '../../storage/disk/backup-format.ts';
 import {
   openSnapshotsReadOnly,
   type ReadOnlySnapshots,
 } from '../../storage/snapshots/read-only.ts';
 import type { PageHashes } from '../../storage/snapshots/root.ts';
-import { headOf, type ManifestHead } from '../../base/ports/snapshots.ts';
 import type { Journal } from '../journal/files.ts';
 import { BelievedClock } from './believed-clock.ts';
+import { directoriesIn } from './directories.ts';
 import { exportNoteIn, noteText } from './export-note.ts';
 import { lastOf, logIn, readJoined } from './joined-log.ts';
-import { directoriesIn } from './directories.ts';
 import { clustersProblem, joinedManifests, joinSnapshots } from './joined-snapshots.ts';
 import { withOlderLog } from './older-log.ts';
 import type { Unknown } from './unknown.ts';

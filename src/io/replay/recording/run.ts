@@ -13,15 +13,15 @@ import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { Alert, State } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
-import { Fold, type Folded, type FoldOptions, type Tally } from './fold.ts';
+import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { Timeline } from '../timeline/timeline.ts';
+import { gapEventOf, isUnknownPart } from '../timeline/unknown-events.ts';
+import { Fold, type Folded, type FoldOptions, type Tally } from './fold.ts';
 import { isAfter, isBefore, type Range } from './point.ts';
 import { Proof } from './proof.ts';
 import { RecordedLookup } from './recorded-lookup.ts';
 import { recordedState, type ManifestHead, type Recording } from './recording.ts';
-import type { AlertFilter } from '../timeline/alert-filter.ts';
-import { Timeline } from '../timeline/timeline.ts';
-import { gapEventOf, isUnknownPart } from '../timeline/unknown-events.ts';
 import { touches, type Unknown } from './unknown.ts';
 
 /** A consumer that receives every state and entry of the replay, including the entries before the range. */

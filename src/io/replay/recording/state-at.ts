@@ -3,6 +3,7 @@
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { TableName } from '../../../projections/state/tables.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import type { View } from '../../base/ports/node.ts';
 import { PageHashes } from '../../storage/snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
@@ -10,7 +11,6 @@ import { isBefore, type Point } from './point.ts';
 import { earliestKnown, entryUpTo } from './range.ts';
 import { recordedState, type ManifestHead, type Recording } from './recording.ts';
 import { Replay } from './run.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
 
 export interface StateAt extends View {
   /** The SHA-256 root hash of the state, in hex. */

@@ -5,13 +5,13 @@
  * Users give the times of the wall clock. A returned range is in log time, and is valid in this log. Any other range is rejected with a hint on how to fix it.
  */
 
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { decodeBatch } from '../../../log/codec.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import { marksIn } from '../journal/extent.ts';
-import { tableOf } from '../journal/sections.ts';
 import { loadChunks } from '../journal/files.ts';
 import { recordsIn } from '../journal/records.ts';
+import { tableOf } from '../journal/sections.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import { journalOf, stretchesIn } from '../reader/plan.ts';
 import { revisionsOf } from '../reader/revisions.ts';

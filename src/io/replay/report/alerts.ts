@@ -3,8 +3,8 @@
 import { fingerprint, labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Alert } from '../../../projections/state/state.ts';
 import { entries } from '../../../projections/state/store/table.ts';
-import type { Moment } from '../reader/question.ts';
 import { headlineOf } from '../../base/lib/text/alert-title.ts';
+import type { Moment } from '../reader/question.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type AlertEvent = Extract<

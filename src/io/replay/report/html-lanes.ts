@@ -5,8 +5,8 @@
 
 import { html as markup, type Markup } from '../../base/template/markup.ts';
 import type { Bar, Lane, LaneGroup, Mark, MarkTone } from './lanes.ts';
-import type { Tick } from './times.ts';
 import { percent } from './percent.ts';
+import type { Tick } from './times.ts';
 
 /** The height of a lane, in pixels. */
 const HEIGHT = 26;

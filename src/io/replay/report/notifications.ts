@@ -7,16 +7,16 @@
 
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
 import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
-import { isRepeat, type Message } from '../messages/message.ts';
-import { integrationName } from '../../service/queries/wording/names.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
+import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { entries } from '../../../projections/state/store/table.ts';
-import { GIVEN_UP } from '../timeline/events/notifications.ts';
-import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Unrecovered } from '../../service/api/stories.ts';
 import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
+import { integrationName } from '../../service/queries/wording/names.ts';
+import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
+import { isRepeat, type Message } from '../messages/message.ts';
+import { GIVEN_UP } from '../timeline/events/notifications.ts';
+import type { EventOf } from '../timeline/timeline-event.ts';
 import { ReceiverAttempts } from './attempts.ts';
 
 /** A message in the report. These fields appear unchanged in the JSON document. */

@@ -5,10 +5,9 @@
  * result. Every list has a limit.
  */
 
-import type { ApplyConfig, TimeInterval } from '../../../commands/config/config.ts';
 import { actorText } from '../../../commands/actor.ts';
+import type { ApplyConfig, TimeInterval } from '../../../commands/config/config.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { logTimeOf } from '../../../projections/state/time/client-time.ts';
 import {
   intervalHolds,
   type LocalTimeIn,
@@ -16,6 +15,7 @@ import {
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
 import type { AppliedConfig, AlertingState } from '../../../projections/state/state.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';

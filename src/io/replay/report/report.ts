@@ -10,16 +10,16 @@ import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muti
 import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Stories } from '../../service/api/stories.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
-import { AlertFilter } from '../timeline/alert-filter.ts';
-import { changesBetween } from '../timeline/configuration-changes.ts';
-import { leaderAt } from '../recording/leader-at.ts';
 import { Noise, type NoiseRow } from '../noise.ts';
-import type { Range } from '../recording/point.ts';
-import type { Recording } from '../recording/recording.ts';
 import { STORY_SECTIONS, STORY_TABLES } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
+import { leaderAt } from '../recording/leader-at.ts';
+import type { Range } from '../recording/point.ts';
+import type { Recording } from '../recording/recording.ts';
 import { withOutages } from '../story/outage-lines.ts';
 import { StoryCollector } from '../story/stories.ts';
+import { AlertFilter } from '../timeline/alert-filter.ts';
+import { changesBetween } from '../timeline/configuration-changes.ts';
 import { ReportData, type AppliedConfiguration } from './report-data.ts';
 import { changesBeyondLimit, runWithoutEachChange, type Without } from './without.ts';
 

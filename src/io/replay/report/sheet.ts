@@ -6,6 +6,7 @@ import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
 import { evaluationLines } from '../../base/lib/text/evaluation-text.ts';
 import { spanText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
+import { outageMs } from '../reader/outages.ts';
 import { withOutageInWords } from '../story/outage-lines.ts';
 import { needsCount } from '../story/story-text.ts';
 import { detailText, whoText } from '../timeline/timeline-event.ts';
@@ -18,12 +19,11 @@ import { latencySection, longestMs } from './latency.ts';
 import { noiseSection } from './noise.ts';
 import { attemptCount, type ReportedNotification } from './notifications.ts';
 import { omissionsOf } from './omissions.ts';
-import type { SectionContext } from './section-context.ts';
-import { outageMs } from '../reader/outages.ts';
-import type { Report } from './report.ts';
-import { ReportTimes, ticksOf } from './times.ts';
-import { nothingBlock, ROWS_MAX, table } from './tables.ts';
 import { onCallRowText } from './on-call.ts';
+import type { Report } from './report.ts';
+import type { SectionContext } from './section-context.ts';
+import { nothingBlock, ROWS_MAX, table } from './tables.ts';
+import { ReportTimes, ticksOf } from './times.ts';
 import { unreachedRows } from './unreached.ts';
 
 export function sheetOf(report: Report): Sheet {

@@ -7,9 +7,9 @@ import { routeOfGroup } from '../../../projections/state/match/routing.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { addToList } from '../../../projections/state/store/collections.ts';
 import { get } from '../../../projections/state/store/table.ts';
+import { ON_CALL_REASONS } from '../../service/queries/why-not/blocker.ts';
 import { causeName, integrationName } from '../../service/queries/wording/names.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { ON_CALL_REASONS } from '../../service/queries/why-not/blocker.ts';
 
 type Decision = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;
 

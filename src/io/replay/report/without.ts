@@ -6,15 +6,15 @@
  * depend on where a store begins.
  */
 
-import { fileCommandOf } from '../../../projections/state/config/lists.ts';
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import type { Recording } from '../recording/recording.ts';
+import { fileCommandOf } from '../../../projections/state/config/lists.ts';
 import { earliestKnown } from '../recording/range.ts';
+import type { Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';
 import { ChangeRefused, type RequestedChange } from '../what-if/changes.ts';
+import { RecordedReceivers } from '../what-if/receivers.ts';
 import { deferredSentence, lacksMemory } from '../what-if/results/deferrals.ts';
 import { TooManyMessages } from '../what-if/results/messages.ts';
-import { RecordedReceivers } from '../what-if/receivers.ts';
 import { WhatIf } from '../what-if/what-if.ts';
 import type { ReportData } from './report-data.ts';
 

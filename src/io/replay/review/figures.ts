@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../../projections/state/store/collections.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { Outage } from '../../service/api/common-schemas.ts';
 import type {
   AlertFigures,
   Compared,
@@ -16,7 +17,6 @@ import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import { interruptionsOf, type CountedPage, type Interruption } from './interruptions.ts';
 import { coveredMs, daysOf, within } from './periods.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
 
 export interface CountedIncident {
   readonly alertname: string;

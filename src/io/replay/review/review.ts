@@ -4,9 +4,9 @@
  */
 
 import type { AlertingState } from '../../../projections/state/state.ts';
-import type { Review } from '../../service/api/review.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
+import type { Review } from '../../service/api/review.ts';
 import { journalOf } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';

@@ -4,18 +4,18 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { checkOfAlert, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import { isShortOfRecover } from '../../../projections/state/match/checks.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import type { AlertLimit } from '../../../projections/state/transitions.ts';
+import { checkOfAlert, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { comparedValueText, thresholdText } from '../../service/queries/checks/formula-text.ts';
 import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
 import { alertsText } from '../../service/queries/wording/names.ts';
 import { actionSentence, firedSentence, worded } from '../../service/queries/wording/sentences.ts';
+import { causeText } from '../timeline/events/alerts.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { EDIT_KEY, type LineContent } from './story-lines.ts';
-import { causeText } from '../timeline/events/alerts.ts';
 
 /** The parts of the state before the range that the first lines of a history need. */
 export interface Beginning {

@@ -4,30 +4,20 @@
  * The input is the events of the timeline in order, each with the state after the event.
  */
 
-import type { Story } from '../../service/api/stories.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
+import { valueOf } from '../../../projections/alerting/alerts/values.ts';
 import { routesOfLabels, routingOf } from '../../../projections/state/match/routing.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { GAP_MS } from '../../../projections/state/time/gaps.ts';
-import { valueOf } from '../../../projections/alerting/alerts/values.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
-import { droppedText } from '../timeline/events/alerts.ts';
-import { breachWords, readingText } from '../checks/breach-words.ts';
 import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
 import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
-import {
-  definitionOf,
-  detailText,
-  type EventOf,
-  type TimelineEvent,
-} from '../timeline/timeline-event.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
+import { alertTexts } from '../../base/template/alert-texts.ts';
+import type { Story } from '../../service/api/stories.ts';
 import { mutedBlocker } from '../../service/queries/why-not/blocker.ts';
 import { replacementOf, type Replacement } from '../../service/queries/why-not/replacement.ts';
-import { resolvedLine, firingLine, type Beginning } from './alert-lines.ts';
-import { definitionLine, keepsReceivers, reloadLine, SOURCE_KINDS } from './definitions.ts';
-import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
+import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
 import {
   mutedPhrase,
   causeName,
@@ -37,6 +27,18 @@ import {
   roundedSpan,
 } from '../../service/queries/wording/names.ts';
 import { recipientWords } from '../../service/queries/wording/sentences.ts';
+import { deferredText } from '../../service/queries/wording/waiting.ts';
+import { breachWords, readingText } from '../checks/breach-words.ts';
+import { droppedText } from '../timeline/events/alerts.ts';
+import {
+  definitionOf,
+  detailText,
+  type EventOf,
+  type TimelineEvent,
+} from '../timeline/timeline-event.ts';
+import { resolvedLine, firingLine, type Beginning } from './alert-lines.ts';
+import { definitionLine, keepsReceivers, reloadLine, SOURCE_KINDS } from './definitions.ts';
+import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import {
   addReceiverLine,
   nothingSent,
@@ -57,8 +59,6 @@ import {
 import { Renames, type Renaming } from './renames.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, linesJson, StoryLines, type LineContent } from './story-lines.ts';
-import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
-import { deferredText } from '../../service/queries/wording/waiting.ts';
 import { Waits } from './waits.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 

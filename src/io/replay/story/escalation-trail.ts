@@ -4,21 +4,11 @@
  */
 
 import type { Config, Route } from '../../../commands/config/config.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
+import { escalatesIn } from '../../../projections/alerting/on-call/directory.ts';
 import { newKey, newName, type Pairing } from '../../../projections/alerting/reload/pairing.ts';
+import { routingOf } from '../../../projections/state/match/routing.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import {
-  movedText,
-  pausedText,
-  resumedText,
-  stepSentence,
-  stepText,
-  stoppedText,
-} from '../timeline/events/escalations.ts';
-import { ackWords, escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
-import type { EventOf } from '../timeline/timeline-event.ts';
-import { escalatesIn } from '../../../projections/alerting/on-call/directory.ts';
 import type { Blocker } from '../../service/queries/why-not/blocker.ts';
 import {
   reachedOf,
@@ -29,6 +19,16 @@ import {
 } from '../../service/queries/why-not/unreached.ts';
 import { receiverOf, stepName } from '../../service/queries/wording/names.ts';
 import { ackEndSentence, noteWords, worded } from '../../service/queries/wording/sentences.ts';
+import {
+  movedText,
+  pausedText,
+  resumedText,
+  stepSentence,
+  stepText,
+  stoppedText,
+} from '../timeline/events/escalations.ts';
+import { ackWords, escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
+import type { EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
 
 export type OnCallEvent = EventOf<

@@ -1,13 +1,14 @@
 /** Answers `tocsin explain` and the history API: the histories of the alerts that a query selects. */
 
 import { labelsFrom } from '../../../commands/labels.ts';
-import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
+import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { RETURN_MS } from '../../../projections/state/time/gaps.ts';
-import type { Stories, Story } from '../../service/api/stories.ts';
+import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
+import type { Stories, Story } from '../../service/api/stories.ts';
 import { explainedChecks } from '../../service/queries/explain/explained-checks.ts';
 import { intakeAlertText } from '../../service/queries/explain/intakes.ts';
 import { valuesOf } from '../journal/annexes.ts';
@@ -17,7 +18,6 @@ import type { Recording } from '../recording/recording.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import { withOutages } from './outage-lines.ts';
 import { StoryCollector } from './stories.ts';
-import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
 
 export interface ExplainOptions extends Pick<
   Question,

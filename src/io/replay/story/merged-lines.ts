@@ -1,7 +1,7 @@
 /** Merges the lines of a history that say the same into one line, with a count and the first and last time. */
 
-import type { StoryLine } from '../../service/api/stories.ts';
 import { parseDuration } from '../../base/lib/time/durations.ts';
+import type { StoryLine } from '../../service/api/stories.ts';
 
 export type Mergeable = Pick<StoryLine, 'what' | 'receiver' | 'text' | 'times'> & {
   readonly at: number | string;

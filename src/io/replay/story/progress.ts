@@ -2,21 +2,20 @@
 
 import { ACK_ENDED } from '../../../commands/notifications/decisions.ts';
 import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
+import { isUnconfirmedAlert } from '../../../projections/alerting/notifications/followed.ts';
+import { isQuiet, isSilent } from '../../../projections/alerting/on-call/urgency.ts';
 import {
   configOf,
   integrationsOf,
   routesOfAlert,
   routingOf,
 } from '../../../projections/state/match/routing.ts';
-import { isQuiet, isSilent } from '../../../projections/alerting/on-call/urgency.ts';
-import { isUnconfirmedAlert } from '../../../projections/alerting/notifications/followed.ts';
 import type { Alert, AlertingState, Notification } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { firstObstacleWords } from '../../base/lib/text/obstacle-text.ts';
-import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
-import { BLOCKING_REASONS, withheldBlocker } from '../../service/queries/why-not/blocker.ts';
 import type { Unrecovered } from '../../service/api/stories.ts';
+import { BLOCKING_REASONS, withheldBlocker } from '../../service/queries/why-not/blocker.ts';
 import { reasonWithoutRecovery, unrecoveredIn } from '../../service/queries/wording/endings.ts';
 import {
   integrationName,
@@ -31,6 +30,7 @@ import {
   type DeliveryKind,
   type Recipient,
 } from '../../service/queries/wording/sentences.ts';
+import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import type { StageClock } from './stage-clock.ts';
 import { UNSHOWN_KEY, type Line, type LineContent, type StoryLines } from './story-lines.ts';
 

@@ -4,18 +4,18 @@
  */
 
 import { integrationKey, type Config } from '../../../commands/config/config.ts';
-import { integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
 import {
   newKey,
   newName,
   NOTHING_CHANGED,
   type Pairing,
 } from '../../../projections/alerting/reload/pairing.ts';
+import { integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
+import { integrationName, receiverOf } from '../../service/queries/wording/names.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { HistoryEntry } from '../reader/question.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
-import { integrationName, receiverOf } from '../../service/queries/wording/names.ts';
 import type { Progress } from './progress.ts';
 import type { Line, LineContent } from './story-lines.ts';
 

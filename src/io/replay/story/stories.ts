@@ -1,21 +1,21 @@
 /** Collects the histories (stories) of the selected alerts from the events of a range, for `explain` and for reports. */
 
-import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
+import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import { openAlertKey } from '../../../projections/state/config/intakes.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type { Stories, Story } from '../../service/api/stories.ts';
-import { openAlertKey } from '../../../projections/state/config/intakes.ts';
 import { breachEventOf } from '../journal/annexes.ts';
 import type { HistoryEntry, Moment } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
 import {
   definitionOf,
   detailText,
@@ -23,8 +23,8 @@ import {
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
 import { AlertStory } from './alert-story.ts';
-import { renamingOf } from './renames.ts';
 import { intakeLine, type IntakeEvent } from './intake-lines.ts';
+import { renamingOf } from './renames.ts';
 
 /**
  * The most histories in one answer. Further alerts are only counted, and the user must narrow the query to see them.

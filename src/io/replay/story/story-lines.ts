@@ -4,8 +4,8 @@
  * When there are {@link LINES_MAX} lines, lines that say the same are merged, which bounds the memory.
  */
 
-import type { StoryLine } from '../../service/api/stories.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
+import type { StoryLine } from '../../service/api/stories.ts';
 import type { Blocker } from '../../service/queries/why-not/blocker.ts';
 import { mergeLines } from './merged-lines.ts';
 import { foldLines, TURNS } from './shorten.ts';

@@ -3,7 +3,6 @@
  * where the time went.
  */
 
-import type { Stories, Story, StoryLine } from '../../service/api/stories.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { alertTitle } from '../../base/lib/text/alert-title.ts';
@@ -12,13 +11,14 @@ import { evaluationLines } from '../../base/lib/text/evaluation-text.ts';
 import { isNamedBySummary } from '../../base/lib/text/intake-text.ts';
 import { withoutStatusTag } from '../../base/lib/text/status-tag.ts';
 import { spanText, timeTextIn } from '../../base/lib/time/time-text.ts';
+import type { Stories, Story, StoryLine } from '../../service/api/stories.ts';
 import { alertName } from '../../service/queries/wording/names.ts';
+import { breachText } from '../../service/queries/wording/waiting.ts';
 import { replacedText } from './alert-lines.ts';
 import { latencyParts, roundedParts, totalMsOf } from './latency-parts.ts';
 import { withOutageInWords } from './outage-lines.ts';
 import { shorten } from './shorten.ts';
 import { END_NOT_KNOWN } from './story-lines.ts';
-import { breachText } from '../../service/queries/wording/waiting.ts';
 
 /** A history with more lines is shortened, so that it fits on a screen together with its heading. */
 const LINES_SHOWN = 20;

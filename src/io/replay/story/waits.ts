@@ -7,11 +7,11 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import { causeFrom } from '../../../commands/notifications/causes.ts';
+import { mutingIntervalsOf } from '../../../projections/alerting/suppressors/muting.ts';
 import { matchesAll } from '../../../projections/state/match/matching.ts';
 import { configOf, routeOfGroup } from '../../../projections/state/match/routing.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
-import { mutingIntervalsOf } from '../../../projections/alerting/suppressors/muting.ts';
 import { logTimeOf } from '../../../projections/state/time/client-time.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';

@@ -7,9 +7,9 @@
  */
 
 import { causeText } from '../../../commands/notifications/causes.ts';
-import { get } from '../../../projections/state/store/table.ts';
 import type { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
 import type { AlertingState } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { Story } from '../../service/api/stories.ts';
 import {
   blockerText,
@@ -21,10 +21,10 @@ import {
 import { groupBlocker } from '../../service/queries/why-not/first-blocker.ts';
 import type { Replacement } from '../../service/queries/why-not/replacement.ts';
 import { yieldedBlocker } from '../../service/queries/why-not/unreached.ts';
-import type { EscalationTrail } from './escalation-trail.ts';
 import { alertsText, integrationName, receiverOf } from '../../service/queries/wording/names.ts';
-import type { Line } from './story-lines.ts';
 import { breachText } from '../../service/queries/wording/waiting.ts';
+import type { EscalationTrail } from './escalation-trail.ts';
+import type { Line } from './story-lines.ts';
 
 /** The state at the end of a range, and what mutes alerts in that state. */
 export interface RangeEnd {

@@ -17,16 +17,17 @@ import {
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
+import { teamInFile } from '../../../projections/admin/definitions/teams.ts';
+import {
+  indexRules,
+  type ConfiguredRule,
+} from '../../../projections/sources/prometheus/definitions.ts';
 import {
   fileConfigOf,
   hasItem,
   isOfKind,
   itemsIn,
 } from '../../../projections/state/config/lists.ts';
-import {
-  indexRules,
-  type ConfiguredRule,
-} from '../../../projections/sources/prometheus/definitions.ts';
 import { shardText } from '../../../projections/state/match/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state/state.ts';
@@ -34,17 +35,16 @@ import {
   runToCompletion,
   type Interruptible,
 } from '../../../projections/state/store/interruptible.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { conditionText } from '../checks/breach-words.ts';
-import { policyKeys, receiverKeys, scheduleKeys } from '../file-keys.ts';
 import {
   allChecks,
   isPlain,
   levelsOf,
   type AnyCheck,
 } from '../../../projections/views/conditions/check-of-alert.ts';
-import { teamInFile } from '../../../projections/admin/definitions/teams.ts';
+import { counted } from '../../base/lib/text/counted.ts';
+import { durationText } from '../../base/lib/time/durations.ts';
+import { conditionText } from '../checks/breach-words.ts';
+import { policyKeys, receiverKeys, scheduleKeys } from '../file-keys.ts';
 
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];

@@ -7,6 +7,7 @@
 import { hasIntegrations } from '../../../commands/config/definitions.ts';
 import { labelPairs } from '../../../commands/labels.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { receiverOf } from '../../service/queries/wording/names.ts';
 import type { Replay } from '../recording/run.ts';
 import {
   definitionOf,
@@ -17,7 +18,6 @@ import {
   type EventOf,
   type TimelineEvent,
 } from './timeline-event.ts';
-import { receiverOf } from '../../service/queries/wording/names.ts';
 
 export interface EventFilter {
   /** Shows only events about this receiver. The key of one integration is accepted too. */

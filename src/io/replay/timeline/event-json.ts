@@ -2,8 +2,8 @@
 
 import { fingerprint } from '../../../commands/labels.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
+import { alertTexts } from '../../base/template/alert-texts.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
 /**

@@ -23,18 +23,18 @@ import * as cluster from './events/cluster.ts';
 import * as config from './events/config.ts';
 import { connection } from './events/connections.ts';
 import * as escalations from './events/escalations.ts';
-import { obstacle } from './events/obstacles.ts';
 import * as heartbeats from './events/heartbeats.ts';
 import * as intakes from './events/intakes.ts';
-import * as senders from './events/senders.ts';
 import * as monitors from './events/monitors.ts';
 import * as notifications from './events/notifications.ts';
+import { obstacle } from './events/obstacles.ts';
 import * as onCall from './events/on-call.ts';
 import * as overrides from './events/overrides.ts';
 import * as recording from './events/recording.ts';
 import * as rules from './events/rules.ts';
-import * as silences from './events/silences.ts';
+import * as senders from './events/senders.ts';
 import { forget } from './events/series.ts';
+import * as silences from './events/silences.ts';
 
 /**
  * The order of this list is the order in the published schema, and the order of the events that one transition causes.

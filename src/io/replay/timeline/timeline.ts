@@ -7,18 +7,18 @@
  * commands.
  */
 
-import { logTimeOf } from '../../../projections/state/time/client-time.ts';
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
 import type { Silence, State } from '../../../projections/state/state.ts';
-import { entries } from '../../../projections/state/store/table.ts';
 import {
   runToCompletion,
   sortInterruptibly,
   type Interruptible,
 } from '../../../projections/state/store/interruptible.ts';
+import { entries } from '../../../projections/state/store/table.ts';
+import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import type { Folded } from '../recording/fold.ts';
 import type { Position } from './event-definition.ts';
 import { configChangesIn } from './events/config.ts';
-import type { Folded } from '../recording/fold.ts';
 import { byStage, eventsOf, recordedEvents, type TimelineEvent } from './timeline-event.ts';
 
 export class Timeline {

@@ -4,6 +4,7 @@
  */
 
 import type { AlertingState, State } from '../../../projections/state/state.ts';
+import { isSameData } from '../../../projections/state/store/collections.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { marksIn } from '../journal/extent.ts';
 import {
@@ -37,7 +38,6 @@ import { earliestKnown } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
 import { Replay } from '../recording/run.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
 
 export interface JournalReport {
   readonly files: number;

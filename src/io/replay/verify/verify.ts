@@ -6,8 +6,8 @@
  * off may end in entries that no majority had. Such entries are reported, but do not count as a difference.
  */
 
-import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { firstEntryIn } from '../recording/first-entry.ts';
+import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { verifyJournal, type JournalReport } from './journal.ts';
 import { hexOf, surveyOf, type Survey } from './survey.ts';
 

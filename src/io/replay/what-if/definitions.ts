@@ -13,8 +13,8 @@ import {
   type DefinitionChange,
 } from '../../../commands/config/definitions.ts';
 import { wasDefined } from '../../../projections/admin/definitions/define.ts';
-import { fileConfigOf, isInFile } from '../../../projections/state/config/lists.ts';
 import { withRemaining } from '../../../projections/admin/definitions/refusals.ts';
+import { fileConfigOf, isInFile } from '../../../projections/state/config/lists.ts';
 import type { AppliedConfig, State } from '../../../projections/state/state.ts';
 import { get } from '../../../projections/state/store/table.ts';
 import { definitionsIn, type Put, type WithDefinitions } from '../recording/definitions.ts';

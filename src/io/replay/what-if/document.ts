@@ -1,16 +1,16 @@
 /** Converts the result of a what-if to its JSON document. A is the record, and B is the fold with the change. */
 
-import type { WhatIfDocument } from '../../service/api/what-if.ts';
-import { alertsOnlyIn } from '../messages/message.ts';
-import type { Outage } from './outcome-models.ts';
-import { alertName, contextText } from '../../service/queries/wording/names.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
+import { alertTexts } from '../../base/template/alert-texts.ts';
+import type { WhatIfDocument } from '../../service/api/what-if.ts';
+import { alertName, contextText } from '../../service/queries/wording/names.ts';
+import { alertsOnlyIn } from '../messages/message.ts';
 import { requestedChangeText, type RequestedChange } from './changes.ts';
+import type { Outage } from './outcome-models.ts';
+import type { OutcomeModel } from './receivers.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
 import { isCarried, nameOf, type WhatIfMessage } from './results/messages.ts';
 import { peopleOf } from './results/people.ts';
-import type { OutcomeModel } from './receivers.ts';
 import type { WhatIf } from './what-if.ts';
 
 /** The facts about a what-if that only its caller knows. */

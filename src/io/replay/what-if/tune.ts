@@ -1,13 +1,13 @@
 /** The analysis of `tocsin tune`: runs one what-if for each value of a setting, and counts what one check did in each. */
 
 import type { Config } from '../../../commands/config/config.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelValue } from '../../../commands/labels.ts';
-import { definitionKey } from '../../../commands/config/definitions.ts';
-import { allChecks, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { get } from '../../../projections/state/store/table.ts';
+import { allChecks, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { ChangeRefused } from './changes.ts';
 import { CheckCounts } from './results/check-counts.ts';

@@ -11,15 +11,20 @@ import type { Batch } from '../../../commands/command.ts';
 import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
+import { waitsUntil } from '../../service/queries/why-not/blocker.ts';
+import { firstBlocker, type WhyNotQuery } from '../../service/queries/why-not/first-blocker.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
-import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { Span } from '../messages/message.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
-import { delivering } from './outcome-models.ts';
 import { Replay, type Follower } from '../recording/run.ts';
-import { changeOf, type RequestedChange } from './changes.ts';
+import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { NO_CHANGE, type LogPosition } from './change.ts';
+import { changeOf, type RequestedChange } from './changes.ts';
+import { delivering } from './outcome-models.ts';
+import type { QuietSeries } from './quiet-series/quiet-series.ts';
+import type { RecordedReceivers } from './receivers.ts';
 import { Deferrals, type DeferredInB } from './results/deferrals.ts';
 import { differencesOf, type Differences } from './results/differences.ts';
 import { Episodes } from './results/episodes.ts';
@@ -30,11 +35,6 @@ import {
   type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
-import { waitsUntil } from '../../service/queries/why-not/blocker.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import { firstBlocker, type WhyNotQuery } from '../../service/queries/why-not/first-blocker.ts';
-import type { QuietSeries } from './quiet-series/quiet-series.ts';
-import type { RecordedReceivers } from './receivers.ts';
 import { unrecordedRules } from './second-fold/evaluations.ts';
 import { ineffectiveSettings } from './second-fold/intakes.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';

@@ -1,16 +1,16 @@
 /** Closes the alerts of intakes, and pages by hand. Any other alert goes on firing until its source resolves it. */
 
 import type { ClosePage } from '../../../commands/on-call/pages.ts';
+import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
 import type { Alert } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../projections/state/store/table.ts';
-import { NOT_CLOSED_LISTED_MAX, type CloseAnswer } from '../api/pages.ts';
 import type { Principal } from '../../base/ports/principal.ts';
+import { NOT_CLOSED_LISTED_MAX, type CloseAnswer } from '../api/pages.ts';
 import { canClose, whyNotClosed } from '../queries/alerts/closing.ts';
 import { refusal, type Planned, type Refusal, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 import { commentCommands } from './note.ts';
-import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
 
 /** The most alerts that one request closes. Each alert adds a record to the audit trail, which has a limited length. */
 export const CLOSED_MAX = 10_000;

@@ -5,9 +5,9 @@ import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { canGetNote } from '../../../projections/alerting/on-call/work/note-commands.ts';
 import { hasRule, ruleRefusal } from '../../../projections/state/fold-rules.ts';
 import { get } from '../../../projections/state/store/table.ts';
-import { NOTED_PER_REQUEST } from '../api/acks.ts';
 import { withRepetitions, type NotedIncident } from '../../base/ports/noted-incidents.ts';
 import type { Principal } from '../../base/ports/principal.ts';
+import { NOTED_PER_REQUEST } from '../api/acks.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { isAuthorOf, mayAct } from './may-act.ts';
 

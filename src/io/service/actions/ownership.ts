@@ -5,13 +5,13 @@
 
 import { actorText } from '../../../commands/actor.ts';
 import { isOwnable, KINDS, type DefinitionKind } from '../../../commands/config/kinds.ts';
-import { hasItem } from '../../../projections/state/config/lists.ts';
 import { titleOf } from '../../../projections/admin/definitions/references.ts';
 import {
   teamOf,
   teamsByGroup,
   teamsOfPerson,
 } from '../../../projections/admin/definitions/teams.ts';
+import { hasItem } from '../../../projections/state/config/lists.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';

@@ -9,13 +9,13 @@ import {
   stepAfter,
 } from '../../../projections/alerting/on-call/step-targets.ts';
 import { wouldLowerUrgency } from '../../../projections/alerting/on-call/work/reassignments.ts';
-import { PAGE_ROUTE } from '../../../projections/state/match/page-routes.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
 import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
+import { PAGE_ROUTE } from '../../../projections/state/match/page-routes.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../projections/state/store/table.ts';
-import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import type { ReassignAnswer } from '../api/acks.ts';
 import type { Principal } from '../../base/ports/principal.ts';
+import type { ReassignAnswer } from '../api/acks.ts';
 import { firingAmong } from '../queries/on-call/acks.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';

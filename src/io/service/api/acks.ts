@@ -1,8 +1,8 @@
 /** The API schemas for acknowledgements, notes and reassignments of alerts, and for running escalations. */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, type Operations } from './operation.ts';
 import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-schemas.ts';
+import { inPath, inQuery, json, type Operations } from './operation.ts';
 
 /** The maximum number of alerts that one request may acknowledge. */
 export const ACKS_PER_REQUEST = 100_000;

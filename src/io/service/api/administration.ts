@@ -1,6 +1,8 @@
 /** The API schemas for pushing readings, and for the configuration, the members and the audit log. */
 
 import { z } from 'zod';
+import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
+import { actorSchema, optionalTime } from './common-schemas.ts';
 import {
   AT_ANY_TIME,
   inHeader,
@@ -11,8 +13,6 @@ import {
   required,
   type Operations,
 } from './operation.ts';
-import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
-import { actorSchema, optionalTime } from './common-schemas.ts';
 
 const readingSchema = z.object({
   series: z.string(),

@@ -4,8 +4,8 @@
  */
 
 import { z } from 'zod';
-import { inQuery, json, type Operations } from './operation.ts';
 import { labels, stringList, time } from './common-schemas.ts';
+import { inQuery, json, type Operations } from './operation.ts';
 
 const names = z.array(z.object({ name: z.string() })).readonly();
 

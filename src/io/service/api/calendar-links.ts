@@ -1,8 +1,8 @@
 /** The API schemas for secret links to the calendars of on-call schedules. */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, type Operations } from './operation.ts';
 import { time } from './common-schemas.ts';
+import { inPath, inQuery, json, type Operations } from './operation.ts';
 
 /** The path of calendar links, relative to the server's prefix. A link is `EXTERNAL_URL/calendar/TOKEN.ics`. */
 export const CALENDAR_PATH = '/calendar';

@@ -9,6 +9,7 @@ import {
   KINDS,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
+import { optionalTime, owningTeam, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unknownSchema } from './evaluations.ts';
 import { intakeAction, intakeFormat } from './intakes.ts';
 import {
@@ -20,7 +21,6 @@ import {
   type Operation,
   type Operations,
 } from './operation.ts';
-import { optionalTime, owningTeam, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };

@@ -1,10 +1,10 @@
 /** The API schemas for notifications, for the delivery statistics of integrations, and for `GET explain`. */
 
 import { z } from 'zod';
+import { labels, optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema, limitsSchema } from './evaluations.ts';
 import { inPath, inQuery, json, limitParameter, required, type Operations } from './operation.ts';
-import { labels, optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 
 export const NOTIFICATION_STATUSES = [
   'owed',

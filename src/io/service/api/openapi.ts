@@ -7,6 +7,7 @@
 
 import { z } from 'zod';
 import { auditSchema, configSchema, observedSchema } from './administration.ts';
+import { actorSchema, problemSchema } from './common-schemas.ts';
 import { checkStatusSchema, ITEM_SCHEMAS } from './definitions.ts';
 import { evaluationSchema } from './evaluations.ts';
 import { appliedEventSchema, reloadEventSchema } from './events.ts';
@@ -17,7 +18,6 @@ import { AT, OPERATIONS } from './operations.ts';
 import { sendersSchema } from './senders.ts';
 import { attentionSchema, memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
 import { storiesSchema } from './stories.ts';
-import { actorSchema, problemSchema } from './common-schemas.ts';
 
 /** Schemas that get a name in the document; the others are inline. */
 const NAMED = {

@@ -7,21 +7,22 @@
 
 import { z } from 'zod';
 import { ACK_OPERATIONS } from './acks.ts';
-import { PAGE_OPERATIONS } from './pages.ts';
 import { ADMINISTRATION_OPERATIONS } from './administration.ts';
 import { ALERT_DETAILS_OPERATIONS } from './alert-details.ts';
 import { ALERT_OPERATIONS } from './alertmanager.ts';
 import { CALENDAR_LINK_OPERATIONS } from './calendar-links.ts';
 import { DEFINITION_OPERATIONS, KIND_OPERATIONS, REFERENCE_OPERATIONS } from './definitions.ts';
 import { EVENT_OPERATIONS } from './events.ts';
+import { FORGETTING_OPERATIONS } from './forgetting.ts';
 import { FORM_OPERATIONS } from './forms.ts';
 import { HISTORY_OPERATIONS } from './history.ts';
 import { IMPORT_OPERATIONS } from './import.ts';
 import { INTAKE_OPERATIONS } from './intakes.ts';
 import { NOTIFICATION_OPERATIONS } from './notifications.ts';
 import type { Operation, Parameter } from './operation.ts';
-import { ME_OPERATIONS } from './people/me.ts';
+import { PAGE_OPERATIONS } from './pages.ts';
 import { ABSENCE_OPERATIONS } from './people/absences.ts';
+import { ME_OPERATIONS } from './people/me.ts';
 import { SESSION_OPERATIONS } from './people/sessions.ts';
 import { PREVIEW_OPERATIONS } from './preview.ts';
 import { RECEIVER_OPERATIONS } from './receivers.ts';
@@ -32,7 +33,6 @@ import { SENDER_OPERATIONS } from './senders.ts';
 import { SILENCE_OPERATIONS } from './silences.ts';
 import { STATUS_OPERATIONS } from './status.ts';
 import { WATCHED_OPERATIONS } from './watched.ts';
-import { FORGETTING_OPERATIONS } from './forgetting.ts';
 
 /** The operations by resource and name, such as `API.acks.create`. */
 export const API = {

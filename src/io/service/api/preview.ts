@@ -4,9 +4,9 @@
 
 import { z } from 'zod';
 import { REFERRED_KINDS, type ReferredKind } from '../../../commands/config/definitions.ts';
+import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 import { readingsSchema } from './history.ts';
 import { json, type Operations } from './operation.ts';
-import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 
 /** The path of the preview, relative to the root of the API. */
 export const PREVIEW_PATH = '/preview';

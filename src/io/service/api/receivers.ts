@@ -4,8 +4,8 @@
  */
 
 import { z } from 'zod';
-import { inPath, json, type Operations } from './operation.ts';
 import { labels } from './common-schemas.ts';
+import { inPath, json, type Operations } from './operation.ts';
 
 export const receiverTestSchema = z.object({
   labels: labels

@@ -1,9 +1,9 @@
 /** The schema of the incident report that `tocsin report -o json` prints. */
 
 import { z } from 'zod';
-import { unrecoveredSchema } from './stories.ts';
-import { noiseRow } from './noise.ts';
 import { labels, optionalTime, stringList, time } from './common-schemas.ts';
+import { noiseRow } from './noise.ts';
+import { unrecoveredSchema } from './stories.ts';
 
 /** A change of a definition, as listed in reports and in the history of configurations. */
 export const definitionChangeSchema = z.object({

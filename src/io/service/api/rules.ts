@@ -1,8 +1,8 @@
 /** The API schemas for the state of Prometheus rules. They have the same shape as `/api/v1/rules` of Prometheus. */
 
 import { z } from 'zod';
-import { inQuery, json, type Operations } from './operation.ts';
 import { labels, time, trueOrAbsent } from './common-schemas.ts';
+import { inQuery, json, type Operations } from './operation.ts';
 
 const seconds = z.number().describe('In seconds.');
 const lastEvaluation = time.describe(

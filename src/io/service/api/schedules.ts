@@ -1,8 +1,8 @@
 /** The API schemas for on-call schedules, with their shifts, calendars and overrides. */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, required, type Operations } from './operation.ts';
 import { optionalTime, owningTeam, stringList, time } from './common-schemas.ts';
+import { inPath, inQuery, json, required, type Operations } from './operation.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
 const person = z.string().nullable().describe('The first person on call, or null if nobody is.');

@@ -1,8 +1,8 @@
 /** The API schemas for senders: the shards and other clusters that forward alerts to this cluster. */
 
 import { z } from 'zod';
-import { inPath, json, type Operations } from './operation.ts';
 import { optionalTime } from './common-schemas.ts';
+import { inPath, json, type Operations } from './operation.ts';
 
 export const sendersSchema = z
   .array(

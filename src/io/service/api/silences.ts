@@ -4,9 +4,9 @@
  */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, required, type Operations } from './operation.ts';
 import { matcherSchema, silenceSchema } from './alertmanager.ts';
 import { labels, optionalTime, stringList, time } from './common-schemas.ts';
+import { inPath, inQuery, json, required, type Operations } from './operation.ts';
 
 const withheldSchema = z.object({
   alerts: z.number().describe('The number of alerts that the silence has muted so far.'),

@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { DEFINITION_KINDS } from '../../../commands/config/definitions.ts';
 import { failingIntegrationSchema } from './alert-details.ts';
+import { optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 import { AT_ANY_TIME, json, type Operations } from './operation.ts';
 import { sendersSchema } from './senders.ts';
-import { optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 const roleSchema = z.enum(['follower', 'candidate', 'leader', 'learner']);

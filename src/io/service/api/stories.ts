@@ -1,8 +1,6 @@
 /** The schemas for the history of one alert, called its story, as `tocsin explain` and the history API show it. */
 
 import { z } from 'zod';
-import { evaluationSchema } from './evaluations.ts';
-import { explanationSchema } from './notifications.ts';
 import {
   labels,
   optionalTime,
@@ -12,6 +10,8 @@ import {
   time,
   trueOrAbsent,
 } from './common-schemas.ts';
+import { evaluationSchema } from './evaluations.ts';
+import { explanationSchema } from './notifications.ts';
 
 /** How an alert has ended without a recovery. It has `ended` after a change of the configuration, or with its forgotten series. */
 export const unrecoveredSchema = z.enum(['closed', 'expired', 'ended']);

@@ -1,12 +1,12 @@
 /** The API schemas for what checks watch: the instances of a check, the search for series, and pending alerts. */
 
 import { z } from 'zod';
+import { optionalTime, stringList } from './common-schemas.ts';
 import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema } from './evaluations.ts';
 import { pendingSchema } from './notifications.ts';
 import { inQuery, json, limitParameter, required, type Operations } from './operation.ts';
 import { attentionSchema } from './status.ts';
-import { optionalTime, stringList } from './common-schemas.ts';
 
 const numbers = z.array(z.number()).readonly();
 

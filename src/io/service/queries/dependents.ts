@@ -7,8 +7,11 @@ import {
 } from '../../../commands/config/definitions.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import { fileConfigOf } from '../../../projections/state/config/lists.ts';
 import { keysOfUse, titleOf, usesOf } from '../../../projections/admin/definitions/references.ts';
+import { overridesOf } from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { absentPerson } from '../../../projections/alerting/on-call/schedules/stand-ins.ts';
+import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { fileConfigOf } from '../../../projections/state/config/lists.ts';
 import {
   routingWithDrafts,
   type DraftSubscription,
@@ -21,8 +24,6 @@ import {
   routingOf,
   type RouteNode,
 } from '../../../projections/state/match/routing.ts';
-import { overridesOf } from '../../../projections/alerting/on-call/schedules/overrides.ts';
-import { absentPerson } from '../../../projections/alerting/on-call/schedules/stand-ins.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
 import {
@@ -30,12 +31,11 @@ import {
   type Interruptible,
 } from '../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
-import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
 import { isFiring } from '../../../projections/views/views.ts';
-import type { Dependents } from '../api/definitions.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
+import type { Dependents } from '../api/definitions.ts';
 import { ReachFinder } from './alerts/reach.ts';
 
 /** The most users that an answer lists. Its count covers all users. */

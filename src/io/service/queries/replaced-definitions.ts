@@ -4,8 +4,8 @@
  */
 
 import type { State } from '../../../projections/state/state.ts';
-import type { NodeStatusAnswer } from '../api/status.ts';
 import { timeOrNull } from '../../base/lib/time/time-text.ts';
+import type { NodeStatusAnswer } from '../api/status.ts';
 
 /** How long the status reports them. Applying a changed file ends the report earlier. */
 const SHOWN_MS = 24 * 3_600_000;

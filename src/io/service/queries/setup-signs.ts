@@ -6,8 +6,8 @@ import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import { matchesAll } from '../../../projections/state/match/matching.ts';
 import { configOf, routingOf } from '../../../projections/state/match/routing.ts';
 import type { State } from '../../../projections/state/state.ts';
-import { rowsOf } from '../../../projections/state/store/paged-table.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { rowsOf } from '../../../projections/state/store/paged-table.ts';
 import { entries } from '../../../projections/state/store/table.ts';
 import type { SetupSigns } from '../api/forms.ts';
 

@@ -6,8 +6,8 @@
  */
 
 import type { Route } from '../../../commands/config/config.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
 import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
+import { routingOf } from '../../../projections/state/match/routing.ts';
 import type { State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../projections/state/store/table.ts';

@@ -7,18 +7,20 @@
  */
 
 import { encodeCanonicalInParts, rowsToEncode } from '../../../log/codec.ts';
+import { hasRule } from '../../../projections/state/fold-rules.ts';
 import { reducerVersionOf } from '../../../projections/state/reducers.ts';
+import type { State } from '../../../projections/state/state.ts';
+import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import {
   pagesOf,
   stateFrom,
   storedPageInterruptibly,
   type StatePage,
 } from '../../../projections/state/tables/snapshot-pages.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { hasRule } from '../../../projections/state/fold-rules.ts';
+import type { EventLoopYield } from '../../base/lib/event-loop-yield.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
+import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import {
   encodePartCount,
   hashInterruptibly,
@@ -31,8 +33,6 @@ import {
 import { READ_AHEAD, readChunk, readPages } from './read.ts';
 import { PageHashes } from './root.ts';
 import { notificationsFirst, SharedStrings } from './shared-strings.ts';
-import type { EventLoopYield } from '../../base/lib/event-loop-yield.ts';
-import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import { BATCH_KEYS_MAX, type SnapshotWrites } from './writes.ts';
 
 /**

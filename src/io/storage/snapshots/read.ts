@@ -7,10 +7,9 @@
 
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { decodeCanonical } from '../../../log/codec.ts';
-import { restoredPage } from '../../../projections/state/tables/snapshot-pages.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { restoredPage } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
-import type { ReadableKeyValues } from './key-value.ts';
 import {
   CHUNK_KEYS,
   chunkKey,
@@ -27,6 +26,7 @@ import {
   type DecodedManifest,
   type ManifestPart,
 } from './format.ts';
+import type { ReadableKeyValues } from './key-value.ts';
 import { hashInterruptibly, PART_BYTES, partCountIn, partKey } from './parts.ts';
 
 export interface SnapshotListing {

@@ -8,8 +8,8 @@
 
 import { encodeCanonical, rowsToEncode } from '../../../log/codec.ts';
 import { reducerVersionOf } from '../../../projections/state/reducers.ts';
-import { pagesOf, storedPage } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { State } from '../../../projections/state/state.ts';
+import { pagesOf, storedPage } from '../../../projections/state/tables/snapshot-pages.ts';
 import { chunkList, rootOfList, sha256Hex, type Chunk } from './format.ts';
 
 /** Caches hashes by page object. Pages are immutable, so a cached hash stays valid. */

@@ -9,14 +9,14 @@
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { StringInterner } from '../../../commands/string-interner.ts';
 import { decodeCanonical } from '../../../log/codec.ts';
-import type { RowPage } from '../../../projections/state/store/row-page.ts';
-import { tableOf, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
 import type {
   Alert,
   Group,
   Notification,
   NotifiedAlert,
 } from '../../../projections/state/state.ts';
+import type { RowPage } from '../../../projections/state/store/row-page.ts';
+import { tableOf, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { Chunk } from './format.ts';
 import { decodeNotifications } from './notification-page.ts';
 

@@ -11,8 +11,9 @@
 
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
 import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
-import { UnusableSnapshot } from '../../../projections/state/tables/snapshot-pages.ts';
 import type { State } from '../../../projections/state/state.ts';
+import { UnusableSnapshot } from '../../../projections/state/tables/snapshot-pages.ts';
+import { realPace, EventLoopYield, type Pace } from '../../base/lib/event-loop-yield.ts';
 import {
   headOf,
   type FoldedReadings,
@@ -49,7 +50,6 @@ import {
   wasReceived,
 } from './read.ts';
 import { ChunkReferences } from './references.ts';
-import { realPace, EventLoopYield, type Pace } from '../../base/lib/event-loop-yield.ts';
 import { SnapshotWrites } from './writes.ts';
 
 export interface StoreOptions {

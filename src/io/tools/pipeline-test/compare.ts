@@ -8,10 +8,10 @@
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { alertsText, isNamed, matchExactly, eachMatchesSome } from './alert-patterns.ts';
-import { ALWAYS, isIn, timeRangeText } from './test-times.ts';
 import { pairItems } from './pairing.ts';
 import type { ExpectedNotification, ExpectedWithholding, PipelineTest } from './pipeline-test.ts';
 import type { Decision, SentNotification, Run } from './run-test.ts';
+import { ALWAYS, isIn, timeRangeText } from './test-times.ts';
 import { whyNotNotified } from './why-not.ts';
 
 /** One line of the comparison. */

@@ -4,10 +4,11 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { causeFrom } from '../../../commands/notifications/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
+import { causeFrom } from '../../../commands/notifications/causes.ts';
 import { SECOND_MS } from '../../base/lib/time/durations.ts';
 import { notificationsTo } from './compare.ts';
+import { matcherLine } from './matchers-text.ts';
 import type {
   AlertPattern,
   Expectations,
@@ -15,7 +16,6 @@ import type {
   ExpectedWithholding,
 } from './pipeline-test.ts';
 import type { Run, SentNotification } from './run-test.ts';
-import { matcherLine } from './matchers-text.ts';
 import { ALWAYS, type Span } from './test-times.ts';
 
 /** The maximum number of `withheld` expectations. More would be unreadable. */

@@ -11,10 +11,10 @@ import {
   labelsOfLevel,
   requiredSeries,
 } from '../../../projections/sources/conditions/compiled-checks.ts';
-import { instancesOf, type InstanceView } from '../../../projections/views/conditions/views.ts';
-import type { State } from '../../../projections/state/state.ts';
 import { traitsOf } from '../../../projections/sources/steps/traits.ts';
+import type { State } from '../../../projections/state/state.ts';
 import { rowAt } from '../../../projections/state/store/paged-table.ts';
+import { instancesOf, type InstanceView } from '../../../projections/views/conditions/views.ts';
 
 /**
  * Adds the series of all relevant instances to `names`. `breached` has the labels, as strings, of the alerts that were

@@ -7,18 +7,18 @@
  */
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
-import type { Ping } from '../../../commands/input/heartbeats.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
+import type { Ping } from '../../../commands/input/heartbeats.ts';
+import { timeOfPoint } from '../../../commands/input/observe.ts';
 import { labelsText, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { timeOfPoint } from '../../../commands/input/observe.ts';
 import { decodeBatch } from '../../../log/codec.ts';
-import { fileCommandOf } from '../../../projections/state/config/lists.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import { rowAt, rowsOf } from '../../../projections/state/store/paged-table.ts';
 import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
-import type { Alert, State } from '../../../projections/state/state.ts';
+import { fileCommandOf } from '../../../projections/state/config/lists.ts';
 import { hasRule } from '../../../projections/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../../projections/state/initial.ts';
+import type { Alert, State } from '../../../projections/state/state.ts';
+import { rowAt, rowsOf } from '../../../projections/state/store/paged-table.ts';
 import { entries, get } from '../../../projections/state/store/table.ts';
 import type { Ack } from '../../../projections/state/tables/on-call/acks.ts';
 import type { Override } from '../../../projections/state/tables/on-call/overrides.ts';

@@ -12,14 +12,14 @@ import {
 } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
 import { readBody } from '../../connectors/intakes/body.ts';
 import {
   translate,
   type IntakeRoute,
   type TranslationRules,
 } from '../../connectors/intakes/translate.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
 
 export interface TranslatedBody {
   readonly request: IntakeRequest;

@@ -7,24 +7,26 @@
 
 import { dirname, resolve } from 'node:path';
 import { integrationKey, type Config } from '../../../commands/config/config.ts';
+import { outputsOf } from '../../../commands/input/heartbeats.ts';
 import {
   ABSENCE_ITEMS_MAX,
   ABSENCES,
   OVERRIDES_PER_SCHEDULE_MAX,
 } from '../../../commands/on-call/overrides.ts';
-import { outputsOf } from '../../../commands/input/heartbeats.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { encodeBatch } from '../../../log/codec.ts';
 import { intakesIn } from '../../../projections/state/config/intakes.ts';
 import { routingOf } from '../../../projections/state/match/routing.ts';
 import { MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
+import type { Path } from '../../base/schema/tree.ts';
 import { readConfigFile, readConfigText } from '../../config/files/file.ts';
 import { missingName } from '../../config/nearest.ts';
 import type { Problem } from '../../config/problems.ts';
-import type { Path } from '../../base/schema/tree.ts';
 import { Reader } from '../../config/reader.ts';
 import { normalSeriesName } from '../../connectors/monitors/series-name.ts';
-import { ALWAYS, type Span } from './test-times.ts';
+import { alertsCommand } from './inputs.ts';
+import { requestOfBody, requestOfEvent } from './intake-requests.ts';
+import { matchersText } from './matchers-text.ts';
 import type {
   ExpectedNotification,
   ExpectedWithholding,
@@ -33,12 +35,10 @@ import type {
   TestFile,
   TestRequest,
 } from './pipeline-test.ts';
-import { alertsCommand } from './inputs.ts';
-import { requestOfBody, requestOfEvent } from './intake-requests.ts';
-import { matchersText } from './matchers-text.ts';
 import { evaluationCount, EVALUATIONS_MAX, ruleNamed } from './rule-results.ts';
 import { DEFAULT_START_AT } from './start-time.ts';
 import { testFileSchema, type WrittenTest } from './test-schema.ts';
+import { ALWAYS, type Span } from './test-times.ts';
 
 export type ReadTests =
   | { readonly ok: true; readonly file: TestFile; readonly warnings: readonly Problem[] }

@@ -5,24 +5,24 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { Config } from '../../../commands/config/config.ts';
+import type { AlertingRule, RuleGroup } from '../../../commands/config/rule-groups.ts';
 import { labelsText, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import type { AlertingRule, RuleGroup } from '../../../commands/config/rule-groups.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
 import {
   indexRules,
   type ConfiguredRule,
 } from '../../../projections/sources/prometheus/definitions.ts';
+import { matchesAll } from '../../../projections/state/match/matching.ts';
 import type { State } from '../../../projections/state/state.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { missingName } from '../../config/nearest.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { timeZones } from '../../base/lib/time/template-zones.ts';
-import { RuleAlerts } from '../../base/lib/rule-alerts.ts';
 import {
   evaluationCommands,
   type RuleOutcome,
 } from '../../../projections/views/prometheus/changes.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { RuleAlerts } from '../../base/lib/rule-alerts.ts';
+import { timeZones } from '../../base/lib/time/template-zones.ts';
+import { missingName } from '../../config/nearest.ts';
 import type { PipelineTest, TestResult } from './pipeline-test.ts';
 import { isIn } from './test-times.ts';
 

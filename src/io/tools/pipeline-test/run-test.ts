@@ -7,14 +7,17 @@
 import type { Command } from '../../../commands/command.ts';
 import type { ApplyConfig, Config } from '../../../commands/config/config.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
+import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
+import { seriesExpiryMs } from '../../../projections/decisions/series-expiry.ts';
+import { Projection } from '../../../projections/projection.ts';
 import { durationReading } from '../../../projections/sources/heartbeats/heartbeats.ts';
 import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import { Projection } from '../../../projections/projection.ts';
 import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
-import { get } from '../../../projections/state/store/table.ts';
 import type { Notification, NotifiedAlert, State } from '../../../projections/state/state.ts';
+import { get } from '../../../projections/state/store/table.ts';
 import type { Transition } from '../../../projections/state/transitions.ts';
+import type { StateView } from '../../../projections/views/sources/source.ts';
+import { pendingChangeOf } from '../../replay/checks/pending-changes.ts';
 import {
   delivering,
   downDuring,
@@ -22,15 +25,12 @@ import {
   type Outcomes,
 } from '../../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../../replay/what-if/virtual-leader.ts';
-import { receiverOf } from '../../service/queries/wording/names.ts';
 import { causeText } from '../../service/queries/why-not/blocker.ts';
-import { pendingChangeOf } from '../../replay/checks/pending-changes.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
+import { receiverOf } from '../../service/queries/wording/names.ts';
+import { ExpiringSeries } from './expiring-series.ts';
 import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { RuleEvaluations } from './rule-results.ts';
-import { ExpiringSeries } from './expiring-series.ts';
-import { seriesExpiryMs } from '../../../projections/decisions/series-expiry.ts';
 
 /** The results of a run. All times are in milliseconds since the start of the test. */
 export interface Run {

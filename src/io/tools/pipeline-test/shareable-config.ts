@@ -6,9 +6,9 @@
 import { isAlias, isMap, isSeq, parseDocument } from 'yaml';
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { isInFile } from '../../../projections/state/config/lists.ts';
-import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
 import { standardYaml } from '../../config/compose.ts';
 import { redactSecrets, SECRET } from '../../config/redact.ts';
+import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
 import { shareableRules } from './shareable-rules.ts';
 
 export interface SharedFile {

@@ -2,8 +2,8 @@
 
 import { isMap, isSeq, stringify, type Document } from 'yaml';
 import type { Config } from '../../../commands/config/config.ts';
-import { labelPairs } from '../../../commands/labels.ts';
 import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
+import { labelPairs } from '../../../commands/labels.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 
 /**

@@ -4,14 +4,15 @@
  */
 
 import { z } from 'zod';
-import type { CauseKind } from '../../../commands/notifications/causes.ts';
-import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../../commands/notifications/decisions.ts';
 import { RUN_ID_LENGTH_MAX, signalOf } from '../../../commands/input/heartbeats.ts';
 import { INTAKE_ID_MAX } from '../../../commands/input/intakes.ts';
 import { labelsFrom, annotationsFrom } from '../../../commands/labels.ts';
-import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import type { CauseKind } from '../../../commands/notifications/causes.ts';
+import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../../commands/notifications/decisions.ts';
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { PEOPLE_ON_CALL_MAX } from '../../../commands/on-call/schedules.ts';
+import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { parseDuration, SECOND_MS } from '../../base/lib/time/durations.ts';
 import {
   duration,
@@ -31,11 +32,10 @@ import type { Value } from '../../base/schema/tree.ts';
 import { labelFields } from '../../config/label-fields.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
 import { didYouMean } from '../../config/nearest.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { parseSpan, type Span } from './test-times.ts';
 import type { AlertPattern } from './pipeline-test.ts';
 import { parseSamples } from './series-notation.ts';
 import { parseStart } from './start-time.ts';
+import { parseSpan, type Span } from './test-times.ts';
 
 const CAUSES: readonly CauseKind[] = ['silence', 'inhibition', 'interval'];
 

@@ -6,13 +6,13 @@ import type { State } from '../../../projections/state/state.ts';
 import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { explainedChecks } from '../../service/queries/explain/explained-checks.ts';
-import { receiverOf } from '../../service/queries/wording/names.ts';
 import {
   blockerText,
   deliveryBlocker,
   type Blocker,
 } from '../../service/queries/why-not/blocker.ts';
 import { firstBlocker } from '../../service/queries/why-not/first-blocker.ts';
+import { receiverOf } from '../../service/queries/wording/names.ts';
 import { alertsText, isNamed } from './alert-patterns.ts';
 import type { ExpectedNotification, PipelineTest } from './pipeline-test.ts';
 import type { Run } from './run-test.ts';

@@ -1,7 +1,7 @@
 /** The banner that names the active alerts that reach nobody, and offers the way out. */
 
-import type { ReachingNobody } from '../../service/api/status.ts';
 import { unreachedSentence } from '../../base/lib/text/failure-text.ts';
+import type { ReachingNobody } from '../../service/api/status.ts';
 import { watchedLink } from '../core/attention.ts';
 import { counted } from '../core/counted.ts';
 import { nounOf } from '../core/nouns.ts';

@@ -4,11 +4,11 @@
  */
 
 import { useEffect } from 'preact/hooks';
+import type { SetupProgress } from '../../service/api/forms.ts';
 import { reachingNobody } from '../core/attention.ts';
 import { useData } from '../core/data.ts';
 import { pastPoint } from '../core/past.ts';
 import { linkTo } from '../core/router.ts';
-import type { SetupProgress } from '../../service/api/forms.ts';
 import { isSample, setup, showsFirstSteps } from '../core/setup.ts';
 import { lazy } from './lazy.tsx';
 

@@ -7,8 +7,8 @@
 
 import { computed, effect, signal } from '@preact/signals';
 import type { AppliedEvent, Changed } from '../../service/api/events.ts';
-import { withQuery } from './address.ts';
 import { loadAccess } from './access.ts';
+import { withQuery } from './address.ts';
 import { credentials } from './credentials.ts';
 import { readEvents, type ServerEvent } from './event-stream.ts';
 import { EVENTS_PATH, fetchResponse, hasAnswered } from './request.ts';

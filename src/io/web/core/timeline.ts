@@ -1,8 +1,8 @@
 /** Fetches the timeline events of a time range from the server's journal. */
 
-import { read } from './request.ts';
-import { withQuery } from './address.ts';
 import type { Outage } from '../../service/api/common-schemas.ts';
+import { withQuery } from './address.ts';
+import { read } from './request.ts';
 
 /** One event of the timeline, as `tocsin replay` reports it. */
 export interface TimelineEvent {

@@ -7,8 +7,8 @@
  * client waits for it.
  */
 
-import { LIMITS } from '../../../commands/limits.ts';
 import type { BeginRequest } from '../../../commands/cluster/membership.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import type { Requests } from '../../state/state.ts';
 import type { Transaction } from '../../state/transaction.ts';
 

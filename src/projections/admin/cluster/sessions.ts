@@ -11,11 +11,11 @@ import {
   type SignIn,
 } from '../../../commands/actor.ts';
 import type { Config } from '../../../commands/config/config.ts';
-import { configOf } from '../../state/match/routing.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf } from '../../state/match/routing.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { lowerAscii } from '../../state/store/lower-ascii.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import { lowerAscii } from '../../state/store/lower-ascii.ts';
 import type { Session } from '../../state/tables/sessions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 

@@ -2,11 +2,11 @@
 
 import type { SetReducers } from '../../../commands/cluster/membership.ts';
 import { countCheckAlerts } from '../../alerting/alerts/deferrals.ts';
-import { upgradeConditions } from '../../sources/legacy/upgrade.ts';
 import { shortenImported } from '../../alerting/notifications/imported.ts';
 import { narrowHolds } from '../../alerting/on-call/ack-holds.ts';
-import { setReducers, type Build } from '../../state/reducers.ts';
+import { upgradeConditions } from '../../sources/legacy/upgrade.ts';
 import { hasRule, type FoldRule } from '../../state/fold-rules.ts';
+import { setReducers, type Build } from '../../state/reducers.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 

@@ -7,36 +7,36 @@
  */
 
 import type { ApplyConfig, Check, Config } from '../../../commands/config/config.ts';
-import { audit } from '../../state/audit.ts';
+import { regroup } from '../../alerting/alerts/regroup.ts';
+import { forgetFailures } from '../../alerting/notifications/failures.ts';
+import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
+import { followRenames } from '../../alerting/reload/renames.ts';
 import {
   compileExpressionChecks,
   expressionCheckKey,
   expressionChecksOf,
 } from '../../sources/conditions/compiled-checks.ts';
 import { ConditionsReload } from '../../sources/conditions/reload.ts';
-import { fileConfigOf } from '../../state/config/lists.ts';
-import { refusalOfFile } from '../definitions/refusals.ts';
-import { definitionsOf, withDefinitions } from '../definitions/claims.ts';
 import { heartbeatsOf } from '../../sources/heartbeats/definitions.ts';
 import { endHeartbeats, reloadHeartbeats } from '../../sources/heartbeats/heartbeats.ts';
-import { intakesOf } from '../../state/config/intakes.ts';
 import { followIntakes } from '../../sources/intakes/edits.ts';
-import { checkKey, checksOf, recompileChecks, type Checks } from '../../state/match/checks.ts';
-import { patternKey } from '../../state/match/exclusions.ts';
-import { forgetFailures } from '../../alerting/notifications/failures.ts';
-import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
 import { ruleIndexOf } from '../../sources/prometheus/definitions.ts';
 import { reloadRules } from '../../sources/prometheus/evaluations.ts';
-import { followRenames } from '../../alerting/reload/renames.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { regroup } from '../../alerting/alerts/regroup.ts';
-import { routingInterruptibly } from '../../state/match/routing.ts';
 import { MISSING_TIMER, requireSeries, watch, watchers } from '../../sources/series/series.ts';
-import { shardOf, shardText } from '../../state/match/ownership.ts';
 import { releaseMoved, requireOwnSeries } from '../../sources/shards/release.ts';
+import { audit } from '../../state/audit.ts';
+import { intakesOf } from '../../state/config/intakes.ts';
+import { fileConfigOf } from '../../state/config/lists.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { checkKey, checksOf, recompileChecks, type Checks } from '../../state/match/checks.ts';
+import { patternKey } from '../../state/match/exclusions.ts';
+import { shardOf, shardText } from '../../state/match/ownership.ts';
+import { routingInterruptibly } from '../../state/match/routing.ts';
 import type { Facts, State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { definitionsOf, withDefinitions } from '../definitions/claims.ts';
+import { refusalOfFile } from '../definitions/refusals.ts';
 
 /** Folds the `config` command. It yields regularly, because a reload may touch every series and every alert. */
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Interruptible<void> {

@@ -15,24 +15,17 @@ import {
   type DefinitionChange,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
-import { audit } from '../../state/audit.ts';
-import { heartbeatsOf } from '../../sources/heartbeats/definitions.ts';
-import { endHeartbeats, reloadHeartbeats } from '../../sources/heartbeats/heartbeats.ts';
-import { intakesOf } from '../../state/config/intakes.ts';
-import { followIntakes } from '../../sources/intakes/edits.ts';
-import { configOf } from '../../state/match/routing.ts';
-import { reloadPolls } from '../../sources/monitors/polls.ts';
 import { forgetFailures } from '../../alerting/notifications/failures.ts';
+import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
 import { NOTHING_CHANGED } from '../../alerting/reload/pairing.ts';
 import { followRenames } from '../../alerting/reload/renames.ts';
-import type { State } from '../../state/state.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Defined, DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
-import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { changeChecks } from '../../sources/conditions/changed-checks.ts';
-import { handOverFromLeaver } from './leavers.ts';
+import { heartbeatsOf } from '../../sources/heartbeats/definitions.ts';
+import { endHeartbeats, reloadHeartbeats } from '../../sources/heartbeats/heartbeats.ts';
+import { followIntakes } from '../../sources/intakes/edits.ts';
+import { reloadPolls } from '../../sources/monitors/polls.ts';
+import { audit } from '../../state/audit.ts';
+import { intakesOf } from '../../state/config/intakes.ts';
 import {
   changedLists,
   countsOf,
@@ -46,10 +39,17 @@ import {
   RouteResolver,
   withoutUnusedRoutes,
 } from '../../state/match/own-routes.ts';
+import { configOf } from '../../state/match/routing.ts';
+import type { State } from '../../state/state.ts';
+import { isSameList } from '../../state/store/collections.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Defined, DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { definitionsOf } from './claims.ts';
+import { handOverFromLeaver } from './leavers.ts';
 import { usesOf } from './references.ts';
 import { refusalOfDefine } from './refusals.ts';
 import { reroute, routesWithChangedYields, type Rerouted } from './reroute.ts';
-import { definitionsOf } from './claims.ts';
 
 /**
  * The number of request ids of successful `define` commands that the state remembers. A member looks its id up after

@@ -16,14 +16,14 @@ import {
   type EscalationPolicy,
 } from '../../../commands/on-call/escalations.ts';
 import { compileFormula } from '../../sources/conditions/formula.ts';
+import { definedIn, itemsIn, LIST_NAMES } from '../../state/config/lists.ts';
+import { RouteResolver } from '../../state/match/own-routes.ts';
 import { nodeOf, type RouteNode } from '../../state/match/route-nodes.ts';
 import { addToList, isSameData } from '../../state/store/collections.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
 import type { DefinitionRow } from '../../state/tables/definitions.ts';
-import { definedIn, itemsIn, LIST_NAMES } from '../../state/config/lists.ts';
-import { RouteResolver } from '../../state/match/own-routes.ts';
 import { teamInFile } from './teams.ts';
 
 interface Named {

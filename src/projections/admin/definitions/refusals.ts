@@ -22,11 +22,6 @@ import {
 } from '../../../commands/config/definitions.ts';
 import { firstChainedBackup } from '../../../commands/on-call/schedules.ts';
 import { SPREAD_HINT, whySpread } from '../../sources/conditions/check-placement.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { entries, get } from '../../state/store/table.ts';
-import type { State } from '../../state/state.ts';
-import type { AppliedConfig, MergedConfig } from '../../state/tables/config.ts';
-import type { DefinitionRow } from '../../state/tables/definitions.ts';
 import {
   changedLists,
   definedIn,
@@ -38,6 +33,11 @@ import {
   itemsIn,
   withLists,
 } from '../../state/config/lists.ts';
+import type { State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { entries, get } from '../../state/store/table.ts';
+import type { AppliedConfig, MergedConfig } from '../../state/tables/config.ts';
+import type { DefinitionRow } from '../../state/tables/definitions.ts';
 import {
   keysOfUse,
   kindOfNamesake,

@@ -10,7 +10,14 @@ import type { Config, Route } from '../../../commands/config/config.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { joinGroup } from '../../alerting/alerts/groups.ts';
+import { countAwaited } from '../../alerting/on-call/departed.ts';
+import { withDeparted } from '../../alerting/on-call/group-parts.ts';
+import { leave } from '../../alerting/reload/leave-group.ts';
+import { moveDips } from '../../alerting/reload/rerouted-dips.ts';
+import { moveNotified } from '../../alerting/reload/rerouted.ts';
 import { matchesAll } from '../../state/match/matching.ts';
+import { FIRST_DEFINED_ROUTE } from '../../state/match/own-routes.ts';
+import { PREPARED_PER_YIELD } from '../../state/match/route-nodes.ts';
 import {
   configOf,
   groupOf,
@@ -20,17 +27,10 @@ import {
   routingInterruptibly,
   routingOf,
 } from '../../state/match/routing.ts';
-import { PREPARED_PER_YIELD } from '../../state/match/route-nodes.ts';
-import { countAwaited } from '../../alerting/on-call/departed.ts';
-import { withDeparted } from '../../alerting/on-call/group-parts.ts';
-import { moveDips } from '../../alerting/reload/rerouted-dips.ts';
-import { moveNotified } from '../../alerting/reload/rerouted.ts';
 import { addToList } from '../../state/store/collections.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { FIRST_DEFINED_ROUTE } from '../../state/match/own-routes.ts';
-import { leave } from '../../alerting/reload/leave-group.ts';
 
 /** Says which alerts a change of definitions may route differently. */
 export interface Rerouted {

@@ -8,6 +8,11 @@
 
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/input/alerts.ts';
 import { fingerprint, sameLabels, type Labels } from '../../../commands/labels.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { alertsPerYield } from '../../state/match/routing.ts';
+import type { Alert } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { withFields } from '../../state/store/with-fields.ts';
 import {
   byClientClock,
   clientTimeOf,
@@ -15,6 +20,9 @@ import {
   postponeRow,
   type ByClientClock,
 } from '../../state/time/client-time.ts';
+import { lostSince } from '../../state/time/gaps.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import type { ResolvedCause, Transition } from '../../state/transitions.ts';
 import { passToNextSource, withPushInFront } from '../life-cycle/shared-alerts.ts';
 import {
   isOver,
@@ -23,25 +31,17 @@ import {
   withPredecessors,
   withSettledSuccessors,
 } from '../life-cycle/successors.ts';
-import { countCheckAlert } from './deferrals.ts';
-import { holdAlert, isHeld } from './forward-holds.ts';
-import { lostSince } from '../../state/time/gaps.ts';
-import { joinGroups, joinForResolution } from './groups.ts';
-import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
-import { pushOf, acceptsRefresh } from './refreshes.ts';
 import { endAck, withAckEndOwed } from '../on-call/acks.ts';
 import { dipEndOf, withDip } from '../on-call/dips.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { afterFiring } from '../on-call/returns.ts';
 import { withWorkContinued, withWorkSuspended } from '../on-call/work/continuation.ts';
 import { removeNotes } from '../on-call/work/notes.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
-import type { Alert } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { withFields } from '../../state/store/with-fields.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { ResolvedCause, Transition } from '../../state/transitions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
+import { countCheckAlert } from './deferrals.ts';
+import { holdAlert, isHeld } from './forward-holds.ts';
+import { joinGroups, joinForResolution } from './groups.ts';
+import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
+import { pushOf, acceptsRefresh } from './refreshes.ts';
 
 /** How long a resolved alert is kept after no group needs it any more. */
 export const RESOLVED_KEEP_MS = 15 * 60_000;

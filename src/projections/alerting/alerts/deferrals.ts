@@ -5,8 +5,8 @@
  * A deferred breach has no timer. It costs no work until it ends or capacity becomes available.
  */
 
-import { textLengthOf } from '../../../commands/labels.ts';
 import type { SetCapacity } from '../../../commands/cluster/capacity.ts';
+import { textLengthOf } from '../../../commands/labels.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { stateLimitsOf } from '../../state/state-limits.ts';
 import type { Alert, AlertingState, State } from '../../state/state.ts';

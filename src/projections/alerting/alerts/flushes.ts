@@ -5,24 +5,23 @@
  * its decision is ignored.
  */
 
-import { subscriptionOfReceiver } from '../../../commands/config/subscriptions.ts';
 import { integrationKey } from '../../../commands/config/config.ts';
+import { subscriptionOfReceiver } from '../../../commands/config/subscriptions.ts';
 import { COVERED, type Flush, type Verdict } from '../../../commands/notifications/decisions.ts';
-import { isOver } from '../life-cycle/successors.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, integrationsOf, routeOfGroup, routingOf } from '../../state/match/routing.ts';
+import { offTickAt } from '../../state/off-ticks.ts';
+import type { Alert, Group, LastNotified } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { gapsSince } from '../../state/time/gaps.ts';
-import {
-  intervalOf,
-  MEMBERS_PER_YIELD,
-  removeDeparted,
-  removeMembers,
-  removeResolved,
-} from './groups.ts';
-import { catchUp, STILL_SENDING } from './missed-ticks.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import type { GivenUp } from '../../state/transitions.ts';
+import { isOver } from '../life-cycle/successors.ts';
+import { announceAckEnds } from '../notifications/ack-end-notices.ts';
+import { Contents } from '../notifications/contents.ts';
 import { oweNotification } from '../notifications/creation.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
-import { announceAckEnds } from '../notifications/ack-end-notices.ts';
-import { Contents } from '../notifications/contents.ts';
 import { tickHolds } from '../on-call/ack-holds.ts';
 import { isGuaranteedResolutions, withoutOwedResolutions } from '../on-call/announced.ts';
 import { awaitedOf } from '../on-call/departed.ts';
@@ -38,18 +37,19 @@ import {
   withoutIdleDeadlines,
 } from '../on-call/fallbacks.ts';
 import { usesOnCall } from '../on-call/group-parts.ts';
-import { offTickAt } from '../../state/off-ticks.ts';
 import { ESCALATION_ENDED, OFF_CALL } from '../on-call/owed-steps.ts';
 import { isUnstaffed } from '../on-call/pauses.ts';
 import { markCatchAllAlerts } from '../on-call/work/catch-alls.ts';
 import { endUnstaffedReassignments } from '../on-call/work/reassignments.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, integrationsOf, routeOfGroup, routingOf } from '../../state/match/routing.ts';
-import type { Alert, Group, LastNotified } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
 import { countWithheld } from '../suppressors/withheld.ts';
+import {
+  intervalOf,
+  MEMBERS_PER_YIELD,
+  removeDeparted,
+  removeMembers,
+  removeResolved,
+} from './groups.ts';
+import { catchUp, STILL_SENDING } from './missed-ticks.ts';
 
 /** How long a group keeps trying to deliver a resolution to an integration that does not accept it. */
 const RESOLUTION_RETRY_MS = 24 * 3_600_000;

@@ -9,9 +9,9 @@
 
 import { SENDER_KEEP_MS, senderOf } from '../../../commands/input/senders.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
 import type { Alert } from '../../state/state.ts';
 import type { ForwardingShard } from '../../state/tables/senders.ts';
+import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { isMoving } from './shard-moves.ts';
 

@@ -9,13 +9,8 @@
 
 import { castDraft } from 'immer';
 import { integrationKey } from '../../../commands/config/config.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
-import { isOver } from '../life-cycle/successors.ts';
-import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
-import { isEmpty } from '../../state/store/paged-table.ts';
-import { onlyForwards } from '../notifications/forwards.ts';
-import { forgetImported, wasNotifiedBefore, withImported } from '../notifications/imported.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { PAGE_ROUTE, pageFieldsOf } from '../../state/match/page-routes.ts';
 import {
   configOf,
   groupOf,
@@ -25,7 +20,23 @@ import {
   routingOf,
   type RouteNode,
 } from '../../state/match/routing.ts';
-import { PAGE_ROUTE, pageFieldsOf } from '../../state/match/page-routes.ts';
+import type {
+  Alert,
+  UncertainDelivery,
+  Group,
+  Notification,
+  LastNotified,
+  State,
+} from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { isEmpty } from '../../state/store/paged-table.ts';
+import { withFields } from '../../state/store/with-fields.ts';
+import { logTimeOf } from '../../state/time/client-time.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { isOver } from '../life-cycle/successors.ts';
+import { onlyForwards } from '../notifications/forwards.ts';
+import { forgetImported, wasNotifiedBefore, withImported } from '../notifications/imported.ts';
+import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
 import {
   announcedTo,
   withLeftUntold,
@@ -38,17 +49,6 @@ import { emptiedRowOf, isEmptied } from '../on-call/emptied-groups.ts';
 import { postponedEscalation, withoutEscalation } from '../on-call/escalations.ts';
 import { postponedDeadlines, withDelivery, withFallbackSent } from '../on-call/fallbacks.ts';
 import { withDeparted } from '../on-call/group-parts.ts';
-import type {
-  Alert,
-  UncertainDelivery,
-  Group,
-  Notification,
-  LastNotified,
-  State,
-} from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import { withFields } from '../../state/store/with-fields.ts';
 
 /** Delays the ticks, escalations and deadlines of all groups after log time has jumped forward by `jumpMs`. */
 export function* postponeGroups(tx: Transaction, jumpMs: number): Interruptible<void> {

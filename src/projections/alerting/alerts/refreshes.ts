@@ -6,8 +6,8 @@
 
 import { NO_TIMES, type PushedAlert } from '../../../commands/input/alerts.ts';
 import { sameLabels } from '../../../commands/labels.ts';
-import { clientTimeOf } from '../../state/time/client-time.ts';
 import type { Alert } from '../../state/state.ts';
+import { clientTimeOf } from '../../state/time/client-time.ts';
 
 /**
  * Whether the fold applies a refresh to this row. The node that proposed the refresh may have seen an older row. So a

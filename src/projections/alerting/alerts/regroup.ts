@@ -11,12 +11,9 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import { joinGroup } from './groups.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { formerGroupKey } from '../../state/match/group-identity.ts';
 import { FIRST_DEFINED_ROUTE } from '../../state/match/own-routes.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import { replaceNotification } from '../notifications/notifications.ts';
 import {
   configOf,
   groupOf,
@@ -27,10 +24,13 @@ import {
   type RouteNode,
   type Routing,
 } from '../../state/match/routing.ts';
-import { RELOAD } from '../reload/merges.ts';
-import { findContinuations, settleEmptied } from '../reload/continuations.ts';
-import { newName, type Pairing, type Renames } from '../reload/pairing.ts';
-import { hasRule } from '../../state/fold-rules.ts';
+import type { Alert, Group } from '../../state/state.ts';
+import { isSameList } from '../../state/store/collections.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { LargeMap } from '../../state/store/large-map.ts';
+import { get } from '../../state/store/table.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { replaceNotification } from '../notifications/notifications.ts';
 import {
   awaitedOf,
   awaitsResolutions,
@@ -39,10 +39,10 @@ import {
 } from '../on-call/departed.ts';
 import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
 import { filterRecord, usesOnCall, withPart } from '../on-call/group-parts.ts';
-import type { Alert, Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { findContinuations, settleEmptied } from '../reload/continuations.ts';
+import { RELOAD } from '../reload/merges.ts';
+import { newName, type Pairing, type Renames } from '../reload/pairing.ts';
+import { joinGroup } from './groups.ts';
 
 /** Routes every alert through the new routing tree, if the alert is firing or its resolution is not notified yet. */
 export function* regroup(

@@ -8,8 +8,8 @@
 
 import { sameLabels } from '../../../commands/labels.ts';
 import { alertLabels, checksOf } from '../../state/match/checks.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
 import type { Alert, AlertingState, State } from '../../state/state.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
 import { hasTemplates } from '../../state/tables/alerts.ts';
 import type { Breach, SeriesBreaches } from '../../state/tables/series.ts';
 import type { Transaction } from '../../state/transaction.ts';

@@ -5,9 +5,9 @@
 
 import { integrationKey, type Config, type Integration } from '../../../commands/config/config.ts';
 import { settingsOf } from '../../state/config/settings.ts';
+import type { Message } from '../../state/tables/on-call/answers.ts';
 import { labelHash } from '../notifications/label-hash.ts';
 import { destinationOf } from '../reload/destinations.ts';
-import type { Message } from '../../state/tables/on-call/answers.ts';
 
 export interface InteractiveIntegration extends Integration {
   readonly key: string;

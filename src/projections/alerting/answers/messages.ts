@@ -8,13 +8,13 @@
 
 import { BUNDLE, isNotice } from '../../../commands/notifications/decisions.ts';
 import type { Edited, Outcome, Receipt } from '../../../commands/notifications/delivery.ts';
-import { configOf } from '../../state/match/routing.ts';
-import { isOccurrenceBefore } from '../on-call/acks.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf } from '../../state/match/routing.ts';
 import type { Notification } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Message } from '../../state/tables/on-call/answers.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { isOccurrenceBefore } from '../on-call/acks.ts';
 import { rememberedIntegrations } from './interactive.ts';
 
 /** The most messages that are remembered. A further message has working buttons, but is not edited. */

@@ -10,6 +10,12 @@
  */
 
 import type { Attempt, Outcome } from '../../../commands/notifications/delivery.ts';
+import type { Notification, State } from '../../state/state.ts';
+import { compareStrings } from '../../state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import { get } from '../../state/store/table.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import type { GivenUp } from '../../state/transitions.ts';
 import { markFailed } from '../alerts/groups.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { oweNotification } from '../notifications/creation.ts';
@@ -24,12 +30,6 @@ import { withoutDeadline } from '../on-call/fallbacks.ts';
 import { isStep } from '../on-call/owed-steps.ts';
 import { wake } from '../on-call/pauses.ts';
 import { withStepsDue } from '../reload/notified.ts';
-import type { Notification, State } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
 import {
   allowanceKindOf,
   BUNDLE_AFTER_MS,

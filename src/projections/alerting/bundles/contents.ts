@@ -3,13 +3,9 @@
  * counts the other alerts.
  */
 
-import { labelValue } from '../../../commands/labels.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
+import { labelValue } from '../../../commands/labels.ts';
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
-import { isOver } from '../life-cycle/successors.ts';
-import type { NotificationContent } from '../notifications/creation.ts';
-import { escalatesIn } from '../on-call/directory.ts';
-import { isResolution } from '../on-call/urgency.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Notification, NotifiedAlert } from '../../state/state.ts';
 import { groupByInterruptibly } from '../../state/store/collections.ts';
@@ -20,6 +16,11 @@ import {
   type OnCallContext,
 } from '../../state/tables/notifications.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { rankOfSeverity } from '../alerts/severity-ranks.ts';
+import { isOver } from '../life-cycle/successors.ts';
+import type { NotificationContent } from '../notifications/creation.ts';
+import { escalatesIn } from '../on-call/directory.ts';
+import { isResolution } from '../on-call/urgency.ts';
 import { allowanceKindOf } from './allowances.ts';
 import { newsTestOf } from './news.ts';
 import {
@@ -29,7 +30,6 @@ import {
   statePrefixOf,
   type Medium,
 } from './problems.ts';
-import { rankOfSeverity } from '../alerts/severity-ranks.ts';
 
 /** The most sets that a bundle names. More would not fit into an SMS, and nobody could follow them in a call. */
 const NAMED_SETS_MAX = 5;

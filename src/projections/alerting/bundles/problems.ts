@@ -4,9 +4,12 @@
  */
 
 import type { Integration } from '../../../commands/config/config.ts';
-import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
+import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import type { State } from '../../state/state.ts';
+import type { BundledSet } from '../../state/tables/notifications.ts';
 import {
   hostsOf,
   senderSummaryOf,
@@ -15,9 +18,6 @@ import {
 } from '../alerts/machines.ts';
 import { broadLikenessOf, environmentOf, likenessKey } from '../on-call/held-alerts.ts';
 import { isCall } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { State } from '../../state/state.ts';
-import type { BundledSet } from '../../state/tables/notifications.ts';
 import { isGsm, plainSms } from './sms-alphabet.ts';
 
 /** The most characters that a shortest line has of each part. A single page shows as much of a name or a summary. */

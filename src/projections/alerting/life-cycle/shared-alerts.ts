@@ -6,13 +6,13 @@
  * fired it, and resolves when the last source stops.
  */
 
-import { joinGroups } from '../alerts/groups.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
 import { ownerOf } from '../../state/match/routing.ts';
-import { countCheckAlert } from '../alerts/deferrals.ts';
 import type { Alert } from '../../state/state.ts';
 import type { SourceContent, Origin } from '../../state/tables/alerts.ts';
+import { logTimeOf } from '../../state/time/client-time.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { countCheckAlert } from '../alerts/deferrals.ts';
+import { joinGroups } from '../alerts/groups.ts';
 
 /** The fields that distinguish the sources of one alert. */
 export type SourceId = Pick<Origin, 'checkId' | 'kind'>;

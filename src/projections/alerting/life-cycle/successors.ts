@@ -9,14 +9,14 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
-import { endAck, passAck } from '../on-call/acks.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { passNotes } from '../on-call/work/notes.ts';
+import { LargeMap } from '../../state/store/large-map.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { endAck, passAck } from '../on-call/acks.ts';
+import { passNotes } from '../on-call/work/notes.ts';
 
 /** Whether the problem that an alert reported is over: the alert is resolved, and has no successor. */
 export function isOver({ replacedBy, resolved }: Alert): boolean {

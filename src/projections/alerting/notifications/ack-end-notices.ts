@@ -8,9 +8,13 @@
 
 import { integrationKey } from '../../../commands/config/config.ts';
 import { ACK_ENDED, type Flush } from '../../../commands/notifications/decisions.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, routingOf } from '../../state/match/routing.ts';
+import type { Group } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Transaction } from '../../state/transaction.ts';
 import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
 import { isOver } from '../life-cycle/successors.ts';
-import { configOf, routingOf } from '../../state/match/routing.ts';
 import { announcedTo } from '../on-call/announced.ts';
 import {
   directoryOf,
@@ -20,10 +24,6 @@ import {
   receiverOfKey,
 } from '../on-call/directory.ts';
 import { serves } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { alertsOf } from './contents.ts';
 import { oweNotice, quietIntegrations } from './notices.ts';
 

@@ -25,9 +25,8 @@
 
 import type { Flush } from '../../../commands/notifications/decisions.ts';
 import { UNREADABLE_DETAIL, type Attempt } from '../../../commands/notifications/delivery.ts';
-import { DueHeap, type Waiting } from '../../state/store/due-heap.ts';
 import type { Failure, Notification, State } from '../../state/state.ts';
-import { isRateLimited, isUrgent, SharedQueues, type SharedQueue } from './shared-queues.ts';
+import { DueHeap, type Waiting } from '../../state/store/due-heap.ts';
 import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
 import { emptyTable, existing, get } from '../../state/store/table.ts';
 import {
@@ -36,6 +35,7 @@ import {
   type Timer,
   type Timers,
 } from '../../state/store/timers.ts';
+import { isRateLimited, isUrgent, SharedQueues, type SharedQueue } from './shared-queues.ts';
 
 /** The limits of concurrent attempts. */
 export interface SendLimits {

@@ -1,10 +1,10 @@
 /** Computes how long a notification waits between two delivery attempts. */
 
-import { hasMissedTick } from '../alerts/missed-ticks.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Notification } from '../../state/state.ts';
 import { hashOf } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { hasMissedTick } from '../alerts/missed-ticks.ts';
 
 /** The back-off before the second attempt. It grows with each further attempt. */
 const BACKOFF_FIRST_MS = 500;

@@ -9,21 +9,21 @@ import {
   type Reason,
   type Verdict,
 } from '../../../commands/notifications/decisions.ts';
-import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
-import { byClientClock } from '../../state/time/client-time.ts';
-import { isOver } from '../life-cycle/successors.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { configOf } from '../../state/match/routing.ts';
+import type { Alert, Group, NotifiedAlert } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { byClientClock } from '../../state/time/client-time.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
+import { valueIn } from '../alerts/values.ts';
+import { isOver } from '../life-cycle/successors.ts';
 import { selectionFor, type DecidedAlerts, type Selection } from '../on-call/announced.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { escalatingAmong } from '../on-call/escalations.ts';
 import { usesOnCall } from '../on-call/group-parts.ts';
 import { contextOf } from '../on-call/message-context.ts';
 import { isResolution } from '../on-call/urgency.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { valueIn } from '../alerts/values.ts';
-import type { Alert, Group, NotifiedAlert } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import type { NotificationContent } from './creation.ts';
 
 type Alerts = Pick<NotificationContent, 'alerts' | 'firing' | 'resolved'>;

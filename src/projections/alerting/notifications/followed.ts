@@ -12,14 +12,14 @@ import {
   type FinalOutcome,
   type Receipt,
 } from '../../../commands/notifications/delivery.ts';
-import { recordRejection } from '../on-call/escalations.ts';
-import { expireDeadline, withDeadline, withoutDeadline } from '../on-call/fallbacks.ts';
 import type { Alert, Group, LastNotified, Notification } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { FOLLOWED_MAX } from '../../state/tables/followed.ts';
 import type { Unconfirmed } from '../../state/tables/groups.ts';
 import { attemptResult } from '../../state/tables/notifications.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { recordRejection } from '../on-call/escalations.ts';
+import { expireDeadline, withDeadline, withoutDeadline } from '../on-call/fallbacks.ts';
 
 /**
  * The number of accepted notifications that a group remembers for each integration. The final status of an older

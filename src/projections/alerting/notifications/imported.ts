@@ -7,12 +7,12 @@
  */
 
 import type { Imported } from '../../../commands/notifications/imported.ts';
-import { labelHash } from './label-hash.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { groupKeyOf, routingOf } from '../../state/match/routing.ts';
 import type { Alert, Group, LastNotified } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { labelHash } from './label-hash.ts';
 
 /** The notification id that {@link LastNotified} stores for a notification that another alerter sent. */
 export const IMPORTED_NOTIFICATION_ID = 'imported';

@@ -9,10 +9,10 @@
 import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import type { Integration } from '../../../commands/config/config.ts';
 import { configOf } from '../../state/match/routing.ts';
-import { isCall } from '../on-call/urgency.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { isForward } from './forwards.ts';
+import { isCall } from '../on-call/urgency.ts';
 import { oweNotification, type NotificationContent } from './creation.ts';
+import { isForward } from './forwards.ts';
 import { replaceNotification } from './notifications.ts';
 import { NOTICE_OUTDATED } from './superseded.ts';
 

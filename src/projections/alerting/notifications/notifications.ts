@@ -18,9 +18,22 @@ import {
   type Outcome,
   type Receipt,
 } from '../../../commands/notifications/delivery.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, routeOfGroup } from '../../state/match/routing.ts';
+import type { Notification, NotificationStatus, State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { get } from '../../state/store/table.ts';
+import { withFields } from '../../state/store/with-fields.ts';
 import { attemptResult } from '../../state/tables/notifications.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import type { GivenUp } from '../../state/transitions.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
+import { catchUp } from '../alerts/missed-ticks.ts';
 import { forgetMessage, rememberMessage, settleMessage } from '../answers/messages.ts';
+import { digestOutcome } from '../on-call/digest-outcomes.ts';
+import { recordRejection } from '../on-call/escalations.ts';
+import { expireDeadline } from '../on-call/fallbacks.ts';
+import { whyNotOwed, withStepDueAgain } from '../on-call/owed-steps.ts';
 import { backoffMs, retryDelayMs, UNREADABLE_COPIES_MAX } from './back-off.ts';
 import { noteAttempt } from './failures.ts';
 import {
@@ -31,19 +44,6 @@ import {
   withFinalStatus,
 } from './followed.ts';
 import { NOTICE_OUTDATED, supersededBy, withoutOutdated } from './superseded.ts';
-import { catchUp } from '../alerts/missed-ticks.ts';
-import { recordRejection } from '../on-call/escalations.ts';
-import { digestOutcome } from '../on-call/digest-outcomes.ts';
-import { expireDeadline } from '../on-call/fallbacks.ts';
-import { whyNotOwed, withStepDueAgain } from '../on-call/owed-steps.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routeOfGroup } from '../../state/match/routing.ts';
-import type { Notification, NotificationStatus, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
-import { withFields } from '../../state/store/with-fields.ts';
 
 /** How long a notification is kept after it has reached a final status. */
 export const FINAL_KEEP_MS = 24 * 3_600_000;

@@ -11,13 +11,13 @@ import type { Config, Integration } from '../../../commands/config/config.ts';
 import type { Outcome } from '../../../commands/notifications/delivery.ts';
 import { OBSTACLES, type Obstacle } from '../../../commands/notifications/obstacles.ts';
 import { settingsOf } from '../../state/config/settings.ts';
-import { recipientOf } from '../on-call/directory.ts';
-import { destinationOf } from '../reload/destinations.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { recipientOf } from '../on-call/directory.ts';
+import { destinationOf } from '../reload/destinations.ts';
 import { labelHash } from './label-hash.ts';
 
 /** A STOP applies to one sender, whichever credentials send the message. */

@@ -9,8 +9,8 @@
 import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import type { Config } from '../../../commands/config/config.ts';
 import { settingsOf } from '../../state/config/settings.ts';
-import { recipientOf } from '../on-call/directory.ts';
 import type { Failure, Notification } from '../../state/state.ts';
+import { recipientOf } from '../on-call/directory.ts';
 
 /** After an HTTP 429, a queue allows only one attempt at a time for this long. */
 const THROTTLED_MS = 60_000;

@@ -6,8 +6,6 @@
  * the idempotency key only if nothing is lost when the receiver drops it as a duplicate.
  */
 
-import { isSameList } from '../../state/store/collections.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
 import type {
   Group,
   UncertainDelivery,
@@ -15,6 +13,8 @@ import type {
   NotificationKey,
   LastNotified,
 } from '../../state/state.ts';
+import { isSameList } from '../../state/store/collections.ts';
+import { logTimeOf } from '../../state/time/client-time.ts';
 
 /** Returns the record of uncertain deliveries, updated with one more attempt whose outcome is unknown. */
 export function withUncertain(

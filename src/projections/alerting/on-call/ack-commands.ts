@@ -11,6 +11,7 @@ import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { beginHolds, endHoldsBegunBy } from './ack-holds.ts';
 import {
   ackTimeoutMsOf,
   canAcknowledgeInDip,
@@ -22,7 +23,6 @@ import {
 } from './acks.ts';
 import { lastStepsInDip, suspendedAck, withAckInDip } from './dips.ts';
 import { noteComment } from './work/note-commands.ts';
-import { beginHolds, endHoldsBegunBy } from './ack-holds.ts';
 
 /** The number of alerts to fold before yielding to the event loop. */
 const ALERTS_PER_YIELD = 256;

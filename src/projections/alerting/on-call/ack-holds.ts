@@ -8,8 +8,8 @@
  */
 
 import type { Flush } from '../../../commands/notifications/decisions.ts';
-import { groupOf } from '../../state/match/routing.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { groupOf } from '../../state/match/routing.ts';
 import type { Alert, Group } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';

@@ -5,9 +5,8 @@
  * in which the alert resolves and soon fires again.
  */
 
-import type { SetLinkKey, Unacknowledge } from '../../../commands/on-call/acks.ts';
 import { labelsText } from '../../../commands/labels.ts';
-import { interactiveIntegrations } from '../answers/interactive.ts';
+import type { SetLinkKey, Unacknowledge } from '../../../commands/on-call/acks.ts';
 import { definedRecipients } from '../../state/config/lists.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, State } from '../../state/state.ts';
@@ -18,6 +17,7 @@ import type { Ack } from '../../state/tables/on-call/acks.ts';
 import { LINK_KEY } from '../../state/tables/secrets.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { AckEndCause } from '../../state/transitions.ts';
+import { interactiveIntegrations } from '../answers/interactive.ts';
 import { isExpectedToReturn, suspendedAck, withHandBack } from './dips.ts';
 import { canEscalate, directoryOf, escalatingRoutesOf, hasPerson, policyOf } from './directory.ts';
 import { scheduleExtraTick } from './pauses.ts';

@@ -8,9 +8,9 @@
 
 import type { Config, Receiver } from '../../../commands/config/config.ts';
 import type { Reach } from '../../../commands/notifications/decisions.ts';
+import type { Group, LastNotified } from '../../state/state.ts';
 import { certainlyNotified } from '../notifications/uncertain-deliveries.ts';
 import { keepsIncidents } from '../reload/destinations.ts';
-import type { Group, LastNotified } from '../../state/state.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { usesOnCall } from './group-parts.ts';
 

@@ -6,8 +6,8 @@
  * The alert's `awaitedBy` counts the groups that list it as departed. Its row is kept while that count is not 0.
  */
 
-import { configOf, ownerOf } from '../../state/match/routing.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, ownerOf } from '../../state/match/routing.ts';
 import type { Alert, Group } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';

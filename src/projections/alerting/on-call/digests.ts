@@ -6,14 +6,14 @@
  */
 
 import type { Digest } from '../../../commands/notifications/decisions.ts';
-import { configOf } from '../../state/match/routing.ts';
-import { alertsOf } from '../notifications/contents.ts';
-import { oweNotification } from '../notifications/creation.ts';
-import { replaceNotification } from '../notifications/notifications.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf } from '../../state/match/routing.ts';
 import type { NotifiedAlert } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { alertsOf } from '../notifications/contents.ts';
+import { oweNotification } from '../notifications/creation.ts';
+import { replaceNotification } from '../notifications/notifications.ts';
 import { announcedTo } from './announced.ts';
 import { closeDigest, withoutHeld } from './digest-outcomes.ts';
 import { digestTimer } from './digest-windows.ts';

@@ -7,8 +7,8 @@
  */
 
 import type { Flush } from '../../../commands/notifications/decisions.ts';
-import { configOf } from '../../state/match/routing.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf } from '../../state/match/routing.ts';
 import type { Group, Notification } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation, LastStep } from '../../state/tables/groups.ts';

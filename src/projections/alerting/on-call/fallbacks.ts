@@ -9,10 +9,10 @@
 
 import { integrationKey, type Config } from '../../../commands/config/config.ts';
 import type { Flush, Reach } from '../../../commands/notifications/decisions.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
-import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
 import type { Group } from '../../state/state.ts';
+import { logTimeOf } from '../../state/time/client-time.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { isNotifiedOfNewAlerts } from './announced.ts';
 import { DIP_MS_MAX } from './dips.ts';

@@ -11,15 +11,15 @@ import {
   sameLabels,
   type Labels,
 } from '../../../commands/labels.ts';
-import { ID_LABELS, summaryWithoutMachine, withoutMachine } from '../alerts/machines.ts';
+import { openAlertKey } from '../../state/config/intakes.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert, Group, State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { openAlertKey } from '../../state/config/intakes.ts';
 import type { AckHold } from '../../state/tables/groups.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { ID_LABELS, summaryWithoutMachine, withoutMachine } from '../alerts/machines.ts';
 import { endAck, putAck } from './acks.ts';
 import { escalatesIn, policyOfGroup } from './directory.ts';
 

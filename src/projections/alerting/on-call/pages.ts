@@ -5,12 +5,12 @@
 
 import { annotationsFrom, fingerprint } from '../../../commands/labels.ts';
 import { PAGE_LASTS_MS, type ClosePage, type OpenPage } from '../../../commands/on-call/pages.ts';
-import { beginFiring, resolveAlert } from '../alerts/alerts.ts';
-import { tickNow } from '../alerts/groups.ts';
-import { audit } from '../../state/audit.ts';
 import { closeByHand } from '../../sources/intakes/events.ts';
+import { audit } from '../../state/audit.ts';
 import type { Alert } from '../../state/state.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { beginFiring, resolveAlert } from '../alerts/alerts.ts';
+import { tickNow } from '../alerts/groups.ts';
 import { intakeOriginOf } from '../life-cycle/shared-alerts.ts';
 
 /** Folds a `page` command. A command that arrives twice opens one page. */

@@ -8,8 +8,8 @@
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import type { Muted, Verdict } from '../../../commands/notifications/decisions.ts';
 import { RESUME_WITHIN_MS_DEFAULT } from '../../../commands/on-call/escalations.ts';
-import { configOf, routeOfGroup } from '../../state/match/routing.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, routeOfGroup } from '../../state/match/routing.ts';
 import type { Group } from '../../state/state.ts';
 import type { State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';

@@ -10,8 +10,8 @@ import type { Transaction } from '../../state/transaction.ts';
 import { announcedBySteps } from './ack-holds.ts';
 import { markExpiredAck, restoreAck } from './acks.ts';
 import { isExpectedToReturn, suspendedAck } from './dips.ts';
-import { resumesForAnyAlert, scheduleExtraTick, wake } from './pauses.ts';
 import { holdAlert } from './held-alerts.ts';
+import { resumesForAnyAlert, scheduleExtraTick, wake } from './pauses.ts';
 
 /**
  * Call this after the alert has begun to fire and has joined its groups. `before` is the alert's previous row, if it

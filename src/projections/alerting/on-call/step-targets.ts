@@ -7,12 +7,12 @@ import {
   type Receiver,
 } from '../../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
-import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
-import { takesNotices } from '../notifications/notices.ts';
-import { obstaclesOf } from '../notifications/obstacles.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
 import type { AlertingState } from '../../state/state.ts';
 import { get } from '../../state/store/table.ts';
+import { takesNotices } from '../notifications/notices.ts';
+import { obstaclesOf } from '../notifications/obstacles.ts';
 import { directoryOf, isPersonIn } from './directory.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { serves } from './urgency.ts';

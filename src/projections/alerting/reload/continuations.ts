@@ -5,7 +5,8 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import { removeUnlessPaused } from '../alerts/groups.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { pageFieldsOf } from '../../state/match/page-routes.ts';
 import {
   configOf,
   groupOf,
@@ -15,19 +16,18 @@ import {
   routingOf,
   type RouteNode,
 } from '../../state/match/routing.ts';
+import type { Group } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { LargeMap } from '../../state/store/large-map.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { removeUnlessPaused } from '../alerts/groups.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { isEmptied } from '../on-call/emptied-groups.ts';
 import { withPause } from '../on-call/escalation-ends.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Group } from '../../state/state.ts';
-import type { LargeMap } from '../../state/store/large-map.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { mergeShares, RELOAD } from './merges.ts';
 import { groupsOf, movesOf } from './moves.ts';
 import { newName, type Pairing } from './pairing.ts';
-import { pageFieldsOf } from '../../state/match/page-routes.ts';
 import type { Share } from './shares.ts';
 
 interface Reload {

@@ -1,15 +1,15 @@
 /** Takes alerts out of a group whose route no longer takes them, after an edit or a reassignment. */
 
-import { removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { configOf } from '../../state/match/routing.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { awaitedOf, countAwaited, withOwedResolutions } from '../on-call/departed.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withoutEscalation } from '../on-call/escalations.ts';
 import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
 import { RELOAD } from './merges.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 
 /**
  * Takes `alerts` out of group `key`. The group keeps as departed the alerts whose resolution it still owes, and is

@@ -8,16 +8,16 @@
  */
 
 import { REACHED_MAX } from '../../../commands/notifications/decisions.ts';
-import { confirmedAlerts, UNCONFIRMED_KEPT } from '../notifications/followed.ts';
-import { withUncertain } from '../notifications/uncertain-deliveries.ts';
-import { recordedKeys } from '../on-call/announced.ts';
-import { withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../../state/state.ts';
 import { addToList } from '../../state/store/collections.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { GivenUp } from '../../state/transitions.ts';
+import { confirmedAlerts, UNCONFIRMED_KEPT } from '../notifications/followed.ts';
+import { withUncertain } from '../notifications/uncertain-deliveries.ts';
+import { recordedKeys } from '../on-call/announced.ts';
+import { withPart } from '../on-call/group-parts.ts';
 import { keepsIncidents } from './destinations.ts';
 import {
   detachNotification,

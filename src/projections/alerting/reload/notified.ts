@@ -3,12 +3,12 @@
  * alerts.
  */
 
-import { replaceNotification } from '../notifications/notifications.ts';
 import type { Group } from '../../state/state.ts';
 import { isEmpty } from '../../state/store/paged-table.ts';
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { GivenUp } from '../../state/transitions.ts';
+import { replaceNotification } from '../notifications/notifications.ts';
 
 /**
  * Detaches a notification from its group. A waiting notification is given up. A running attempt continues, but its

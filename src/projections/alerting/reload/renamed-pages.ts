@@ -1,12 +1,12 @@
 /** Keeps pages by hand and reassigned alerts on their way after an edit has renamed, removed or restored the paged name. */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { configOf, routingOf } from '../../state/match/routing.ts';
-import { directoryOf } from '../on-call/directory.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, routingOf } from '../../state/match/routing.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { directoryOf } from '../on-call/directory.ts';
 import { newName, type Pairing } from './pairing.ts';
 
 /** Gives each page the new name of its policy, schedule or person, and has the page routed again. */

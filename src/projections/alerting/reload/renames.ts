@@ -10,7 +10,15 @@ import type { Config } from '../../../commands/config/config.ts';
 import type { Reach, Verdict } from '../../../commands/notifications/decisions.ts';
 import { withRenamedOverridePeople } from '../../../commands/on-call/overrides.ts';
 import { endSessionsOfDeletedPeople } from '../../admin/cluster/sessions.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { configOf } from '../../state/match/routing.ts';
+import type { Group, Notification, State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { DigestWindow } from '../../state/tables/digests.ts';
+import type { OnCallContext } from '../../state/tables/notifications.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import type { GivenUp } from '../../state/transitions.ts';
+import { withdrawNotice } from '../notifications/notices.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { followHoldAuthors } from '../on-call/ack-holds.ts';
 import { digestTimer } from '../on-call/digest-windows.ts';
@@ -18,14 +26,6 @@ import { directoryOf, receiverOfKey } from '../on-call/directory.ts';
 import { withPart } from '../on-call/group-parts.ts';
 import { renameOverrides } from '../on-call/schedules/overrides.ts';
 import { renameWatches } from '../on-call/schedules/watches.ts';
-import { withdrawNotice } from '../notifications/notices.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Group, Notification, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { DigestWindow } from '../../state/tables/digests.ts';
-import type { OnCallContext } from '../../state/tables/notifications.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
 import {
   detachNotification,
   owedSteps,
@@ -35,8 +35,8 @@ import {
 } from './notified.ts';
 import { newKey, newName, NOTHING_CHANGED, pairingOf, type Pairing } from './pairing.ts';
 import { renamePages } from './renamed-pages.ts';
-import { withReplacements } from './replaced-integrations.ts';
 import { renumberSteps } from './renumbered-steps.ts';
+import { withReplacements } from './replaced-integrations.ts';
 
 const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null };
 

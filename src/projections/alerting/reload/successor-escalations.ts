@@ -5,16 +5,16 @@
  * The group of the replaced alert keeps its record of past notifications, and later sends the resolution.
  */
 
-import { firingSuccessors } from '../life-cycle/successors.ts';
-import { filterRecord, withPart } from '../on-call/group-parts.ts';
-import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
-import { DEADLINE_MISSED } from '../on-call/fallbacks.ts';
-import { wake } from '../on-call/pauses.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Group } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { firingSuccessors } from '../life-cycle/successors.ts';
+import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
+import { DEADLINE_MISSED } from '../on-call/fallbacks.ts';
+import { filterRecord, withPart } from '../on-call/group-parts.ts';
+import { wake } from '../on-call/pauses.ts';
 import { mergeEscalations } from './merges.ts';
 import { noteMove, routeOfKey } from './moves.ts';
 import { owedSteps, withStepsDue } from './notified.ts';

@@ -5,9 +5,9 @@
  * A row lasts as long as its silence, lists a limited number of alerts, and is written once per decision.
  */
 
+import { labelsText } from '../../../commands/labels.ts';
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import type { Flush, Muted } from '../../../commands/notifications/decisions.ts';
-import { labelsText } from '../../../commands/labels.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { routeOfGroup } from '../../state/match/routing.ts';
 import type { Group, Withheld, WithheldAlert } from '../../state/state.ts';

@@ -6,24 +6,24 @@
  * stay held, and go into another digest as soon as this one is delivered.
  */
 
+import { digestPartBytes, ENTRY_BYTES } from '../../../commands/entry-size.ts';
 import {
   DIGEST_ALERTS_MAX,
   DIGEST_GROUPS_MAX,
   type Digest,
 } from '../../../commands/notifications/decisions.ts';
-import { digestPartBytes, ENTRY_BYTES } from '../../../commands/entry-size.ts';
-import { alertsNow } from '../group-alerts.ts';
-import type { DecideOptions } from '../decide.ts';
+import { announcedTo, selectionFor, type Selection } from '../../alerting/on-call/announced.ts';
+import { integrationOfTimer } from '../../alerting/on-call/digest-windows.ts';
+import { recipientOf } from '../../alerting/on-call/directory.ts';
+import { recipientsOf } from '../../alerting/on-call/fallbacks.ts';
 import { configOf } from '../../state/match/routing.ts';
 import type { Group, State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { existing, get } from '../../state/store/table.ts';
 import { someDue } from '../../state/store/timers.ts';
+import type { DecideOptions } from '../decide.ts';
+import { alertsNow } from '../group-alerts.ts';
 import { Suppressions } from '../suppressors/suppressions.ts';
-import { announcedTo, selectionFor, type Selection } from '../../alerting/on-call/announced.ts';
-import { integrationOfTimer } from '../../alerting/on-call/digest-windows.ts';
-import { recipientOf } from '../../alerting/on-call/directory.ts';
-import { recipientsOf } from '../../alerting/on-call/fallbacks.ts';
 
 const NOTHING: Selection = { firing: [], resolved: [] };
 

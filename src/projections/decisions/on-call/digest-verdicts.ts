@@ -2,14 +2,14 @@
 
 import type { Matcher } from '../../../commands/matchers.ts';
 import { COVERED, type Reason, type Verdict } from '../../../commands/notifications/decisions.ts';
+import { HELD, NO_WINDOW } from '../../alerting/on-call/digest-windows.ts';
+import { recipientOf } from '../../alerting/on-call/directory.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { matchesAll } from '../../state/match/matching.ts';
 import { configOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/fold-rules.ts';
 import type { Group, State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
-import { HELD, NO_WINDOW } from '../../alerting/on-call/digest-windows.ts';
-import { recipientOf } from '../../alerting/on-call/directory.ts';
 
 /** The number of alerts to match before yielding to the event loop. */
 const ALERTS_PER_YIELD = 256;

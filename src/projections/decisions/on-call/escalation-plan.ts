@@ -15,12 +15,6 @@ import {
   type Reason,
 } from '../../../commands/notifications/decisions.ts';
 import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
-import { configOf } from '../../state/match/routing.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Group, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Escalation } from '../../state/tables/groups.ts';
 import { isOccurrenceBefore } from '../../alerting/on-call/acks.ts';
 import { alertsKnownTo, isNotifiedOfNewAlerts } from '../../alerting/on-call/announced.ts';
 import {
@@ -30,8 +24,8 @@ import {
   recipientOf,
 } from '../../alerting/on-call/directory.ts';
 import { postponedEscalation } from '../../alerting/on-call/escalations.ts';
-import type { OnCallNow } from '../../alerting/on-call/schedules/on-call-now.ts';
 import { mutedAmong, resumesForAnyAlert, resumeWithinMsOf } from '../../alerting/on-call/pauses.ts';
+import type { OnCallNow } from '../../alerting/on-call/schedules/on-call-now.ts';
 import {
   canWake,
   coveredName,
@@ -43,6 +37,12 @@ import {
   type StepTarget,
 } from '../../alerting/on-call/step-targets.ts';
 import { hasRunQuietly, serves } from '../../alerting/on-call/urgency.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { configOf } from '../../state/match/routing.ts';
+import type { Group, State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { get } from '../../state/store/table.ts';
+import type { Escalation } from '../../state/tables/groups.ts';
 
 export interface EscalationPlan {
   /** How the escalation changes. Undefined if the group has no escalation, and none starts. */

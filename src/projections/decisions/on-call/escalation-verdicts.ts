@@ -11,11 +11,6 @@ import {
   type Verdict,
 } from '../../../commands/notifications/decisions.ts';
 import { STILL_SENDING } from '../../alerting/alerts/missed-ticks.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Group, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
 import {
   alertsKnownTo,
   isNotifiedOfNewAlerts,
@@ -29,6 +24,11 @@ import {
   recipientOf,
   type Recipient,
 } from '../../alerting/on-call/directory.ts';
+import { configOf } from '../../state/match/routing.ts';
+import type { Group, State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { get } from '../../state/store/table.ts';
+import { logTimeOf } from '../../state/time/client-time.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
 import { keepsResolvedAlerts } from './missed-resolutions.ts';
 

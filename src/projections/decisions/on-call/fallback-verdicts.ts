@@ -9,12 +9,12 @@ import {
   type Verdict,
 } from '../../../commands/notifications/decisions.ts';
 import { STILL_SENDING } from '../../alerting/alerts/missed-ticks.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
 import { selectionFor, type Selection } from '../../alerting/on-call/announced.ts';
 import { recipientOf, type Recipient } from '../../alerting/on-call/directory.ts';
 import { DEADLINE_MISSED, recipientsOf } from '../../alerting/on-call/fallbacks.ts';
+import { configOf } from '../../state/match/routing.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { get } from '../../state/store/table.ts';
 import type { VerdictInput } from './escalation-verdicts.ts';
 
 export interface FallbackInput extends VerdictInput {

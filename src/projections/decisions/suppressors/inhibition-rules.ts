@@ -4,8 +4,8 @@ import type { Config, InhibitRule } from '../../../commands/config/config.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { IndexPart, MatcherIndex } from '../../state/match/matcher-index.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { IndexPart, MatcherIndex } from '../../state/match/matcher-index.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 
 /**

@@ -8,10 +8,10 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { positionOf } from '../../state/store/row-page.ts';
 import type { Alert } from '../../state/state.ts';
+import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import { positionOf } from '../../state/store/row-page.ts';
 import { changedDirectories, changesIn, type RowChange } from '../../state/store/table-changes.ts';
 import { changedTableInterruptibly, emptyTable, get, type Table } from '../../state/store/table.ts';
 import {

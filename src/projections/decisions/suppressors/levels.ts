@@ -4,8 +4,8 @@
  */
 
 import { LEVELS_MAX } from '../../../commands/config/expression-checks.ts';
-import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
 import { marksOf } from '../../../commands/input/senders.ts';
+import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
 import type { AlertingState } from '../../state/state.ts';
 import { get } from '../../state/store/table.ts';
 

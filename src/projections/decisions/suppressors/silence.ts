@@ -1,8 +1,8 @@
 /** The suppressor for silences. While a silence is active, it mutes the alerts that match all its matchers. */
 
 import type { Labels } from '../../../commands/labels.ts';
-import { IndexPart, MatcherIndex } from '../../state/match/matcher-index.ts';
 import { silenceStatus } from '../../alerting/suppressors/silences.ts';
+import { IndexPart, MatcherIndex } from '../../state/match/matcher-index.ts';
 import type { Silence } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { entriesOf } from '../../state/store/table-changes.ts';

@@ -6,8 +6,8 @@
  * differ between builds.
  */
 
-import type { CauseKind } from '../../../commands/notifications/causes.ts';
 import type { Labels } from '../../../commands/labels.ts';
+import type { CauseKind } from '../../../commands/notifications/causes.ts';
 import type { LocalTimeIn } from '../../alerting/suppressors/muting.ts';
 import type { AlertingState, State } from '../../state/state.ts';
 

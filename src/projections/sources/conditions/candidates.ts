@@ -6,24 +6,27 @@
  * not change the state.
  */
 
-import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import { makePending, type Phase } from '../../alerting/life-cycle/life-cycle.ts';
-import { alertLabels, inBreach, type CompiledCheck } from '../../state/match/checks.ts';
-import { adoptBreach, dropBreach, phaseOfBreach, plainAlert } from '../series/breaches.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import { seriesName } from '../series/series-ids.ts';
 import {
   STALE_AFTER_MS,
   type ExpressionCheck,
 } from '../../../commands/config/expression-checks.ts';
+import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
+import { makePending, type Phase } from '../../alerting/life-cycle/life-cycle.ts';
+import { alertLabels, inBreach, type CompiledCheck } from '../../state/match/checks.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
 import { breachOf } from '../../state/tables/series.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { adoptBreach, dropBreach, phaseOfBreach, plainAlert } from '../series/breaches.ts';
+import { seriesName } from '../series/series-ids.ts';
+import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import { engineOf } from './engines.ts';
 import type { Evaluation } from './evaluation.ts';
 import type { FormulaResult } from './formula-result.ts';
+import { subjectOf } from './instance-rows.ts';
+import { rowsIn } from './instance-series.ts';
 import { incompleteForMs, meaningOf } from './kept-history.ts';
 import {
   alertOfLevel,
@@ -35,11 +38,8 @@ import {
   withLevel,
   type Subject,
 } from './levels.ts';
-import { subjectOf } from './instance-rows.ts';
-import { rowsIn } from './instance-series.ts';
 import { continuedLevel, type Orphan } from './orphans.ts';
 import { startTrack } from './tracks.ts';
-import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
 
 export type Result = 'breach' | 'no breach' | 'unknown';
 

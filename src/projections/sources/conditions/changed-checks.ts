@@ -7,6 +7,14 @@
 
 import type { Check } from '../../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
+import { checkKey, checksOf, compileChangedChecks, type Checks } from '../../state/match/checks.ts';
+import type { CompiledCheck } from '../../state/match/checks.ts';
+import type { AppliedConfig, Facts } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { listChanges } from '../../state/store/list-changes.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { seriesMatching } from '../series/matching-series.ts';
+import { requireSeries, watch, watchers } from '../series/series.ts';
 import {
   compileExpressionChecks,
   expressionCheckKey,
@@ -14,14 +22,6 @@ import {
   globsOf,
 } from './compiled-checks.ts';
 import { ConditionsReload } from './reload.ts';
-import { checkKey, checksOf, compileChangedChecks, type Checks } from '../../state/match/checks.ts';
-import type { CompiledCheck } from '../../state/match/checks.ts';
-import { seriesMatching } from '../series/matching-series.ts';
-import { requireSeries, watch, watchers } from '../series/series.ts';
-import type { AppliedConfig, Facts } from '../../state/state.ts';
-import { listChanges } from '../../state/store/list-changes.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 
 /**
  * Applies the configuration `next`. Its checks must differ from the current ones only in the checks listed in `names`.

@@ -11,11 +11,11 @@ import { byIdOf } from '../../state/match/checks.ts';
 import { GlobList } from '../../state/match/glob-list.ts';
 import type { Glob } from '../../state/match/glob.ts';
 import type { AppliedConfig, Facts, State } from '../../state/state.ts';
-import { positionsIn } from '../../state/store/list-changes.ts';
+import { isSameData } from '../../state/store/collections.ts';
 import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
+import { positionsIn } from '../../state/store/list-changes.ts';
 import { compileFormula, type Formula } from './formula.ts';
 import { quietRangeOf, type QuietRange } from './quiet-range.ts';
-import { isSameData } from '../../state/store/collections.ts';
 
 export interface CompiledExpressionCheck {
   /** The id stays the same across reloads. */

@@ -13,11 +13,11 @@ import {
   labelValue,
   type Labels,
 } from '../../../commands/labels.ts';
-import { nameInPart } from '../../state/match/one-part.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { seriesName } from '../series/series-ids.ts';
+import { nameInPart } from '../../state/match/one-part.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { seriesName } from '../series/series-ids.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from './evaluation.ts';
 import type { Formula, Term } from './formula.ts';

@@ -1,11 +1,13 @@
 /** Continues the alerts of expression checks that were firing on the previous shard of a series. */
 
-import { fingerprint } from '../../../commands/labels.ts';
 import type { MovedSeries } from '../../../commands/input/senders.ts';
+import { fingerprint } from '../../../commands/labels.ts';
 import { makePending } from '../../alerting/life-cycle/life-cycle.ts';
 import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { NEVER, READ_AT } from '../windows/samples.ts';
 import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
+import { subjectOf } from './instance-rows.ts';
 import {
   alertOfLevel,
   fireLevel,
@@ -16,8 +18,6 @@ import {
   withLevel,
   type Subject,
 } from './levels.ts';
-import { subjectOf } from './instance-rows.ts';
-import { NEVER, READ_AT } from '../windows/samples.ts';
 
 /**
  * Fires the `moved` alerts on the instances of the series `id`. If an instance has already had a reading, a value or an

@@ -7,6 +7,9 @@
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import { withExclusions } from '../../state/match/exclusions.ts';
+import { POINTS_MAX, pointsMaxOf } from '../windows/layout.ts';
+import type { Retention } from '../windows/point.ts';
+import type { Window } from '../windows/samples.ts';
 import {
   Mistake,
   parseExpression,
@@ -17,9 +20,6 @@ import {
   type Operator,
 } from './expression.ts';
 import { namedPattern, singlePattern, type InputPattern } from './input-patterns.ts';
-import { POINTS_MAX, pointsMaxOf } from '../windows/layout.ts';
-import type { Retention } from '../windows/point.ts';
-import type { Window } from '../windows/samples.ts';
 
 /**
  * A node of a compiled expression. `input` and `slot` are indexes. `overSteps` is a window over an expression, which

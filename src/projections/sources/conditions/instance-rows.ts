@@ -8,9 +8,9 @@
  */
 
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
 import { EMPTY_LIST, withItem, withoutItem } from '../../state/store/sorted-list.ts';
 import { newInstance, type NamedInstance } from '../../state/tables/conditions.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { RemovalCause } from '../../state/transitions.ts';
 import {

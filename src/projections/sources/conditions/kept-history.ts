@@ -6,12 +6,12 @@
  */
 
 import type { Instance } from '../../state/tables/conditions.ts';
+import { canFill } from '../windows/conversion.ts';
+import { EMPTY_STEP_WINDOW } from '../windows/layout.ts';
+import { needsFullWindow, type Window } from '../windows/samples.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Term } from './formula.ts';
-import { needsFullWindow, type Window } from '../windows/samples.ts';
-import { EMPTY_STEP_WINDOW } from '../windows/layout.ts';
-import { canFill } from '../windows/conversion.ts';
 
 /** What a check computes, in a form in which two checks can be compared. */
 export interface Meaning {

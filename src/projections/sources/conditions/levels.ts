@@ -19,17 +19,17 @@ import {
   type AlertContent,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
-import { inBreach } from '../../state/match/checks.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
-import { seriesName } from '../series/series-ids.ts';
-import { expectsHandOvers, hasRecover } from '../series/undecided.ts';
+import { inBreach } from '../../state/match/checks.ts';
 import type { Facts } from '../../state/state.ts';
 import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
+import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { seriesName } from '../series/series-ids.ts';
+import { expectsHandOvers, hasRecover } from '../series/undecided.ts';
+import { withBreachStep } from './breach-steps.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
-import { withBreachStep } from './breach-steps.ts';
 import type { Evaluation } from './evaluation.ts';
 import { DOUBTS, type FormulaResult } from './formula-result.ts';
 import { EVALUATION_MARGIN_MS } from './instance-timers.ts';

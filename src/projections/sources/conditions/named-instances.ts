@@ -6,10 +6,10 @@
  * passes its readings on at most once a second.
  */
 
-import { shardOf } from '../../state/match/ownership.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
+import { shardOf } from '../../state/match/ownership.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
 import type { NamedInstance } from '../../state/tables/conditions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { isHomeOf } from './check-placement.ts';

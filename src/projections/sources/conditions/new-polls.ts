@@ -5,8 +5,8 @@
 
 import type { Monitor } from '../../../commands/config/config.ts';
 import type { Replacement } from '../../alerting/life-cycle/life-cycle.ts';
-import { checksOf } from '../../state/match/checks.ts';
 import { textSetting } from '../../state/config/settings.ts';
+import { checksOf } from '../../state/match/checks.ts';
 import type { State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';

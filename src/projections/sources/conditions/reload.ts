@@ -11,16 +11,14 @@ import type { Check } from '../../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import { fingerprint, labelValue, sameLabels } from '../../../commands/labels.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { alertLabels } from '../../state/match/checks.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { adoptBreach, dropBreach, endBreach } from '../series/breaches.ts';
+import { alertLabels } from '../../state/match/checks.ts';
+import { isSameData } from '../../state/store/collections.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import { requireSeries, watchers } from '../series/series.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import {
   newInstance,
   type Instance,
@@ -29,7 +27,19 @@ import {
   type Track,
 } from '../../state/tables/conditions.ts';
 import type { Breach } from '../../state/tables/series.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { emptySamples } from '../legacy/buckets.ts';
+import { adoptBreach, dropBreach, endBreach } from '../series/breaches.ts';
+import { requireSeries, watchers } from '../series/series.ts';
+import { samplesFor } from '../windows/conversion.ts';
+import {
+  NEVER,
+  newestReadingOf,
+  READ_AT,
+  takesDifferences,
+  type Samples,
+} from '../windows/samples.ts';
 import {
   checkWithId,
   expressionChecksOf,
@@ -39,10 +49,10 @@ import {
   type Feed,
 } from './compiled-checks.ts';
 import { endAlertsOfExcludedInputs } from './excluded-inputs.ts';
+import { ensureInstance, instanceKey, sharedRowsOf, subjectOf } from './instance-rows.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
 import { keptInstance, meaningOf, type EarlierInstance } from './kept-history.ts';
 import { fireLevel, labelsOf, subjectOfSeries, type Subject } from './levels.ts';
-import { ensureInstance, instanceKey, sharedRowsOf, subjectOf } from './instance-rows.ts';
 import {
   continuedLevel,
   listenedAt,
@@ -52,16 +62,6 @@ import {
 } from './orphans.ts';
 import { Succession, type AllChecks } from './succession.ts';
 import { startTrack } from './tracks.ts';
-import { emptySamples } from '../legacy/buckets.ts';
-import {
-  NEVER,
-  newestReadingOf,
-  READ_AT,
-  takesDifferences,
-  type Samples,
-} from '../windows/samples.ts';
-import { samplesFor } from '../windows/conversion.ts';
-import { isSameData } from '../../state/store/collections.ts';
 
 export class ConditionsReload {
   readonly #tx: Transaction;

@@ -12,11 +12,13 @@
 import { fingerprint } from '../../../commands/labels.ts';
 import { endAlert, replaceAlert, type Replacement } from '../../alerting/life-cycle/life-cycle.ts';
 import { checksOf, type Checks, type CompiledCheck } from '../../state/match/checks.ts';
-import { watchers } from '../series/series.ts';
+import { isSameData } from '../../state/store/collections.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { watchers } from '../series/series.ts';
+import type { Samples } from '../windows/samples.ts';
 import {
   namedCandidate,
   plainCandidate,
@@ -34,8 +36,6 @@ import {
 import { instanceKey } from './instance-rows.ts';
 import { checksOfNewPolls } from './new-polls.ts';
 import { shapeOf, shapeOfPlain, type CheckShape, type Orphan } from './orphans.ts';
-import type { Samples } from '../windows/samples.ts';
-import { isSameData } from '../../state/store/collections.ts';
 
 /** The plain checks and the expression checks, either before or after an edit. */
 export interface AllChecks {

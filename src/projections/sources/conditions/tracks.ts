@@ -3,16 +3,16 @@
  * the series' recent points. The engine (`engine.ts`) stores the points and evaluates the instances.
  */
 
-import { emptySamples } from '../legacy/buckets.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { seriesName } from '../series/series-ids.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { visitRows } from '../../state/store/visited.ts';
 import { newInstance, type Instance, type Track } from '../../state/tables/conditions.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { RemovalCause } from '../../state/transitions.ts';
+import { emptySamples } from '../legacy/buckets.ts';
+import { seriesName } from '../series/series-ids.ts';
 import { emptyPoints } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
 import type { Samples } from '../windows/samples.ts';

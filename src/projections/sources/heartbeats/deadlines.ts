@@ -4,9 +4,9 @@
  */
 
 import type { Heartbeat } from '../../../commands/input/heartbeats.ts';
-import { endOfWait, gapsSince } from '../../state/time/gaps.ts';
 import type { Facts } from '../../state/state.ts';
 import type { HeartbeatRow, Instant } from '../../state/tables/heartbeats.ts';
+import { endOfWait, gapsSince } from '../../state/time/gaps.ts';
 
 /**
  * Returns when the next ping is due, ignoring `grace` and gaps. With `cron`, returns 0 until the leader has recorded

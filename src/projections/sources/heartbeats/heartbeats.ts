@@ -21,20 +21,20 @@ import {
   type AlertContent,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
+import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
 import { owns, shardOf } from '../../state/match/ownership.ts';
 import type { State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import type { Down, DownReason, HeartbeatRow, Instant } from '../../state/tables/heartbeats.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import type { TimersName, Transaction } from '../../state/transaction.ts';
 import { deadlineOf, dueAtOf } from './deadlines.ts';
 import { heartbeatsOf } from './definitions.ts';
 import { withRecentPing } from './recent-pings.ts';
 import { renamedHeartbeats } from './renames.ts';
 import { endOfRun, openRunsAfterStart } from './runs.ts';
-import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
 
 export function heartbeatTimer(name: string): string {
   return `heartbeat:${name}`;

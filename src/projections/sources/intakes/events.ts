@@ -19,17 +19,18 @@ import {
 import { LIMITS } from '../../../commands/limits.ts';
 import type { ClosePage } from '../../../commands/on-call/pages.ts';
 import { reuseIfEqual } from '../../alerting/alerts/alerts.ts';
-import { audit } from '../../state/audit.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
+import { rankOfSeverity } from '../../alerting/alerts/severity-ranks.ts';
 import { acknowledge, unacknowledge } from '../../alerting/on-call/ack-commands.ts';
 import { addNote } from '../../alerting/on-call/work/note-commands.ts';
+import { audit } from '../../state/audit.ts';
+import { intakesOf, openAlertKey } from '../../state/config/intakes.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { alertsPerYield } from '../../state/match/routing.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Origin } from '../../state/tables/alerts.ts';
 import type { IntakeEffect, OpenAlert } from '../../state/tables/intakes.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { intakesOf, openAlertKey } from '../../state/config/intakes.ts';
 import {
   closeAlert,
   notifyNow,
@@ -40,7 +41,6 @@ import {
 } from './open-alerts.ts';
 import { forgetAnswer, isFlap, isNewProblem, markRenewed, openOrRenew } from './renewals.ts';
 import { hasRisen } from './severities.ts';
-import { rankOfSeverity } from '../../alerting/alerts/severity-ranks.ts';
 
 /** Folds the `intake` command. Its events apply in the order of the list. */
 export function* takeEvents(tx: Transaction, command: IntakeRequest): Interruptible<void> {

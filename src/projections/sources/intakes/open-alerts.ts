@@ -15,13 +15,13 @@ import {
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { withdrawAlert, type Withdrawal } from '../../alerting/life-cycle/raised-alerts.ts';
+import { intakeOriginOf } from '../../alerting/life-cycle/shared-alerts.ts';
+import { intakesOf, openAlertKey } from '../../state/config/intakes.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Facts } from '../../state/state.ts';
 import type { IntakeRow, OpenAlert } from '../../state/tables/intakes.ts';
 import { endOfWait, gapsSince } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { intakesOf, openAlertKey } from '../../state/config/intakes.ts';
-import { intakeOriginOf } from '../../alerting/life-cycle/shared-alerts.ts';
 
 const NO_STATUS: IntakeRow = { open: 0, lastEvent: null, lastRefusal: null };
 

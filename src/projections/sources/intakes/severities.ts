@@ -8,11 +8,11 @@ import {
   labelValue,
   type Labels,
 } from '../../../commands/labels.ts';
-import { configOf, routesOf, routingOf, type RouteNode } from '../../state/match/routing.ts';
+import { rankOfSeverity, spellingOf } from '../../alerting/alerts/severity-ranks.ts';
 import { policyOf } from '../../alerting/on-call/directory.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { configOf, routesOf, routingOf, type RouteNode } from '../../state/match/routing.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { rankOfSeverity, spellingOf } from '../../alerting/alerts/severity-ranks.ts';
 
 /**
  * The most times that unknown words raise an alert on the same routes. Otherwise a sender that gives a score as its

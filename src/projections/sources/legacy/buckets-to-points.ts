@@ -1,7 +1,6 @@
 /** Converts the samples of a series after an upgrade from reducer version 8, which replaces buckets with points. */
 
 import { emptyPoints, hasPointTimes, sectionOf, SINCE } from '../windows/layout.ts';
-import { CLOCK, CLOCKS } from './header.ts';
 import {
   NEVER,
   READ_AT,
@@ -13,6 +12,7 @@ import {
 } from '../windows/samples.ts';
 import { addSummary, type Summary } from '../windows/summaries.ts';
 import { bucketsOf } from './buckets.ts';
+import { CLOCK, CLOCKS } from './header.ts';
 
 /**
  * Converts samples with buckets to samples with points, using arrival times as point times. Returns other samples

@@ -5,16 +5,16 @@
  * expressions from its step onwards, but `N of M` does not count it.
  */
 
-import { listeningTime } from '../../state/time/gaps.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { NamedInstance } from '../../state/tables/conditions.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { endOfPointsUntil, pointsAt } from '../windows/layout.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { subjectOf } from '../conditions/instance-rows.ts';
-import { evaluateInstance } from '../conditions/levels.ts';
-import { evaluationOf, stepTimesOf } from './named-evaluation.ts';
 import { rowsIn, type SharedResults } from '../conditions/instance-series.ts';
+import { evaluateInstance } from '../conditions/levels.ts';
+import { endOfPointsUntil, pointsAt } from '../windows/layout.ts';
+import { evaluationOf, stepTimesOf } from './named-evaluation.ts';
 import { lacksStep } from './steps.ts';
 
 /** The most steps that one evaluation catches up on. Older steps are skipped. A series keeps fewer points than this. */

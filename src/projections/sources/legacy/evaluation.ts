@@ -6,12 +6,16 @@
  */
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import { endOfWait, RETURN_MS, type Resumptions } from '../../state/time/gaps.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
-import { valueOfBuckets } from './buckets.ts';
+import { endOfWait, RETURN_MS, type Resumptions } from '../../state/time/gaps.ts';
+import { silentSince, type Evaluation, type SeriesOfInput } from '../conditions/evaluation.ts';
+import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
+import { DOUBTS } from '../conditions/formula-result.ts';
+import { isNumber, type Aggregate, type Formula, type Term } from '../conditions/formula.ts';
+import { addPairs } from '../conditions/held-times.ts';
+import { applyOperator, decidesAlone } from '../conditions/operators.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
-import { overtakenWaitMs, withPoint } from './points.ts';
 import {
   accumulate,
   medianOf,
@@ -22,13 +26,8 @@ import {
   type Samples,
   type Window,
 } from '../windows/samples.ts';
-import { emptyAfterMs, hasSkippedPoint, isIncomplete, valueOfPoints } from './values.ts';
-import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
-import { silentSince, type Evaluation, type SeriesOfInput } from '../conditions/evaluation.ts';
-import { isNumber, type Aggregate, type Formula, type Term } from '../conditions/formula.ts';
-import { DOUBTS } from '../conditions/formula-result.ts';
-import { addPairs } from '../conditions/held-times.ts';
-import { applyOperator, decidesAlone } from '../conditions/operators.ts';
+import { valueOfBuckets } from './buckets.ts';
+import { overtakenWaitMs, withPoint } from './points.ts';
 import {
   isOpenResult,
   leftOpen,
@@ -39,6 +38,7 @@ import {
   type Range,
 } from './ranges.ts';
 import type { Positions } from './steps.ts';
+import { emptyAfterMs, hasSkippedPoint, isIncomplete, valueOfPoints } from './values.ts';
 
 /** The result of a function over series. */
 export interface AggregateResult {

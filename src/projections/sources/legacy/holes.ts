@@ -6,8 +6,8 @@
  */
 
 import { endOfSection, spliceSection } from '../windows/layout.ts';
-import { HOLES, STEP } from './header.ts';
 import type { Samples } from '../windows/samples.ts';
+import { HOLES, STEP } from './header.ts';
 
 /**
  * A hole is stored as three numbers: the time of the point before it, the time of the point after it, and the lost

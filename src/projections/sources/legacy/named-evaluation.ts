@@ -5,6 +5,9 @@
  * are at the same step.
  */
 
+import { hasRule } from '../../state/fold-rules.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { NamedInstance } from '../../state/tables/conditions.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { SeriesOfInput } from '../conditions/evaluation.ts';
 import type { Aggregate, Formula } from '../conditions/formula.ts';
@@ -13,9 +16,6 @@ import {
   type ConditionRows,
   type SharedResults,
 } from '../conditions/instance-series.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { NamedInstance } from '../../state/tables/conditions.ts';
 import { READ_AT, type Samples } from '../windows/samples.ts';
 import { LegacyEvaluation, type AggregateResult, type Step } from './evaluation.ts';
 import { Positions, StepTimes } from './steps.ts';

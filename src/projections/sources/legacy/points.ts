@@ -4,7 +4,6 @@
  * As long as a window holds at most 64 points, it has the same value for every order of arrival.
  */
 
-import { addHole, dropHolesBefore, edgeBeforeHoles, fillHole } from './holes.ts';
 import {
   emptyPoints,
   endOfPointsUntil,
@@ -16,6 +15,9 @@ import {
   SINCE,
   SUMMARIES,
 } from '../windows/layout.ts';
+import type { Point, Retention } from '../windows/point.ts';
+import { NEVER, READ_AT, READ_AT_LOG_TIME, READING, type Samples } from '../windows/samples.ts';
+import { dropSummariesBefore, shiftSummaries, summarize } from '../windows/summaries.ts';
 import {
   BEFORE_BURST,
   BURST_AT,
@@ -26,9 +28,7 @@ import {
   POLL_MS,
   STEP,
 } from './header.ts';
-import type { Point, Retention } from '../windows/point.ts';
-import { NEVER, READ_AT, READ_AT_LOG_TIME, READING, type Samples } from '../windows/samples.ts';
-import { dropSummariesBefore, shiftSummaries, summarize } from '../windows/summaries.ts';
+import { addHole, dropHolesBefore, edgeBeforeHoles, fillHole } from './holes.ts';
 
 /** The longest wait for the other points of a step. Also the shortest time after which a clock counts as set back. */
 const MINUTE_MS = 60_000;

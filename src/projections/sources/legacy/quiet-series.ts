@@ -6,11 +6,11 @@
  * a breach.
  */
 
-import { withinUntil } from './buckets.ts';
+import type { QuietRange } from '../conditions/quiet-range.ts';
 import { hasPointTimes } from '../windows/layout.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
+import { withinUntil } from './buckets.ts';
 import { emptyAfterMs, valueOfPoints } from './values.ts';
-import type { QuietRange } from '../conditions/quiet-range.ts';
 
 /**
  * Returns the listening time at which a breach would start if no further reading arrives. Returns `now` if the series

@@ -7,11 +7,11 @@
  */
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
+import type { LevelAlert } from '../../state/tables/conditions.ts';
 import type { Operator } from '../conditions/expression.ts';
 import type { FormulaResult } from '../conditions/formula-result.ts';
 import { wasInBreach } from '../conditions/levels.ts';
 import { applyOperator } from '../conditions/operators.ts';
-import type { LevelAlert } from '../../state/tables/conditions.ts';
 
 /** The values that an open result may still take. Null if the result is certain. */
 export type Range = readonly [low: number, high: number] | null;

@@ -9,11 +9,11 @@
  */
 
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { InputPattern } from '../conditions/input-patterns.ts';
 import { endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
+import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
 import { BEFORE_BURST, BURST_AT, CLOCK, CLOCKS, POLL_MS, STEP } from './header.ts';
 import { momentMs, stepWaitMs } from './points.ts';
-import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
-import type { InputPattern } from '../conditions/input-patterns.ts';
 import { SAME_STEP_FACTOR, SECOND_MS, Stragglers } from './stragglers.ts';
 
 /** The number of series to read between two yields. They take about a millisecond. */

@@ -12,12 +12,12 @@
  * These rules relate only series on the same *grid*: series with a similar step, whose timestamps differ by whole steps.
  */
 
-import { edgeBeforeHoles, endsHole } from './holes.ts';
-import { endOfPointsUntil, newestTime, POINTS_MAX, pointsAt } from '../windows/layout.ts';
-import { BEFORE_BURST, POLL_MS, STEP } from './header.ts';
-import { lagMsMax, momentMs } from './points.ts';
-import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
 import type { InputPattern } from '../conditions/input-patterns.ts';
+import { endOfPointsUntil, newestTime, POINTS_MAX, pointsAt } from '../windows/layout.ts';
+import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
+import { BEFORE_BURST, POLL_MS, STEP } from './header.ts';
+import { edgeBeforeHoles, endsHole } from './holes.ts';
+import { lagMsMax, momentMs } from './points.ts';
 
 /** A series is not awaited if its step is longer than the step of the waiting series by more than this factor. */
 export const SAME_STEP_FACTOR = 1.5;

@@ -8,18 +8,18 @@ import {
   STALE_AFTER_MS,
   type ExpressionCheck,
 } from '../../../commands/config/expression-checks.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Instance } from '../../state/tables/conditions.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { changeChecks } from '../conditions/changed-checks.ts';
 import { checkWithId, expressionChecksOf } from '../conditions/compiled-checks.ts';
 import type { Input } from '../conditions/formula.ts';
 import { heldShiftedBy } from '../conditions/held-times.ts';
 import { rowsIn, seriesOfInputs } from '../conditions/instance-series.ts';
-import { changeChecks } from '../conditions/changed-checks.ts';
 import { STEP_ENGINE } from '../steps/engine.ts';
 import { addOwed, IN_A_ROW, INTERVAL } from '../steps/owed.ts';
 import { FAR_MS, IS_POLLED, roundedInterval, STAMP, VOTES, VOTES_KNOWN } from '../steps/points.ts';
 import { traitsOf } from '../steps/traits.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Instance } from '../../state/tables/conditions.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { endOfSection, newestTime, pointsAt, spliceSection } from '../windows/layout.ts';
 import { READ_AT, type Samples, type Window } from '../windows/samples.ts';
 import { withPointTimes } from './buckets-to-points.ts';

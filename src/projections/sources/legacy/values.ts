@@ -6,9 +6,7 @@
  * nothing.
  */
 
-import { edgeBeforeHoles, endsHole } from './holes.ts';
 import { endOfSection, pointsAt, sectionOf, SINCE, SUMMARIES } from '../windows/layout.ts';
-import { CLOCK, CLOCKS, POLL_MS, STEP } from './header.ts';
 import {
   accumulate,
   medianOf,
@@ -19,6 +17,8 @@ import {
   type Window,
 } from '../windows/samples.ts';
 import { AMOUNT, FIRST, LAST, summariesOf, summaryLength, WEIGHT } from '../windows/summaries.ts';
+import { CLOCK, CLOCKS, POLL_MS, STEP } from './header.ts';
+import { edgeBeforeHoles, endsHole } from './holes.ts';
 
 /**
  * Returns how long after the last arrival a window becomes empty: a grace period plus the window's duration.

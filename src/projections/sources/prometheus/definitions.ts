@@ -1,8 +1,8 @@
 /** Looks up the Prometheus rule groups and alerting rules of the applied configuration by id. */
 
 import type { Config, Monitor } from '../../../commands/config/config.ts';
-import type { Labels } from '../../../commands/labels.ts';
 import type { AlertingRule, RuleGroup } from '../../../commands/config/rule-groups.ts';
+import type { Labels } from '../../../commands/labels.ts';
 import { listSetting } from '../../state/config/settings.ts';
 import type { State } from '../../state/state.ts';
 

@@ -8,14 +8,14 @@
 
 import type { Evaluation, RuleResult } from '../../../commands/input/evaluation.ts';
 import { duringEdit } from '../../alerting/life-cycle/successors.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
+import { alertsPerYield } from '../../state/match/routing.ts';
 import { stateLimitsOf } from '../../state/state-limits.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { LargeMap } from '../../state/store/large-map.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { RuleRow } from '../../state/tables/prometheus.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { EndCause } from '../../state/transitions.ts';
 import { ruleIndexOf, type ConfiguredRule, type RuleIndex } from './definitions.ts';

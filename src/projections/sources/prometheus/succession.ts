@@ -8,8 +8,8 @@
 
 import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { groupByInterruptibly } from '../../state/store/collections.ts';
-import { itemsOf } from '../../state/store/sorted-list.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { itemsOf } from '../../state/store/sorted-list.ts';
 import type { RuleAlert, RuleEdit } from '../../state/tables/prometheus.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { ConfiguredRule } from './definitions.ts';

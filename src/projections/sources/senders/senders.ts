@@ -7,26 +7,26 @@
  * cluster does not make the shards look down.
  */
 
-import { annotationsFrom, labelsFrom, type Labels } from '../../../commands/labels.ts';
 import { SENDER_KEEP_MS, senderOf, SENDERS_MAX } from '../../../commands/input/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../../commands/input/senders.ts';
-import { audit } from '../../state/audit.ts';
+import { annotationsFrom, labelsFrom, type Labels } from '../../../commands/labels.ts';
+import { isSilent } from '../../alerting/alerts/forward-holds.ts';
+import { isMoving } from '../../alerting/alerts/shard-moves.ts';
 import {
   DEFERRED_RETRY_MS,
   endAlert,
   fireAlert,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
+import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
+import { audit } from '../../state/audit.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { ForwardingShard } from '../../state/tables/senders.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { SenderChange } from '../../state/transitions.ts';
-import { isSilent } from '../../alerting/alerts/forward-holds.ts';
-import { isMoving } from '../../alerting/alerts/shard-moves.ts';
-import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
 
 export const SHARD_DOWN = 'TocsinShardDown';
 export const SHARD_DOWN_SEVERITY = 'critical';

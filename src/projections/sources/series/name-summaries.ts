@@ -6,8 +6,8 @@
  */
 
 import { literalOfTokens, type Glob, type Part } from '../../state/match/glob.ts';
-import { isFull, pagesIn, type StorePage, type PagedTable } from '../../state/store/paged-table.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { isFull, pagesIn, type StorePage, type PagedTable } from '../../state/store/paged-table.ts';
 import { visitNodes } from '../../state/store/visited.ts';
 
 /** A page's filter has 2^BITS bits. If every name has one unique part, about one page in sixty is a false positive. */

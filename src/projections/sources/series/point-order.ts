@@ -15,8 +15,8 @@ import {
 import { inBreach, type CompiledCheck } from '../../state/match/checks.ts';
 import type { NewestPoint } from '../../state/tables/newest-points.ts';
 import { breachOf, type SeriesBreaches } from '../../state/tables/series.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
+import type { Transaction } from '../../state/transaction.ts';
 
 /**
  * Points may arrive out of order for two steps of their series, and at least for this long. After that, the sender's

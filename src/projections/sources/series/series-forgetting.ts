@@ -6,28 +6,28 @@
  */
 
 import type { ByHand, ForgetSeries } from '../../../commands/input/series.ts';
+import { countsFailures } from '../../alerting/notifications/failures.ts';
+import { audit } from '../../state/audit.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { checksOf, checksOfSeries, type CompiledCheck } from '../../state/match/checks.ts';
+import type { State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import type { RemovalCause } from '../../state/transitions.ts';
 import {
   checkWithId,
   expressionChecksOf,
   requiredSeries,
   type Configured,
 } from '../conditions/compiled-checks.ts';
+import { ensureInstance, removeInstance } from '../conditions/instance-rows.ts';
 import { forgetTracks } from '../conditions/tracks.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
-import { checksOf, checksOfSeries, type CompiledCheck } from '../../state/match/checks.ts';
-import { countsFailures } from '../../alerting/notifications/failures.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import { hasRule } from '../../state/fold-rules.ts';
+import { endBreach } from './breaches.ts';
 import { forgetReadTime } from './read-times.ts';
 import { freeSeriesIds, isFreedSince } from './series-ids.ts';
-import { endBreach } from './breaches.ts';
 import { unwatch, watchers } from './series.ts';
-import type { State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { RemovalCause } from '../../state/transitions.ts';
-import { audit } from '../../state/audit.ts';
-import { ensureInstance, removeInstance } from '../conditions/instance-rows.ts';
 
 /**
  * Folds the `forgetSeries` command. A series is skipped if a check requires it. An expired series is also skipped if it

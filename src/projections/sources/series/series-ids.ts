@@ -8,9 +8,9 @@
  */
 
 import type { Facts, State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { NameIndex } from '../../state/store/name-index.ts';
 import { rowsOf } from '../../state/store/paged-table.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /** Builds the index from series names to series ids. */

@@ -11,8 +11,8 @@ import {
   timeOrArrival,
   type Observe,
 } from '../../../commands/input/observe.ts';
-import { expressionChecksOf } from '../conditions/compiled-checks.ts';
-import { trackReading, trackSeries } from '../conditions/tracks.ts';
+import { monitorsOf } from '../../state/config/placement.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import {
   checksOf,
   inBreach,
@@ -22,12 +22,20 @@ import {
   type CompiledCheck,
   type Watchers,
 } from '../../state/match/checks.ts';
-import { beginBreach, endBreach } from './breaches.ts';
-import { listeningTime, missingAt } from '../../state/time/gaps.ts';
-import type { IdSet } from '../../state/store/id-set.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import { hasRule } from '../../state/fold-rules.ts';
+import { owns, refusesFrom, shardOf } from '../../state/match/ownership.ts';
 import { alertsPerYield } from '../../state/match/routing.ts';
+import { stateLimitsOf } from '../../state/state-limits.ts';
+import type { IdSet } from '../../state/store/id-set.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
+import { rowsVisited } from '../../state/store/visited.ts';
+import { breachOf, type SeriesBreaches } from '../../state/tables/series.ts';
+import { listeningTime, missingAt } from '../../state/time/gaps.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { expressionChecksOf } from '../conditions/compiled-checks.ts';
+import { trackReading, trackSeries } from '../conditions/tracks.ts';
+import { pointWithoutTime } from '../windows/point.ts';
+import { beginBreach, endBreach } from './breaches.ts';
 import {
   isOlderPoint,
   laterValueOfPoll,
@@ -38,16 +46,8 @@ import {
   showsNewBreach,
 } from './point-order.ts';
 import { noteReading, noteReadings } from './read-times.ts';
-import { decideBy, markUndecided } from './undecided.ts';
 import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
-import { owns, refusesFrom, shardOf } from '../../state/match/ownership.ts';
-import { stateLimitsOf } from '../../state/state-limits.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { breachOf, type SeriesBreaches } from '../../state/tables/series.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import { rowsVisited } from '../../state/store/visited.ts';
-import { monitorsOf } from '../../state/config/placement.ts';
-import { pointWithoutTime } from '../windows/point.ts';
+import { decideBy, markUndecided } from './undecided.ts';
 
 /** The key prefix of the timers of `missing` checks. */
 export const MISSING_TIMER = 'missing:';

@@ -7,8 +7,8 @@
  */
 
 import type { Condition } from '../../../commands/config/config.ts';
-import { isShortOfRecover, type CompiledCheck } from '../../state/match/checks.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import { isShortOfRecover, type CompiledCheck } from '../../state/match/checks.ts';
 import { shardOf } from '../../state/match/ownership.ts';
 import type { Transaction } from '../../state/transaction.ts';
 

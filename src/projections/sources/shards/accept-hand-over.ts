@@ -4,18 +4,18 @@
  * No alert is started if the readings on this shard have already shown its recovery, so the command is safe to repeat.
  */
 
-import { fingerprint } from '../../../commands/labels.ts';
 import type { MovedSeries, HandOverSeries } from '../../../commands/input/senders.ts';
-import { expressionChecksOf } from '../conditions/compiled-checks.ts';
-import { continueLevels } from '../conditions/continued-levels.ts';
-import { alertLabels, checksOf, checksOfSeries } from '../../state/match/checks.ts';
+import { fingerprint } from '../../../commands/labels.ts';
 import { hasRule } from '../../state/fold-rules.ts';
-import { seriesTotal } from '../series/series-ids.ts';
-import { continueBreach, requireSeries, watchers } from '../series/series.ts';
+import { alertLabels, checksOf, checksOfSeries } from '../../state/match/checks.ts';
 import { stateLimitsOf } from '../../state/state-limits.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { breachOf } from '../../state/tables/series.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { expressionChecksOf } from '../conditions/compiled-checks.ts';
+import { continueLevels } from '../conditions/continued-levels.ts';
+import { seriesTotal } from '../series/series-ids.ts';
+import { continueBreach, requireSeries, watchers } from '../series/series.ts';
 
 export function* acceptHandOver(tx: Transaction, command: HandOverSeries): Interruptible<void> {
   for (const moved of command.series) {

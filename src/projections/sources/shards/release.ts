@@ -6,27 +6,27 @@
  */
 
 import type { Shard } from '../../../commands/config/config.ts';
+import { countCheckAlert } from '../../alerting/alerts/deferrals.ts';
 import { withoutMembers } from '../../alerting/alerts/groups.ts';
+import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
+import { withPart } from '../../alerting/on-call/group-parts.ts';
+import { removeNotes } from '../../alerting/on-call/work/notes.ts';
+import { owns, shardOf } from '../../state/match/ownership.ts';
+import type { Group } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { LargeMap } from '../../state/store/large-map.ts';
+import { integrationOfSeries } from '../../state/tables/failures.ts';
+import { breachOf } from '../../state/tables/series.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { isHomeOf } from '../conditions/check-placement.ts';
 import { expressionChecksOf, requiredSeries } from '../conditions/compiled-checks.ts';
 import { ensureInstance, instanceKey, removeInstance } from '../conditions/instance-rows.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { removeHeartbeat } from '../heartbeats/heartbeats.ts';
-import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { withPart } from '../../alerting/on-call/group-parts.ts';
-import { countCheckAlert } from '../../alerting/alerts/deferrals.ts';
+import { dropBreach, plainAlert } from '../series/breaches.ts';
 import { removeSeries } from '../series/series-forgetting.ts';
 import { freeSeriesIds } from '../series/series-ids.ts';
-import { dropBreach, plainAlert } from '../series/breaches.ts';
 import { requireSeries, watchers } from '../series/series.ts';
-import type { Group } from '../../state/state.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { integrationOfSeries } from '../../state/tables/failures.ts';
-import { breachOf } from '../../state/tables/series.ts';
-import { removeNotes } from '../../alerting/on-call/work/notes.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import { isHomeOf } from '../conditions/check-placement.ts';
-import { owns, shardOf } from '../../state/match/ownership.ts';
 
 /** The number of series ids to free at once, which takes about a millisecond. */
 const IDS_PER_YIELD = 1_024;

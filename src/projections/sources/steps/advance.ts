@@ -5,16 +5,8 @@
  * that begins and ends within one batch notifies nobody.
  */
 
-import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
-import { heldShiftedBy } from '../conditions/held-times.ts';
-import {
-  alertOfLevel,
-  evaluateInstance,
-  resultOfLevel,
-  type Occasion,
-  type Subject,
-} from '../conditions/levels.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
+import { isSameData } from '../../state/store/collections.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { visitRows } from '../../state/store/visited.ts';
 import { withFields } from '../../state/store/with-fields.ts';
@@ -25,6 +17,15 @@ import {
   type Wait,
 } from '../../state/tables/conditions.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import { heldShiftedBy } from '../conditions/held-times.ts';
+import {
+  alertOfLevel,
+  evaluateInstance,
+  resultOfLevel,
+  type Occasion,
+  type Subject,
+} from '../conditions/levels.ts';
 import { closesInSilenceAt, reachedBy, stepEndAt } from './closing.ts';
 import {
   courseOf,
@@ -39,7 +40,6 @@ import {
 import type { StepEvaluation } from './evaluation.ts';
 import { FAR_MS } from './points.ts';
 import { traitsOf } from './traits.ts';
-import { isSameData } from '../../state/store/collections.ts';
 
 /** The most steps that one evaluation catches up on. Older steps are skipped. */
 const STEPS_MAX = 128;

@@ -4,11 +4,11 @@
  * `stale_after` is shorter than two steps.
  */
 
+import type { Instance } from '../../state/tables/conditions.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Term } from '../conditions/formula.ts';
 import { resultOfLevel } from '../conditions/levels.ts';
 import { applyOperator } from '../conditions/operators.ts';
-import type { Instance } from '../../state/tables/conditions.ts';
 import { newestTime } from '../windows/layout.ts';
 import { READING, takesDifferences, type Samples } from '../windows/samples.ts';
 import { isCalm, needsTimerWhenCalm } from './advance.ts';

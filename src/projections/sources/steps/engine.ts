@@ -6,6 +6,13 @@
  * one series take a fast path, which gives the same results.
  */
 
+import { hasRule } from '../../state/fold-rules.ts';
+import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
+import { itemsOf } from '../../state/store/sorted-list.ts';
+import { visitRows } from '../../state/store/visited.ts';
+import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
+import { listeningTime, type Resumptions } from '../../state/time/gaps.ts';
+import type { Transaction } from '../../state/transaction.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { evaluateComposite } from '../conditions/composite-alerts.ts';
 import { isComposite } from '../conditions/composites.ts';
@@ -20,13 +27,6 @@ import {
 } from '../conditions/instance-series.ts';
 import { withDeadline } from '../conditions/instance-timers.ts';
 import { hasFired, subjectOfSeries, type Occasion } from '../conditions/levels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { itemsOf } from '../../state/store/sorted-list.ts';
-import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
-import { visitRows } from '../../state/store/visited.ts';
-import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
-import { listeningTime, type Resumptions } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { newestTime, pointsAt } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';

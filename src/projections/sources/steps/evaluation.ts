@@ -11,6 +11,10 @@ import {
   STALE_AFTER_MS,
   type ExpressionCheck,
 } from '../../../commands/config/expression-checks.ts';
+import { isSameList } from '../../state/store/collections.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import type { LevelAlert } from '../../state/tables/conditions.ts';
+import { endOfWait, RETURN_MS } from '../../state/time/gaps.ts';
 import { silentSince, type Evaluation, type OpenCause } from '../conditions/evaluation.ts';
 import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
 import { DOUBTS, type FormulaResult } from '../conditions/formula-result.ts';
@@ -18,10 +22,6 @@ import type { Aggregate, Formula, Term } from '../conditions/formula.ts';
 import { addPairs } from '../conditions/held-times.ts';
 import { resultOfLevel } from '../conditions/levels.ts';
 import { applyOperator, decidesAlone } from '../conditions/operators.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { LevelAlert } from '../../state/tables/conditions.ts';
-import { endOfWait, RETURN_MS } from '../../state/time/gaps.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
 import {
   accumulate,

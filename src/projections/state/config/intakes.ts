@@ -2,9 +2,9 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import type { Intake } from '../../../commands/input/intakes.ts';
-import { keyedIndexOf } from './keyed-definitions.ts';
 import type { State } from '../state.ts';
 import { get } from '../store/table.ts';
+import { keyedIndexOf } from './keyed-definitions.ts';
 
 type Configured = Pick<State, 'config'>;
 

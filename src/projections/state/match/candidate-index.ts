@@ -11,8 +11,8 @@ import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { toCaseless } from './branches.ts';
 import { ByDemand, guardKey, type Demand, type NeedCounts } from './demands.ts';
-import { writtenOutSize } from './regexps.ts';
 import { matches } from './matching.ts';
+import { writtenOutSize } from './regexps.ts';
 
 /** The most guards that one index tests. Each guard is one bit of a small integer. */
 const GUARDS_MAX = 30;

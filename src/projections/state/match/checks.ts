@@ -8,13 +8,13 @@
 
 import type { Check, Condition } from '../../../commands/config/config.ts';
 import { labelsText, withLabel, type Labels } from '../../../commands/labels.ts';
+import { ROW_BYTES } from '../row-bytes.ts';
+import type { AppliedConfig, Facts } from '../state.ts';
+import { runToCompletion, type Interruptible } from '../store/interruptible.ts';
+import { positionsIn } from '../store/list-changes.ts';
 import { globOfCheck, patternKey } from './exclusions.ts';
 import { GlobList } from './glob-list.ts';
 import type { Glob } from './glob.ts';
-import { ROW_BYTES } from '../row-bytes.ts';
-import type { AppliedConfig, Facts } from '../state.ts';
-import { positionsIn } from '../store/list-changes.ts';
-import { runToCompletion, type Interruptible } from '../store/interruptible.ts';
 
 export interface CompiledCheck {
   /** The id of the check, which stays the same across reloads. */

@@ -6,8 +6,8 @@
  */
 
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { listChanges } from '../store/list-changes.ts';
 import type { Interruptible } from '../store/interruptible.ts';
+import { listChanges } from '../store/list-changes.ts';
 import type { OwnRoutes } from '../tables/config.ts';
 import { nodeOf, type RouteNode } from './route-nodes.ts';
 

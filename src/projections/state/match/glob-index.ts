@@ -12,6 +12,7 @@
  */
 
 import { compareStrings } from '../store/compare-strings.ts';
+import { visitNodes } from '../store/visited.ts';
 import {
   globMatches,
   literalOfTokens,
@@ -23,7 +24,6 @@ import {
   type GlobToken,
 } from './glob.ts';
 import { addAll, markedSet, type Markable, type MarkedSet } from './marked-set.ts';
-import { visitNodes } from '../store/visited.ts';
 
 /** A node of the trie over the dot-separated parts of globs. */
 interface PathNode extends Markable {

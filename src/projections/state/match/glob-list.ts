@@ -6,8 +6,8 @@
  * that it does not have, so older lists stay valid. The index keeps no list and no state alive.
  */
 
-import { positionsIn } from '../store/list-changes.ts';
 import type { Interruptible } from '../store/interruptible.ts';
+import { positionsIn } from '../store/list-changes.ts';
 import { GlobIndex } from './glob-index.ts';
 import type { Glob } from './glob.ts';
 

@@ -12,12 +12,12 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import { CandidateIndex } from './candidate-index.ts';
 import { NeedCounts, needsOf, type Demand, type Needs } from './demands.ts';
-import { combineRegexps, writtenOutSize, type CombinedRegexps } from './regexps.ts';
 import { MatcherSet, type MatcherList } from './matcher-set.ts';
 import { matchesAll } from './matching.ts';
-import type { Interruptible } from '../store/interruptible.ts';
+import { combineRegexps, writtenOutSize, type CombinedRegexps } from './regexps.ts';
 
 interface Entry<Item> extends MatcherList {
   readonly item: Item;

@@ -5,9 +5,9 @@
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import type { CombinedRegexps } from './regexps.ts';
-import { matchesAll } from './matching.ts';
 import type { Interruptible } from '../store/interruptible.ts';
+import { matchesAll } from './matching.ts';
+import type { CombinedRegexps } from './regexps.ts';
 
 export interface MatcherList {
   readonly matchers: readonly Matcher[];

@@ -8,18 +8,18 @@
 
 import type { Route } from '../../../commands/config/config.ts';
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { matcherText } from '../../../commands/matchers.ts';
 import {
   inheritSettings,
   parentOfIntakeRoutes,
   routeOfSubscription,
   type Inherited,
 } from '../../../commands/config/route-inheritance.ts';
-import { keyPartOf, type RouteNode } from './route-nodes.ts';
+import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
+import { matcherText } from '../../../commands/matchers.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
+import { keyPartOf, type RouteNode } from './route-nodes.ts';
 
 /** The first position for routes of the API. It is beyond any position in a file, so the two never collide. */
 export const FIRST_DEFINED_ROUTE = 1_000_000_000;

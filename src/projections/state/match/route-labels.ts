@@ -2,9 +2,9 @@
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { annotationsFromList, type Labels } from '../../../commands/labels.ts';
-import { allRoutes, routeAt, routingOf, type RouteNode } from './routing.ts';
 import type { Notification } from '../state.ts';
 import type { DefinedRoute } from '../tables/config.ts';
+import { allRoutes, routeAt, routingOf, type RouteNode } from './routing.ts';
 
 export interface RouteLabelTexts {
   readonly routeLabels: Labels;

@@ -12,6 +12,9 @@ import { definitionKey } from '../../../commands/config/definitions.ts';
 import { INTAKE_LABEL, type Intake } from '../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { intakesIn } from '../config/intakes.ts';
+import type { Alert, AppliedConfig, Group } from '../state.ts';
+import { runToCompletion, type Interruptible } from '../store/interruptible.ts';
+import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 import { INDEXED_MIN, indexOf, type ChildIndex } from './child-index.ts';
 import {
   allDefined,
@@ -30,9 +33,6 @@ import {
   type Subscriptions,
 } from './subscriptions.ts';
 import { Yielding } from './yielding.ts';
-import type { Alert, AppliedConfig, Group } from '../state.ts';
-import { runToCompletion, type Interruptible } from '../store/interruptible.ts';
-import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 
 export { groupKeyOf, groupOf, type GroupIdentity } from './group-identity.ts';
 export type { RouteNode };

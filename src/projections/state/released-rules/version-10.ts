@@ -6,10 +6,10 @@ import {
   isForKnownPeopleOnly,
   isInteractive,
 } from '../../alerting/answers/interactive.ts';
-import { hasPartialCaptures } from '../../sources/conditions/input-patterns.ts';
 import { usesPercentile } from '../../sources/conditions/formula.ts';
-import { keepsLastValue, withoutKeptValues } from '../config/written-stale-after.ts';
+import { hasPartialCaptures } from '../../sources/conditions/input-patterns.ts';
 import { hasSetting } from '../config/settings.ts';
+import { keepsLastValue, withoutKeptValues } from '../config/written-stale-after.ts';
 import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 
 export const RULES_OF_10 = {

@@ -1,12 +1,12 @@
 /** Lists the fold rules of reducer version 11. These rules are released, and never change. */
 
+import { withoutSenderFields } from '../../../commands/input/intakes.ts';
 import {
   callsAddDuration,
   hasLabels,
   hasNewerIntegrationKey,
   withoutReceiverLabels,
 } from '../config/alertmanager-settings.ts';
-import { withoutSenderFields } from '../../../commands/input/intakes.ts';
 import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 
 export const RULES_OF_11 = {

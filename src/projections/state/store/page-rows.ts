@@ -3,8 +3,8 @@
  * an audit event by its number, and a timer by its key and time.
  */
 
-import { rowsByKey, type KeysAndRows, type RowPage } from './row-page.ts';
 import { definitionOf, formOf } from '../tables.ts';
+import { rowsByKey, type KeysAndRows, type RowPage } from './row-page.ts';
 
 /** One row of a table of the state, as it is stored. */
 export interface StateRow {

@@ -6,9 +6,9 @@
  * on the number of rows do.
  */
 
+import type { Interruptible } from './interruptible.ts';
 import { withPages } from './paged-table.ts';
 import { changedPage, NO_ROWS, positionOf, rowIn, type OwnPage, type RowPage } from './row-page.ts';
-import type { Interruptible } from './interruptible.ts';
 import { textHash } from './text-hash.ts';
 import { visitRow, visitRows } from './visited.ts';
 

@@ -7,12 +7,12 @@
  */
 
 import { compareStrings } from './compare-strings.ts';
-import { isEmpty } from './paged-table.ts';
 import { sortInterruptibly, type Interruptible } from './interruptible.ts';
-import { visitRow } from './visited.ts';
+import { isEmpty } from './paged-table.ts';
 import type { RowPage } from './row-page.ts';
 import { changedSlots, changesIn } from './table-changes.ts';
 import { entries, hashOf, LEVEL_SLOTS, Rewrite, type Directories } from './table.ts';
+import { visitRow } from './visited.ts';
 
 /** Timers by minute since the epoch, then by a hash of the key. Each page maps keys to times in epoch milliseconds. */
 export type Timers = Readonly<Record<number, Directories<number>>>;

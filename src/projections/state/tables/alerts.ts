@@ -3,13 +3,13 @@
  * as breaches.
  */
 
-import { labelsText, type Labels } from '../../../commands/labels.ts';
-import type { ByClientClock } from '../time/client-time.ts';
-import { entries, type Table } from '../store/table.ts';
-import type { LastStep } from './groups.ts';
-import type { Ack } from './on-call/acks.ts';
-import { keyed, section } from './layout.ts';
 import type { ForgottenBy } from '../../../commands/input/series.ts';
+import { labelsText, type Labels } from '../../../commands/labels.ts';
+import { entries, type Table } from '../store/table.ts';
+import type { ByClientClock } from '../time/client-time.ts';
+import type { LastStep } from './groups.ts';
+import { keyed, section } from './layout.ts';
+import type { Ack } from './on-call/acks.ts';
 
 export interface Alert extends ByClientClock {
   readonly labels: Labels;

@@ -3,9 +3,9 @@
  * them. Each table is defined in a file of this folder, and `../tables.ts` lists them all.
  */
 
+import type { Interruptible } from '../store/interruptible.ts';
 import type { PagedTable } from '../store/paged-table.ts';
 import type { UnderKeys } from '../store/row-page.ts';
-import type { Interruptible } from '../store/interruptible.ts';
 import { emptyTable, type Table } from '../store/table.ts';
 import type { Timers } from '../store/timers.ts';
 

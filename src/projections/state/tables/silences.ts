@@ -2,8 +2,8 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import type { ByClientClock } from '../time/client-time.ts';
 import { entries, type Table } from '../store/table.ts';
+import type { ByClientClock } from '../time/client-time.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Silence extends ByClientClock {

@@ -7,6 +7,7 @@
 
 import { INITIAL_STATE } from '../initial.ts';
 import { mapValues } from '../store/collections.ts';
+import type { Interruptible } from '../store/interruptible.ts';
 import { pageOfNumbered, type StorePage } from '../store/paged-table.ts';
 import {
   pageOfRows,
@@ -15,10 +16,9 @@ import {
   type RowPage,
   type UnderKeys,
 } from '../store/row-page.ts';
-import type { Interruptible } from '../store/interruptible.ts';
 import type { Table } from '../store/table.ts';
-import type { Layout } from './layout.ts';
 import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from '../tables.ts';
+import type { Layout } from './layout.ts';
 
 /** A page in its in-memory form, with its path, such as `alerts/3/17`. */
 export interface StatePage {

@@ -8,10 +8,10 @@
  */
 
 import type { Lead } from '../../../commands/cluster/leadership.ts';
+import { hasRule } from '../fold-rules.ts';
 import type { Breach, Facts, Gap, State } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { LeaderBegan } from '../transitions.ts';
-import { hasRule } from '../fold-rules.ts';
 
 /**
  * After a gap longer than this, senders get extra time to reconnect. The inputs of a shorter gap may still be

@@ -6,23 +6,23 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
-import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { instanceKey } from '../../sources/conditions/instance-rows.ts';
-import { checksOf } from '../../state/match/checks.ts';
 import {
   NOT_READ,
   readTimeOf,
   shortestPeriodOf,
   staleAfterOf,
 } from '../../sources/series/read-times.ts';
+import { NEVER, READ_AT, READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
+import { checksOf } from '../../state/match/checks.ts';
 import type { Alert, State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { rowAt, rowsOf } from '../../state/store/paged-table.ts';
 import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { integrationOfSeries } from '../../state/tables/failures.ts';
 import { listenedSince, listeningTime } from '../../state/time/gaps.ts';
-import { NEVER, READ_AT, READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
+import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 
 export interface NoData {
   /** The log time since which none of the series has had a reading. */

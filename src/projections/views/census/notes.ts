@@ -4,9 +4,9 @@ import type { CompiledExpressionCheck } from '../../sources/conditions/compiled-
 import type { Evaluation } from '../../sources/conditions/evaluation.ts';
 import { FAR_MS, knownInterval } from '../../sources/steps/points.ts';
 import { traitsOf } from '../../sources/steps/traits.ts';
-import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
 import { newestTime, pointsAt } from '../../sources/windows/layout.ts';
 import type { Samples } from '../../sources/windows/samples.ts';
+import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
 
 export interface Note {
   readonly kind: 'estimate' | 'waits-for-point';

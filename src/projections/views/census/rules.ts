@@ -1,8 +1,8 @@
 /** Lists the Prometheus rules that fail. */
 
-import { failingRules } from '../prometheus/views.ts';
 import type { State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { failingRules } from '../prometheus/views.ts';
 
 /** Returns the distinct names of the rules whose last evaluation failed. */
 export function* failingRuleNames(state: State): Interruptible<readonly string[]> {

@@ -8,13 +8,13 @@
 import type { CompiledExpressionCheck } from '../../sources/conditions/compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from '../../sources/conditions/evaluation.ts';
 import { resultOfLevel } from '../../sources/conditions/levels.ts';
-import { READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
-import type { CompiledCheck } from '../../state/match/checks.ts';
 import { NOT_READ, readTimeOf, staleAgeOf } from '../../sources/series/read-times.ts';
+import { READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
 import { hasRule } from '../../state/fold-rules.ts';
+import type { CompiledCheck } from '../../state/match/checks.ts';
 import type { State } from '../../state/state.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
 import type { Instance, LevelAlert, NamedInstance } from '../../state/tables/conditions.ts';
 import { FAILURES_SERIES } from '../../state/tables/failures.ts';
 import type { CheckEdit } from '../../state/tables/read-times.ts';

@@ -7,6 +7,13 @@
  */
 
 import {
+  checksByName,
+  inputsOf,
+  seriesCounts,
+  unmatchedInputs,
+  type AnyCheck,
+} from '../../sources/conditions/check-census.ts';
+import {
   expressionChecksOf,
   type CompiledExpressionCheck,
 } from '../../sources/conditions/compiled-checks.ts';
@@ -17,27 +24,20 @@ import {
   seriesOfInputs,
   type SharedResults,
 } from '../../sources/conditions/instance-series.ts';
-import { READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
-import { checksOf, watchingOf, type Checks, type Watching } from '../../state/match/checks.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
 import { forCandidates } from '../../sources/series/matching-series.ts';
 import { readSince, readTimeOf, staleAgeOf } from '../../sources/series/read-times.ts';
 import { seriesTotal } from '../../sources/series/series-ids.ts';
+import { READ_AT_LOG_TIME } from '../../sources/windows/samples.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { checksOf, watchingOf, type Checks, type Watching } from '../../state/match/checks.ts';
 import type { AppliedConfig, State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { idAt, pagesIn, rowAt, type StorePage } from '../../state/store/paged-table.ts';
 import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
 import { get } from '../../state/store/table.ts';
 import { rowsVisited, visitRows } from '../../state/store/visited.ts';
 import type { NamedInstance, Track } from '../../state/tables/conditions.ts';
-import {
-  checksByName,
-  inputsOf,
-  seriesCounts,
-  unmatchedInputs,
-  type AnyCheck,
-} from '../../sources/conditions/check-census.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 import { addNotes, type Notes } from './notes.ts';
 import {
   isNamedEvaluated,

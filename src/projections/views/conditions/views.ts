@@ -1,11 +1,5 @@
 /** Gives queries read access to expression checks: to their instances, and to the values behind a result. */
 
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { State } from '../../state/state.ts';
-import { rowAt, rowsOf } from '../../state/store/paged-table.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { entries } from '../../state/store/table.ts';
-import type { Instance, NamedInstance } from '../../state/tables/conditions.ts';
 import {
   checkWithId,
   expressionChecksOf,
@@ -14,6 +8,12 @@ import {
 import { engineOf } from '../../sources/conditions/engines.ts';
 import type { Evaluation, SeriesOfInput } from '../../sources/conditions/evaluation.ts';
 import { seriesOfInputs, rowsOfState } from '../../sources/conditions/instance-series.ts';
+import type { State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { rowAt, rowsOf } from '../../state/store/paged-table.ts';
+import { entries } from '../../state/store/table.ts';
+import type { Instance, NamedInstance } from '../../state/tables/conditions.ts';
+import { listeningTime } from '../../state/time/gaps.ts';
 
 export interface InstanceView {
   readonly compiled: CompiledExpressionCheck;

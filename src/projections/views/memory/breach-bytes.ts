@@ -11,7 +11,6 @@ import {
   globsOf,
   type Configured,
 } from '../../sources/conditions/compiled-checks.ts';
-import { largestTrackBytes, presentTrackBytes, worstTrackBytes } from './track-bytes.ts';
 import {
   breachBytes,
   checksOf,
@@ -20,11 +19,12 @@ import {
   type CompiledCheck,
   type Watchers,
 } from '../../state/match/checks.ts';
-import { NameSums } from './name-sums.ts';
-import { sumOfPages, type PageSums } from '../../state/store/paged-table.ts';
 import type { State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { sumOfPages, type PageSums } from '../../state/store/paged-table.ts';
 import { rowsVisited } from '../../state/store/visited.ts';
+import { NameSums } from './name-sums.ts';
+import { largestTrackBytes, presentTrackBytes, worstTrackBytes } from './track-bytes.ts';
 
 /** The memory needed if every check were in breach on every series that it watches, in bytes. */
 export interface WorstBytes {

@@ -5,8 +5,10 @@
  * cache refers to the checks of the last sum, but keeps no table alive.
  */
 
+import { forCandidates, SEARCHED_MAX } from '../../sources/series/matching-series.ts';
 import type { GlobList } from '../../state/match/glob-list.ts';
 import type { Glob } from '../../state/match/glob.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
 import { listChanges } from '../../state/store/list-changes.ts';
 import {
   pagesIn,
@@ -14,8 +16,6 @@ import {
   type PagedTable,
   type PageSums,
 } from '../../state/store/paged-table.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { forCandidates, SEARCHED_MAX } from '../../sources/series/matching-series.ts';
 
 interface CheckList<Check> {
   readonly all: readonly Check[];

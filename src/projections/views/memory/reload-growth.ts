@@ -8,20 +8,17 @@
 
 import type { Check, Config, Route } from '../../../commands/config/config.ts';
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
-import { changedLists, fileConfigOf, withLists } from '../../state/config/lists.ts';
-import { forCandidates } from '../../sources/series/matching-series.ts';
-import { listChanges } from '../../state/store/list-changes.ts';
-import type { ChangedBy } from '../../sources/conditions/compiled-checks.ts';
-import { NO_BREACHES, type WorstBytes } from './breach-bytes.ts';
-import { trackGrowthBy } from './track-bytes.ts';
-import { breachBytes } from '../../state/match/checks.ts';
 import { setsMissingTimers } from '../../admin/config/config.ts';
+import { isGrouped } from '../../alerting/alerts/regroup.ts';
+import type { ChangedBy } from '../../sources/conditions/compiled-checks.ts';
+import { forCandidates } from '../../sources/series/matching-series.ts';
+import { seriesTotal } from '../../sources/series/series-ids.ts';
+import { changedLists, fileConfigOf, withLists } from '../../state/config/lists.ts';
+import { breachBytes } from '../../state/match/checks.ts';
+import { draftsIn, routingWithDrafts } from '../../state/match/draft-subscriptions.ts';
 import { globOfCheck, patternKey, patternsProblem } from '../../state/match/exclusions.ts';
 import { GlobIndex } from '../../state/match/glob-index.ts';
 import type { Glob } from '../../state/match/glob.ts';
-import { IdSet } from '../../state/store/id-set.ts';
-import { isGrouped } from '../../alerting/alerts/regroup.ts';
-import { draftsIn, routingWithDrafts } from '../../state/match/draft-subscriptions.ts';
 import {
   configOf,
   groupOf,
@@ -31,11 +28,14 @@ import {
   type Routing,
 } from '../../state/match/routing.ts';
 import { ROW_BYTES } from '../../state/row-bytes.ts';
-import { seriesTotal } from '../../sources/series/series-ids.ts';
 import type { State } from '../../state/state.ts';
+import { IdSet } from '../../state/store/id-set.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { listChanges } from '../../state/store/list-changes.ts';
 import { entries, get } from '../../state/store/table.ts';
 import { textHash } from '../../state/store/text-hash.ts';
+import { NO_BREACHES, type WorstBytes } from './breach-bytes.ts';
+import { trackGrowthBy } from './track-bytes.ts';
 
 export interface Growth {
   /** The number of groups after the reload. With a million groups, it may be about 1% too low. */

@@ -5,11 +5,6 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { ROW_BYTES } from '../../state/row-bytes.ts';
-import { forCandidates } from '../../sources/series/matching-series.ts';
-import type { State } from '../../state/state.ts';
-import { listChanges } from '../../state/store/list-changes.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
 import {
   compileExpressionChecks,
   globsOf,
@@ -19,8 +14,13 @@ import {
   type Feed,
 } from '../../sources/conditions/compiled-checks.ts';
 import type { Formula, Input } from '../../sources/conditions/formula.ts';
-import { samplesLengthMax } from '../../sources/windows/point.ts';
+import { forCandidates } from '../../sources/series/matching-series.ts';
 import { emptyPoints, POINTS_MAX } from '../../sources/windows/layout.ts';
+import { samplesLengthMax } from '../../sources/windows/point.ts';
+import { ROW_BYTES } from '../../state/row-bytes.ts';
+import type { State } from '../../state/state.ts';
+import type { Interruptible } from '../../state/store/interruptible.ts';
+import { listChanges } from '../../state/store/list-changes.ts';
 
 /** The most numbers that one window over an expression has besides its points. */
 const STEP_WINDOW_NUMBERS =

@@ -8,12 +8,12 @@
 
 import type { Evaluation, RuleResult } from '../../../commands/input/evaluation.ts';
 import { sameLabels, type Labels } from '../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { awaitsScrape } from './alerts-series.ts';
 import { isHeld, lackingReplicas, withLacking } from '../../sources/prometheus/replicas.ts';
-import { groupStatus, presentSets, ruleStatus } from './views.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { awaitsScrape } from './alerts-series.ts';
+import { groupStatus, presentSets, ruleStatus } from './views.ts';
 
 export type RuleAlert = RuleResult['appeared'][number];
 

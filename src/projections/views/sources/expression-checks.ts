@@ -2,12 +2,9 @@
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { expressionCheckKey, labelsOfLevel } from '../../sources/conditions/compiled-checks.ts';
-import { firesAtOf } from '../../sources/conditions/levels.ts';
 import { instanceKey } from '../../sources/conditions/instance-rows.ts';
-import { instancesOf } from '../conditions/views.ts';
-import { gapsSince } from '../../state/time/gaps.ts';
+import { firesAtOf } from '../../sources/conditions/levels.ts';
 import type { State } from '../../state/state.ts';
 import {
   comparedRows,
@@ -18,6 +15,9 @@ import {
 } from '../../state/store/paged-table.ts';
 import { get } from '../../state/store/table.ts';
 import type { Instance, LevelAlert, Track } from '../../state/tables/conditions.ts';
+import { gapsSince } from '../../state/time/gaps.ts';
+import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
+import { instancesOf } from '../conditions/views.ts';
 import {
   addCounts,
   censusOfTable,

@@ -5,10 +5,10 @@
  */
 
 import type { Phase } from '../../alerting/life-cycle/life-cycle.ts';
+import type { State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { changedDirectories, changesIn } from '../../state/store/table-changes.ts';
 import { pagesOf, type Table } from '../../state/store/table.ts';
-import type { State } from '../../state/state.ts';
 import type { AlertSource, RowBudget, WaitingCounts } from './source.ts';
 
 export interface Phased {

@@ -3,9 +3,9 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { waitingSet, waitingSets, type WaitingSet } from '../prometheus/views.ts';
 import { entries } from '../../state/store/table.ts';
 import type { LabelSet } from '../../state/tables/prometheus.ts';
+import { waitingSet, waitingSets, type WaitingSet } from '../prometheus/views.ts';
 import { censusOfTable, type Phased } from './phase-counts.ts';
 import type { AlertSource, WaitingAlert } from './source.ts';
 

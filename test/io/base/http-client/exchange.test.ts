@@ -8,9 +8,9 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { proxyOf } from '../../../../src/io/base/http-client/settings.ts';
 import type { Confirmation } from '../../../../src/io/base/ports/notifier.ts';
-import { CERTIFICATE, KEY } from '../../connectors/notify/certificate.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { freePort } from '../../../support/ports.ts';
+import { CERTIFICATE, KEY } from '../../connectors/notify/certificate.ts';
 import { ask, rawServer, ROUTE, type RawServer } from './servers.ts';
 
 const closers: (() => unknown)[] = [];

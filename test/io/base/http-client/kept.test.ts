@@ -6,10 +6,10 @@ import { exchange, type ExchangeResult } from '../../../../src/io/base/http-clie
 import { KeptConnections } from '../../../../src/io/base/http-client/kept-connections.ts';
 import type { ReusableConnection } from '../../../../src/io/base/http-client/reusable-connection.ts';
 import type { Confirmation } from '../../../../src/io/base/ports/notifier.ts';
+import { patientClock } from '../../../support/patient-clock.ts';
 import { VirtualClock } from '../../../support/simulator/virtual-clock.ts';
 import { VirtualTime } from '../../../support/simulator/virtual-time.ts';
 import { socketEvents } from '../../../support/socket-events.ts';
-import { patientClock } from '../../../support/patient-clock.ts';
 import { ROUTE } from './servers.ts';
 
 /** It stands still, so that no kept connection becomes too old while this process is paused. */

@@ -1,8 +1,8 @@
 /** A notification about thousands of alerts is made in parts, and other work runs between them. */
 
 import { expect, it } from 'vitest';
-import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { runInSlices } from '../../../../src/io/base/lib/long-work.ts';
+import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { preparedTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { templateDataInterruptibly } from '../../../../src/io/connectors/notify/template-data.ts';
 import { webhookPayload } from '../../../../src/io/connectors/notify/webhook/payload.ts';

@@ -1,9 +1,9 @@
 /** The choice of a proxy. No test connects. */
 
 import { describe, expect, it } from 'vitest';
-import { grpcProxyVariables } from '../../../../src/io/daemon/discovery/etcd-connection.ts';
 import { proxyOf } from '../../../../src/io/base/http-client/settings.ts';
 import { environmentProxies, proxyFor } from '../../../../src/io/base/lib/net/proxy.ts';
+import { grpcProxyVariables } from '../../../../src/io/daemon/discovery/etcd-connection.ts';
 
 const PROXY = 'http://proxy.test:3128/';
 

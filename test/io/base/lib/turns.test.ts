@@ -7,21 +7,21 @@ import { expect, test } from 'vitest';
 import type { Command } from '../../../../src/commands/command.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
-import { decide } from '../../../../src/projections/decisions/decide.ts';
+import { Turns } from '../../../../src/io/base/lib/turns.ts';
 import { deliveriesInterruptibly } from '../../../../src/projections/alerting/notifications/deliveries.ts';
+import { decide } from '../../../../src/projections/decisions/decide.ts';
 import { Projection } from '../../../../src/projections/projection.ts';
 import {
   runToCompletion,
   type Interruptible,
 } from '../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
-import { freezeStates } from '../../../../src/projections/state/transaction.ts';
-import { Turns } from '../../../../src/io/base/lib/turns.ts';
 import { rowsVisited } from '../../../../src/projections/state/store/visited.ts';
+import { freezeStates } from '../../../../src/projections/state/transaction.ts';
 import { check, config, inhibit, route } from '../../../support/scenario-config.ts';
-import { configCommand, START, World } from '../../daemon/node/world.ts';
-import { thorough } from '../../../support/thorough.ts';
 import { NEW_CLUSTER } from '../../../support/scenario-fold.ts';
+import { thorough } from '../../../support/thorough.ts';
+import { configCommand, START, World } from '../../daemon/node/world.ts';
 
 /** More than the rows that a step may read, and that a task of the simulated clock may read. */
 const ALERTS = thorough(25_000, 12_000);

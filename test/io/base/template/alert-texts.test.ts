@@ -7,8 +7,8 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { alertTexts, annotationErrorOf } from '../../../../src/io/base/template/alert-texts.ts';
-import { BASE, configOf, warningsOf } from '../../config/reading.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { BASE, configOf, warningsOf } from '../../config/reading.ts';
 
 const LABELS = { alertname: 'Test', host: 'web-1.example.org:9100', job: 'node', empty: '' };
 

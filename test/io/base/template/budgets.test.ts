@@ -1,13 +1,13 @@
 /** All texts of an alert, and all texts of a notification, share one budget. */
 
 import { describe, expect, it } from 'vitest';
-import { labelPairs, labelsFrom } from '../../../../src/commands/labels.ts';
 import type { AlertingRule } from '../../../../src/commands/config/rule-groups.ts';
+import { labelPairs, labelsFrom } from '../../../../src/commands/labels.ts';
 import { RuleAlerts } from '../../../../src/io/base/lib/rule-alerts.ts';
-import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { alertTexts } from '../../../../src/io/base/template/alert-texts.ts';
 import { TEMPLATE_LIMITS } from '../../../../src/io/base/template/limits.ts';
+import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { BASE, warningsOf } from '../../config/reading.ts';
 import { alert, notification, STARTED } from '../../connectors/notify/notifications.ts';

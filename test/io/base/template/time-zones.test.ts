@@ -2,8 +2,8 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { timeZones, zonesWith } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { machineZone, machineZoneName } from '../../../../src/io/base/lib/time/machine-zone.ts';
+import { timeZones, zonesWith } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { readZoneFile } from '../../../../src/io/base/lib/time/zone-file.ts';
 import { dataFromJson } from '../../../../src/io/base/template/data-json.ts';
 import { Templates } from '../../../../src/io/base/template/templates.ts';

@@ -2,12 +2,12 @@
 
 import type { Intake, Mapping } from '../../../../src/commands/input/intakes.ts';
 import { labelPairs, type Labels } from '../../../../src/commands/labels.ts';
+import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
 import {
   translate,
   type Received,
   type TranslationRules,
 } from '../../../../src/io/connectors/intakes/translate.ts';
-import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 
 export const KEY = '0123456789abcdef+0123456789abcde';

@@ -2,11 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
-import type { Received } from '../../../../src/io/connectors/intakes/translate.ts';
 import {
   descriptionInOneLine,
   intakeProblem,
 } from '../../../../src/io/base/lib/text/intake-text.ts';
+import type { Received } from '../../../../src/io/connectors/intakes/translate.ts';
 import { translated } from './fixtures.ts';
 
 function headlineOf(received: Received): string {

@@ -4,9 +4,9 @@ import {
   CarbonLines,
   LINE_BYTES_MAX,
 } from '../../../../src/io/connectors/monitors/carbon/carbon-lines.ts';
+import { SeriesTable } from '../../../../src/io/connectors/monitors/carbon/series-table.ts';
 import { IngestCounters } from '../../../../src/io/connectors/monitors/ingest-counters.ts';
 import { ReadingBatch } from '../../../../src/io/connectors/monitors/reading-batch.ts';
-import { SeriesTable } from '../../../../src/io/connectors/monitors/carbon/series-table.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { KeepingIngest, KeepingLogger, StandingClock } from './world.ts';
 

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
+import { TROUBLE_KINDS, type TroubleKind } from '../../../../src/io/base/ports/troubles.ts';
 import {
   listenCarbon,
   type CarbonListener,
@@ -11,7 +12,6 @@ import {
 } from '../../../../src/io/connectors/monitors/carbon/carbon.ts';
 import { turnAwayInTrouble } from '../../../../src/io/connectors/monitors/carbon/turn-away.ts';
 import { IngestCounters } from '../../../../src/io/connectors/monitors/ingest-counters.ts';
-import { TROUBLE_KINDS, type TroubleKind } from '../../../../src/io/base/ports/troubles.ts';
 import { freePort } from '../../../support/ports.ts';
 import { frameOf, item } from './pickles.ts';
 import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.ts';

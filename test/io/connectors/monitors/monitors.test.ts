@@ -6,17 +6,17 @@ import { VirtualTimeScheduler, asyncScheduler, type SchedulerLike } from 'rxjs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Monitor } from '../../../../src/commands/config/config.ts';
 import { timeOfPoint } from '../../../../src/commands/input/observe.ts';
+import type { Random } from '../../../../src/io/base/ports/system.ts';
 import { listenCarbon } from '../../../../src/io/connectors/monitors/carbon/carbon.ts';
 import { demoWave } from '../../../../src/io/connectors/monitors/host/host-monitor.ts';
 import { IngestCounters } from '../../../../src/io/connectors/monitors/ingest-counters.ts';
 import { Monitors, type MonitorsOptions } from '../../../../src/io/connectors/monitors/monitors.ts';
-import type { Random } from '../../../../src/io/base/ports/system.ts';
+import { listenOnNewPort } from '../../../support/listen.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { freePort } from '../../../support/ports.ts';
-import { listenOnNewPort } from '../../../support/listen.ts';
-import { KeepingIngest, KeepingLogger, StandingClock, unconfiguredNode } from './world.ts';
-import { BASE, configOf } from '../../config/reading.ts';
 import { rawServer } from '../../base/http-client/servers.ts';
+import { BASE, configOf } from '../../config/reading.ts';
+import { KeepingIngest, KeepingLogger, StandingClock, unconfiguredNode } from './world.ts';
 
 /** The first poll comes at once, and the others keep their interval. */
 function steadyChance(): Random {

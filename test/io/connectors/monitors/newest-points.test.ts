@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Condition } from '../../../../src/commands/config/config.ts';
+import { longestBucketMs } from '../../../../src/io/base/lib/time/graphite-spans.ts';
 import {
   NewestPoints,
   type NewestPointsOptions,
 } from '../../../../src/io/connectors/monitors/graphite/newest-points.ts';
-import { longestBucketMs } from '../../../../src/io/base/lib/time/graphite-spans.ts';
 
 const T = 1_700_000_000;
 const STEP = 15;

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import net from 'node:net';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { listenCarbon } from '../../../../src/io/connectors/monitors/carbon/carbon.ts';
 import { CarbonLines } from '../../../../src/io/connectors/monitors/carbon/carbon-lines.ts';
+import { listenCarbon } from '../../../../src/io/connectors/monitors/carbon/carbon.ts';
 import {
   FRAME_BYTES_MAX,
   PickleFrames,

@@ -23,10 +23,10 @@ import { prometheusMonitor } from '../../../../src/io/connectors/monitors/promet
 import { slotAfter, slotsOf } from '../../../../src/io/connectors/monitors/prometheus/schedule.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
-import { configFile, scratch } from '../../../system/blackbox/program.ts';
-import { BASE } from '../../config/reading.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
+import { configFile, scratch } from '../../../system/blackbox/program.ts';
+import { BASE } from '../../config/reading.ts';
 
 /** A slot of the first group, if its interval divides a minute. */
 export const START = slotAfter(

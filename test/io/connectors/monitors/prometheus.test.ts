@@ -3,12 +3,12 @@
 import { expect, test } from 'vitest';
 import { bytesOf } from '../../../../src/commands/entry-size.ts';
 import { fingerprint } from '../../../../src/commands/labels.ts';
+import { TEMPLATE_LIMITS } from '../../../../src/io/base/template/limits.ts';
 import {
   firstEvaluationAt,
   nextEvaluationAt,
   slotsOf,
 } from '../../../../src/io/connectors/monitors/prometheus/schedule.ts';
-import { TEMPLATE_LIMITS } from '../../../../src/io/base/template/limits.ts';
 import {
   failure,
   marked,

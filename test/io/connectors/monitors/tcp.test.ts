@@ -10,11 +10,11 @@ import { asyncScheduler, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { httpMonitor } from '../../../../src/io/connectors/monitors/http/http-monitor.ts';
 import { tcpMonitor } from '../../../../src/io/connectors/monitors/tcp/tcp-monitor.ts';
-import { BASE, configOf, problemsOf } from '../../config/reading.ts';
-import { freePort } from '../../../support/ports.ts';
-import { hasOpenssl, webCertificate } from '../../../support/web-certificates.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
+import { freePort } from '../../../support/ports.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { hasOpenssl, webCertificate } from '../../../support/web-certificates.ts';
+import { BASE, configOf, problemsOf } from '../../config/reading.ts';
 import { unconfiguredNode } from './world.ts';
 
 /** One poll without retries, by the settings as they are written in the file. With a `url` the monitor is `http`. */

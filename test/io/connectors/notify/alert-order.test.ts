@@ -8,9 +8,9 @@ import { withSortedAlerts } from '../../../../src/io/connectors/notify/template-
 import type { NotifiedAlert } from '../../../../src/projections/state/state.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
-import { configOf } from '../../config/reading.ts';
-import { Scenario } from '../../../support/scenario.ts';
 import { patientClock as clock } from '../../../support/patient-clock.ts';
+import { Scenario } from '../../../support/scenario.ts';
+import { configOf } from '../../config/reading.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 

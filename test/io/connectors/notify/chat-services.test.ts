@@ -1,9 +1,10 @@
 /** What the chat services refuse or drop, and what their answers mean. */
 
 import { describe, expect, test } from 'vitest';
-import { UNREADABLE_STATUS } from '../../../../src/commands/notifications/delivery.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
+import { UNREADABLE_STATUS } from '../../../../src/commands/notifications/delivery.ts';
 import { Canceller } from '../../../../src/io/base/lib/cancellation.ts';
+import type { Delivery, DeliveryResult } from '../../../../src/io/base/ports/notifier.ts';
 import { classifyCutOff } from '../../../../src/io/connectors/notify/cut-off-answer.ts';
 import type {
   AttemptContext,
@@ -11,7 +12,6 @@ import type {
 } from '../../../../src/io/connectors/notify/integration.ts';
 import { withPacing } from '../../../../src/io/connectors/notify/pushover/pace.ts';
 import { pushover } from '../../../../src/io/connectors/notify/pushover/pushover.ts';
-import type { Delivery, DeliveryResult } from '../../../../src/io/base/ports/notifier.ts';
 import { warningsOf } from '../../config/reading.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';

@@ -3,19 +3,19 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { senderOf } from '../../../../src/commands/input/senders.ts';
-import { readConfig } from '../../../../src/io/config/read.ts';
-import { redactSecrets } from '../../../../src/io/config/redact.ts';
+import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
-import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import type { ForwardedAlert } from '../../../../src/io/base/ports/notifier.ts';
 import type { Clock } from '../../../../src/io/base/ports/system.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
+import { redactSecrets } from '../../../../src/io/config/redact.ts';
+import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
+import { HandClock } from '../../../support/hand-clock.ts';
+import { patientClock } from '../../../support/patient-clock.ts';
+import { ALERTMANAGER, hasTool } from '../../../support/tools.ts';
 import { startAlertmanager } from '../../daemon/http/alertmanager/oracle.ts';
 import { NOON, openHarness } from '../../daemon/http/harness.ts';
-import { ALERTMANAGER, hasTool } from '../../../support/tools.ts';
-import { patientClock } from '../../../support/patient-clock.ts';
-import { HandClock } from '../../../support/hand-clock.ts';
 
 function read(item: string, more = '') {
   const source = `route: {receiver: up}\nreceivers:\n- name: up\n  forward_configs: [${item}]\n${more}`;

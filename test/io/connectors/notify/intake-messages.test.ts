@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest';
 import { annotationsFrom } from '../../../../src/commands/labels.ts';
-import { readConfig } from '../../../../src/io/config/read.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
-import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import type { RenderedMessage } from '../../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
+import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { bad, good } from '../../../../src/io/base/lib/parsed.ts';
 import { exclusive, maybe, text, textTrees, url } from '../../../../src/io/base/schema/fields.ts';
 import type { GlobalSettings } from '../../../../src/io/base/schema/global.ts';
-import { bad, good } from '../../../../src/io/base/lib/parsed.ts';
 import { parseYaml } from '../../../../src/io/config/files/yaml.ts';
 import { integrationSchema } from '../../../../src/io/connectors/notify/integration-schema.ts';
 

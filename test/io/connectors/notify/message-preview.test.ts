@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { previewMessage } from '../../../../src/io/connectors/notify/message-preview.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
-import { configOf } from '../../config/reading.ts';
-import { Scenario } from '../../../support/scenario.ts';
 import { patientClock as clock } from '../../../support/patient-clock.ts';
+import { Scenario } from '../../../support/scenario.ts';
+import { configOf } from '../../config/reading.ts';
 
 const { byType: notifiers } = createNotifiers({ version: '1' }, { clock, zones: timeZones });
 

@@ -1,11 +1,11 @@
 /** What Alertmanager 0.35 has added to its integrations, templates and time intervals. */
 
 import { describe, expect, it } from 'vitest';
-import { readConfig } from '../../../../src/io/config/read.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
+import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { renderedTree } from '../../../../src/io/connectors/notify/template-tree.ts';
-import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import {
   callsAddDuration,
   hasNewerIntegrationKey,

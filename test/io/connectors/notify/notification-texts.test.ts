@@ -2,6 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { TemplateFile } from '../../../../src/commands/config/config.ts';
+import type { Clock } from '../../../../src/io/base/ports/system.ts';
+import { TemplateError } from '../../../../src/io/base/template/errors.ts';
 import type {
   AttemptContext,
   Integration,
@@ -9,8 +11,6 @@ import type {
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { notifierOf } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { webhook } from '../../../../src/io/connectors/notify/webhook/webhook.ts';
-import type { Clock } from '../../../../src/io/base/ports/system.ts';
-import { TemplateError } from '../../../../src/io/base/template/errors.ts';
 import { CONTEXT } from '../../base/template/sample.ts';
 import { alert, notification, STARTED } from './notifications.ts';
 

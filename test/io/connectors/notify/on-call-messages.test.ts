@@ -2,19 +2,19 @@
 
 import { describe, expect, test } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
-import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
-import { composeMail } from '../../../../src/io/connectors/notify/email/mail.ts';
-import { emailSchema } from '../../../../src/io/connectors/notify/email/schema.ts';
-import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { inRunes } from '../../../../src/io/base/lib/text/truncate.ts';
-import { cutMessage, cutText } from '../../../../src/io/connectors/notify/text-limits.ts';
+import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { dataFromJson } from '../../../../src/io/base/template/data-json.ts';
 import { Templates } from '../../../../src/io/base/template/templates.ts';
+import { composeMail } from '../../../../src/io/connectors/notify/email/mail.ts';
+import { emailSchema } from '../../../../src/io/connectors/notify/email/schema.ts';
+import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
+import { cutMessage, cutText } from '../../../../src/io/connectors/notify/text-limits.ts';
 import { sendsMessages } from '../../../../src/projections/alerting/notifications/notices.ts';
 import type { Notification } from '../../../../src/projections/state/state.ts';
-import { CONTEXT } from '../../base/template/sample.ts';
 import { patientClock as clock } from '../../../support/patient-clock.ts';
+import { CONTEXT } from '../../base/template/sample.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 import type { SunkRequest } from './sink.ts';

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
+import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
-import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { routeLabelsOf } from '../../../../src/projections/state/match/route-labels.ts';
 import { groupOf, routesOf, routingOf } from '../../../../src/projections/state/match/routing.ts';
 import { CONTEXT } from '../../base/template/sample.ts';

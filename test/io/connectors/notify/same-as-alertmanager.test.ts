@@ -9,8 +9,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
-import { readConfig } from '../../../../src/io/config/read.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import type { Notification, NotifiedAlert } from '../../../../src/projections/state/state.ts';
 import { patientClock } from '../../../support/patient-clock.ts';

@@ -4,13 +4,13 @@
  */
 
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
-import { readConfig } from '../../../../src/io/config/read.ts';
-import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import type {
   Delivery,
   DeliveryResult,
   MessageStatus,
 } from '../../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
+import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { notification } from './notifications.ts';
 import { startSink, type Answer, type SunkRequest } from './sink.ts';

@@ -1,8 +1,8 @@
 /** A message as the API and the tools show it. */
 
 import { expect, it } from 'vitest';
-import { readConfig } from '../../../../src/io/config/read.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { notification } from './notifications.ts';

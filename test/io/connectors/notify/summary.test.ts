@@ -2,13 +2,13 @@
 
 import { describe, expect, test } from 'vitest';
 import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
-import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
-import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
-import { summaryOf, usesSummary } from '../../../../src/io/connectors/notify/summary/summary.ts';
 import { timeText } from '../../../../src/io/base/lib/text/message-words.ts';
+import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { SUMMARY_TEMPLATES } from '../../../../src/io/base/template/summary-texts.ts';
 import { parseTemplates } from '../../../../src/io/base/template/templates.ts';
+import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
+import { summaryOf, usesSummary } from '../../../../src/io/connectors/notify/summary/summary.ts';
 import type { Notification, NotifiedAlert } from '../../../../src/projections/state/state.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { HandClock } from '../../../support/hand-clock.ts';

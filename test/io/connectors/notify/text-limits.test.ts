@@ -1,9 +1,9 @@
 /** Texts that are cut to the limit of a service. */
 
 import { describe, expect, test } from 'vitest';
+import { inBytes, inRunes } from '../../../../src/io/base/lib/text/truncate.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
-import { inBytes, inRunes } from '../../../../src/io/base/lib/text/truncate.ts';
 import {
   cutAsAlertmanager,
   cutMessage,

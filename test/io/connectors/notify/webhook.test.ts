@@ -9,14 +9,14 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { UNREADABLE_STATUS } from '../../../../src/commands/notifications/delivery.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
-import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import type { Delivery, DeliveryResult } from '../../../../src/io/base/ports/notifier.ts';
-import { CERTIFICATE as OTHER_CERTIFICATE } from '../../daemon/discovery/certificate.ts';
+import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
-import { hasOpenssl, webCertificate } from '../../../support/web-certificates.ts';
+import { listenOnNewPort } from '../../../support/listen.ts';
 import { patientClock as clock } from '../../../support/patient-clock.ts';
 import { freePort } from '../../../support/ports.ts';
-import { listenOnNewPort } from '../../../support/listen.ts';
+import { hasOpenssl, webCertificate } from '../../../support/web-certificates.ts';
+import { CERTIFICATE as OTHER_CERTIFICATE } from '../../daemon/discovery/certificate.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 import { notification } from './notifications.ts';
 

@@ -1,9 +1,8 @@
 /** A leader with the real fold and the real work for answers, and a chat service that exists only in memory. */
 
 import { expect, onTestFinished } from 'vitest';
+import type { Command } from '../../../../src/commands/command.ts';
 import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
-import { runAnswers } from '../../../../src/io/daemon/answers/run-answers.ts';
-import { readConfig } from '../../../../src/io/config/read.ts';
 import { interactionOf } from '../../../../src/io/base/lib/buttons.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
 import type {
@@ -13,12 +12,13 @@ import type {
   Reply,
 } from '../../../../src/io/base/ports/answers.ts';
 import type { DeliveryResult, Notifier } from '../../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
+import { runAnswers } from '../../../../src/io/daemon/answers/run-answers.ts';
 import { messageOfAttempt } from '../../../../src/projections/alerting/bundles/bundles.ts';
 import { entries, get } from '../../../../src/projections/state/store/table.ts';
-import { checkTimers } from '../../../support/invariants/state.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
-import type { Command } from '../../../../src/commands/command.ts';
+import { checkTimers } from '../../../support/invariants/state.ts';
 
 export const MINUTE = 60_000;
 export const HOUR = 60 * MINUTE;

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../../../src/projections/state/store/table.ts';
-import { ANA, PhoneHarness } from './phone/phone-harness.ts';
 import { ChatRig, CONFIG, MINUTE, paged } from './chat-rig.ts';
+import { ANA, PhoneHarness } from './phone/phone-harness.ts';
 
 const BY_CEM = { userId: 'U2', userName: 'cem' };
 

@@ -1,13 +1,13 @@
 /** A person who has left the configuration can no longer answer, and `known_people_only` refuses strangers. */
 
 import { describe, expect, it } from 'vitest';
-import { addresseeOf } from '../../../../src/io/daemon/answers/addressee.ts';
-import { readConfig } from '../../../../src/io/config/read.ts';
 import { readToken, type AckLink } from '../../../../src/io/base/lib/ack-links.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
+import { addresseeOf } from '../../../../src/io/daemon/answers/addressee.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { ChatRig, CONFIG, paged } from './chat-rig.ts';
 import { ANA, PhoneHarness, STRANGER } from './phone/phone-harness.ts';
 import type { Call } from './phone/twilio-mock.ts';
-import { ChatRig, CONFIG, paged } from './chat-rig.ts';
 
 const renamed = (source: string): string => source.replaceAll(/\bana\b/g, 'anna');
 /** Cem takes the place of ana, with another phone and another account in Slack. */

@@ -9,8 +9,8 @@ import {
   RETRY_MS,
   startAutoReload,
 } from '../../../../src/io/daemon/app/config/auto-reload.ts';
-import { scratch } from '../../../system/blackbox/program.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
+import { scratch } from '../../../system/blackbox/program.ts';
 
 /** Tells when a poll has ended, which is when it sets the timer of the next. */
 class PollClock extends HandClock {

@@ -2,19 +2,19 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../../src/commands/command.ts';
+import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
+import type { Proposed } from '../../../../src/io/base/ports/ingest.ts';
 import { carryState } from '../../../../src/io/daemon/app/merge/carry-over.ts';
 import { realClock } from '../../../../src/io/daemon/app/process/system-ports.ts';
-import type { Proposed } from '../../../../src/io/base/ports/ingest.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
-import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
 import { overridesOf } from '../../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
 import { silenceStatus } from '../../../../src/projections/alerting/suppressors/silences.ts';
+import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { entries } from '../../../../src/projections/state/store/table.ts';
 import { A, ack, B, scenarioOf, fingerprintOf } from '../../../projections/on-call/scenario.ts';
-import { closing, intake, trigger } from '../../../support/intake-commands.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
+import { closing, intake, trigger } from '../../../support/intake-commands.ts';
 import { check, config, heartbeat, receiver, route } from '../../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';

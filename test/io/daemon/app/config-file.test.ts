@@ -10,11 +10,11 @@ import { inParts } from '../../../../src/io/daemon/app/config/config-parts.ts';
 import type { ConfigThread } from '../../../../src/io/daemon/app/config/config-thread.ts';
 import { readConfiguration } from '../../../../src/io/daemon/app/config/configuration.ts';
 import { monitorStatus } from '../../../../src/io/service/queries/sources/monitors.ts';
+import { config } from '../../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../../support/simulator/builds.ts';
 import type { Host } from '../../../support/simulator/host.ts';
 import type { VirtualTime } from '../../../support/simulator/virtual-time.ts';
 import { alert, threeMembers } from '../../../system/sim/cluster-by-hand.ts';
-import { config } from '../../../support/scenario-config.ts';
 
 const ACTOR = actorOf('signal', 'SIGHUP');
 const ignore = (): void => undefined;

@@ -14,12 +14,12 @@ import {
   ignoredWarnings,
   versionRefusal,
 } from '../../../../src/io/daemon/app/config/versioned-settings.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import { Projection } from '../../../../src/projections/projection.ts';
 import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
+import { Projection } from '../../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
-import { configOf } from '../../config/reading.ts';
 import { config } from '../../../support/scenario-config.ts';
+import { configOf } from '../../config/reading.ts';
 
 const page = { name: 'page.tmpl', text: '{{ define "page" }}!{{ end }}' };
 

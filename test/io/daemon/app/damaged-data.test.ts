@@ -10,11 +10,11 @@ import type { DaemonOptions, Remedy } from '../../../../src/io/daemon/app/option
 import { storageError } from '../../../../src/io/daemon/app/process/failure.ts';
 import { SYSTEM_PORTS } from '../../../../src/io/daemon/app/process/system-ports.ts';
 import { pagesOf } from '../../../../src/projections/state/tables/snapshot-pages.ts';
+import { DAMAGES, filesBelow } from '../../../support/file-damage.ts';
+import { sampled } from '../../../support/thorough.ts';
 import { scratch } from '../../../system/blackbox/program.ts';
 import { KeepingLogger } from '../../connectors/monitors/world.ts';
 import { busyScenario, metaOf } from '../../storage/snapshots/store.ts';
-import { DAMAGES, filesBelow } from '../../../support/file-damage.ts';
-import { sampled } from '../../../support/thorough.ts';
 
 const scenario = busyScenario();
 const OTHERS = [{ nodeId: 'b', address: '127.0.0.1:1' }];

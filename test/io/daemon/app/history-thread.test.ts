@@ -4,13 +4,13 @@
  */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { HISTORY_PATHS } from '../../../../src/io/service/api/history.ts';
 import {
   HISTORY_LIMITS,
   HistoryThread,
 } from '../../../../src/io/daemon/app/history/history-thread.ts';
 import { laneOf } from '../../../../src/io/daemon/app/history/lanes.ts';
 import type { HistoryAnswer } from '../../../../src/io/daemon/http/history-port.ts';
+import { HISTORY_PATHS } from '../../../../src/io/service/api/history.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 

@@ -4,6 +4,7 @@ import { appendFile, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readingsIn } from '../../../../src/commands/command.ts';
+import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { journalRetentionFor, parseRetention } from '../../../../src/io/cli/shared/flag-values.ts';
 import { JournalFolder } from '../../../../src/io/daemon/app/journal/folder.ts';
 import { LiveRecorder } from '../../../../src/io/daemon/app/journal/live.ts';
@@ -11,18 +12,17 @@ import { NodeJournal } from '../../../../src/io/daemon/app/journal/node-journal.
 import { rebuild } from '../../../../src/io/daemon/app/journal/rebuild.ts';
 import { Repair } from '../../../../src/io/daemon/app/journal/repair.ts';
 import { applyRetention, bytesOf } from '../../../../src/io/daemon/app/journal/retention.ts';
-import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { listJournal, type JournalFile } from '../../../../src/io/replay/journal/files.ts';
 import type { Stretch } from '../../../../src/io/replay/journal/stretches.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { Projection } from '../../../../src/projections/projection.ts';
-import { record, temporaryFolder } from '../../cli/recording.ts';
-import { scenarioWith, FILE } from '../../replay/incident.ts';
-import { writeJournal } from '../../replay/journal/journals.ts';
+import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { DAMAGES } from '../../../support/file-damage.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { isJournalWhole, journalEvents } from '../../../support/journal-files.ts';
+import { record, temporaryFolder } from '../../cli/recording.ts';
+import { scenarioWith, FILE } from '../../replay/incident.ts';
+import { writeJournal } from '../../replay/journal/journals.ts';
 
 /** Four days, with an incident on each day. The second incident has 100 alerts. */
 const DESK = scenarioWith();

@@ -4,8 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { readSecretFile, SecretFile } from '../../../../src/io/daemon/app/cluster/secret-file.ts';
-import { temporaryFolder } from '../../cli/recording.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
 
 const SILENT = { error() {}, warn() {}, info() {}, debug() {} };
 const SECRET = '0123456789abcdef'.repeat(4);

@@ -4,6 +4,9 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { readHttpSettings } from '../../../../src/io/base/http-client/settings.ts';
+import type { HttpConfig } from '../../../../src/io/base/schema/http-config.ts';
+import { jsonSchemaOf, type JsonSchema } from '../../../../src/io/base/schema/json-schema.ts';
 import { formsBelow } from '../../../../src/io/config/definitions/tree.ts';
 import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import { flawOfFile, namesFiles } from '../../../../src/io/config/files/named-files.ts';
@@ -11,9 +14,6 @@ import { globalIn } from '../../../../src/io/config/read.ts';
 import { SECTIONS } from '../../../../src/io/config/sections.ts';
 import { realClock } from '../../../../src/io/daemon/app/process/system-ports.ts';
 import { SecretFiles } from '../../../../src/io/daemon/app/troubles/secret-files.ts';
-import { readHttpSettings } from '../../../../src/io/base/http-client/settings.ts';
-import type { HttpConfig } from '../../../../src/io/base/schema/http-config.ts';
-import { jsonSchemaOf, type JsonSchema } from '../../../../src/io/base/schema/json-schema.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 
 async function scratch(): Promise<string> {

@@ -4,13 +4,13 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { senderClock } from '../../../../src/io/daemon/app/sender-clock.ts';
-import { CarbonLines } from '../../../../src/io/connectors/monitors/carbon/carbon-lines.ts';
-import { IngestCounters } from '../../../../src/io/connectors/monitors/ingest-counters.ts';
-import { NewestPoints } from '../../../../src/io/connectors/monitors/graphite/newest-points.ts';
 import { lateness } from '../../../../src/io/base/lib/time/point-time.ts';
-import { ReadingBatch } from '../../../../src/io/connectors/monitors/reading-batch.ts';
+import { CarbonLines } from '../../../../src/io/connectors/monitors/carbon/carbon-lines.ts';
 import { SeriesTable } from '../../../../src/io/connectors/monitors/carbon/series-table.ts';
+import { NewestPoints } from '../../../../src/io/connectors/monitors/graphite/newest-points.ts';
+import { IngestCounters } from '../../../../src/io/connectors/monitors/ingest-counters.ts';
+import { ReadingBatch } from '../../../../src/io/connectors/monitors/reading-batch.ts';
+import { senderClock } from '../../../../src/io/daemon/app/sender-clock.ts';
 import { KeepingIngest, KeepingLogger } from '../../connectors/monitors/world.ts';
 import { World } from '../node/world.ts';
 

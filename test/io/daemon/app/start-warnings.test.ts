@@ -6,8 +6,8 @@ import { warnOfLinkPrefix } from '../../../../src/io/daemon/app/config/link-pref
 import { teamGroupWarnings } from '../../../../src/io/daemon/app/config/login-warnings.ts';
 import { reloadFiles } from '../../../../src/io/daemon/app/config/reload-files.ts';
 import { WebAccess } from '../../../../src/io/daemon/app/config/web-access.ts';
-import { scratch } from '../../../system/blackbox/program.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
+import { scratch } from '../../../system/blackbox/program.ts';
 
 function recorder() {
   const lines: string[] = [];

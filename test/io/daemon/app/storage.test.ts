@@ -6,9 +6,9 @@ import { expect, it } from 'vitest';
 import { exportCommand } from '../../../../src/io/cli/history/export.ts';
 import { openStorage, type Storage } from '../../../../src/io/daemon/app/data/storage.ts';
 import { SYSTEM_PORTS } from '../../../../src/io/daemon/app/process/system-ports.ts';
+import { collectGarbage } from '../../../support/garbage.ts';
 import { scratch } from '../../../system/blackbox/program.ts';
 import { ask, incident, recorded } from '../../replay/incident.ts';
-import { collectGarbage } from '../../../support/garbage.ts';
 
 const ignore = (): void => undefined;
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { logTroubles } from '../../../../src/io/daemon/app/troubles/trouble-log.ts';
 import type { Trouble } from '../../../../src/io/base/ports/troubles.ts';
+import { logTroubles } from '../../../../src/io/daemon/app/troubles/trouble-log.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 
 const WORDS = { since: 1_000, problem: 'P.', consequence: 'C.', remedy: 'R.' };

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { onTestFinished } from 'vitest';
+import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import type { Announced } from '../../../../src/io/daemon/discovery/address-book.ts';
 import {
   openEtcdDiscovery,
@@ -17,10 +18,9 @@ import {
   type EtcdDiscoveryOptions,
 } from '../../../../src/io/daemon/discovery/etcd-discovery.ts';
 import type { Standing } from '../../../../src/io/daemon/discovery/identity.ts';
-import type { Clock } from '../../../../src/io/base/ports/system.ts';
-import { KeepingLogger, realClock } from '../../connectors/monitors/world.ts';
 import { freePort } from '../../../support/ports.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { KeepingLogger, realClock } from '../../connectors/monitors/world.ts';
 
 export const hasEtcd = hasTool('etcd');
 

@@ -3,11 +3,11 @@
  * meanwhile.
  */
 
-import { createServer } from 'node:net';
 import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Standing } from '../../../../src/io/daemon/discovery/identity.ts';
 import type { Clock } from '../../../../src/io/base/ports/system.ts';
+import type { Standing } from '../../../../src/io/daemon/discovery/identity.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { freePort } from '../../../support/ports.ts';
 import {

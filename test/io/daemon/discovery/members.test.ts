@@ -1,10 +1,10 @@
 /** Members announce themselves in etcd and find one another, while etcd stops and restarts. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import type { Announced } from '../../../../src/io/daemon/discovery/address-book.ts';
 import { createAnnouncer } from '../../../../src/io/daemon/discovery/announcer.ts';
 import { openEtcdCalls } from '../../../../src/io/daemon/discovery/etcd-calls.ts';
-import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import {
   briskClock,

@@ -11,9 +11,9 @@ import tls from 'node:tls';
 import { Etcd3 } from 'etcd3';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openEtcdDiscovery } from '../../../../src/io/daemon/discovery/etcd-discovery.ts';
-import { KeepingLogger, realClock } from '../../connectors/monitors/world.ts';
 import { signedCertificate } from '../../../support/signed-certificates.ts';
 import { hasOpenssl, webCertificate } from '../../../support/web-certificates.ts';
+import { KeepingLogger, realClock } from '../../connectors/monitors/world.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 import { Etcd, hasEtcd, memberOf, node, patience, seeker, until, type EtcdFiles } from './etcd.ts';
 

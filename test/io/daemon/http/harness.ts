@@ -6,23 +6,34 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import path from 'node:path';
-import type { Actor } from '../../../../src/commands/actor.ts';
-import { backupOf } from '../../../../src/io/storage/disk/backup-format.ts';
 import { onTestFinished } from 'vitest';
+import type { Actor } from '../../../../src/commands/actor.ts';
+import { providerFetch } from '../../../../src/io/base/http-client/provider-fetch.ts';
+import { lateness } from '../../../../src/io/base/lib/time/point-time.ts';
+import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
+import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
+import { NOTED_INCIDENTS_PATH } from '../../../../src/io/base/ports/noted-incidents.ts';
+import type { MonitorReport } from '../../../../src/io/base/ports/status.ts';
 import { alertmanagerConfig } from '../../../../src/io/config/alertmanager-text.ts';
+import { readPreviewed } from '../../../../src/io/config/definitions/previewed.ts';
 import {
   shownDefinition,
   writtenDefinitions,
 } from '../../../../src/io/config/definitions/written.ts';
-import { readPreviewed } from '../../../../src/io/config/definitions/previewed.ts';
 import { yamlItem } from '../../../../src/io/config/definitions/yaml-text.ts';
-import { globalIn } from '../../../../src/io/config/read.ts';
-import { DefinitionChanges } from '../../../../src/io/daemon/app/config/definitions.ts';
-import { realClock, realRandom } from '../../../../src/io/daemon/app/process/system-ports.ts';
-import { redactSecrets } from '../../../../src/io/config/redact.ts';
 import { formOf } from '../../../../src/io/config/forms/form.ts';
 import { parseMatcher, parseMatchers } from '../../../../src/io/config/matcher-text.ts';
-import { BACKUP_KEY_HEADER } from '../../../../src/io/service/api/backup-key.ts';
+import { globalIn } from '../../../../src/io/config/read.ts';
+import { redactSecrets } from '../../../../src/io/config/redact.ts';
+import { normalSeriesName } from '../../../../src/io/connectors/monitors/series-name.ts';
+import { previewMessage } from '../../../../src/io/connectors/notify/message-preview.ts';
+import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
+import { sendTest } from '../../../../src/io/connectors/notify/test-notification.ts';
+import { DefinitionChanges } from '../../../../src/io/daemon/app/config/definitions.ts';
+import { realClock, realRandom } from '../../../../src/io/daemon/app/process/system-ports.ts';
+import { RefusedSenders } from '../../../../src/io/daemon/http/auth/refused-senders.ts';
+import { OPEN, type WebSettings } from '../../../../src/io/daemon/http/auth/web-settings.ts';
+import type { History } from '../../../../src/io/daemon/http/history-port.ts';
 import {
   CLOSING_REASONS,
   REFUSAL_REASONS,
@@ -34,26 +45,15 @@ import type {
   HttpOptions,
   Reloaded,
 } from '../../../../src/io/daemon/http/modules.ts';
-import { RefusedSenders } from '../../../../src/io/daemon/http/auth/refused-senders.ts';
 import { createHttpServer, routeList } from '../../../../src/io/daemon/http/server.ts';
 import { createMetrics, type Metrics } from '../../../../src/io/daemon/metrics/metrics.ts';
-import type { History } from '../../../../src/io/daemon/http/history-port.ts';
-import { NOTED_INCIDENTS_PATH } from '../../../../src/io/base/ports/noted-incidents.ts';
-import { lateness } from '../../../../src/io/base/lib/time/point-time.ts';
-import { normalSeriesName } from '../../../../src/io/connectors/monitors/series-name.ts';
-import type { MonitorReport } from '../../../../src/io/base/ports/status.ts';
 import { createStatusPage } from '../../../../src/io/daemon/ui/status/page.ts';
 import { readWebApp } from '../../../../src/io/daemon/ui/web-files.ts';
-import { OPEN, type WebSettings } from '../../../../src/io/daemon/http/auth/web-settings.ts';
+import { BACKUP_KEY_HEADER } from '../../../../src/io/service/api/backup-key.ts';
+import { backupOf } from '../../../../src/io/storage/disk/backup-format.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
-import { providerFetch } from '../../../../src/io/base/http-client/provider-fetch.ts';
-import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
-import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
-import { previewMessage } from '../../../../src/io/connectors/notify/message-preview.ts';
-import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
-import { sendTest } from '../../../../src/io/connectors/notify/test-notification.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { config } from '../../../support/scenario-config.ts';
 
 /** 2024-03-05T12:00:00.000Z, a Tuesday. */

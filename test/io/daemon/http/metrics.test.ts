@@ -4,10 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Outcome } from '../../../../src/commands/notifications/delivery.ts';
 import type { Notification } from '../../../../src/projections/state/state.ts';
+import { collectGarbage } from '../../../support/garbage.ts';
 import { receiver } from '../../../support/scenario-config.ts';
 import { hasTool } from '../../../support/tools.ts';
 import { NOON, openHarness, type ApiHarness } from './harness.ts';
-import { collectGarbage } from '../../../support/garbage.ts';
 
 async function scrape(harness: ApiHarness): Promise<string> {
   const answer = await harness.get('/metrics');

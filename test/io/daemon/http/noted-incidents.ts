@@ -4,8 +4,8 @@ import type { Work } from '../../../../src/io/daemon/app/history/event-queries.t
 import { notedIncidents } from '../../../../src/io/daemon/app/history/noted-incidents.ts';
 import type { HistoryAnswer } from '../../../../src/io/daemon/http/history-port.ts';
 import { encodeBatch } from '../../../../src/log/codec.ts';
-import { ALL, recordingOf } from '../../replay/journal/journals.ts';
 import type { InstantNode } from '../../../support/instant-node.ts';
+import { ALL, recordingOf } from '../../replay/journal/journals.ts';
 
 /** Returns the node's batches as a log. The node has its reducer version from the start, whereas a log must switch to it. */
 export function logOf(node: InstantNode): readonly Uint8Array[] {

@@ -7,9 +7,9 @@ import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { graphiteLines } from '../../../../src/io/daemon/metrics/graphite-lines.ts';
 import { createMetrics } from '../../../../src/io/daemon/metrics/metrics.ts';
-import { StandingClock } from '../../connectors/monitors/world.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { StandingClock } from '../../connectors/monitors/world.ts';
 
 interface Panel {
   readonly id: number;

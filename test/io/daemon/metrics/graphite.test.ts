@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { graphiteLines, pathNode } from '../../../../src/io/daemon/metrics/graphite-lines.ts';
 import { startGraphitePush } from '../../../../src/io/daemon/metrics/graphite-push.ts';
 import type {
@@ -10,10 +11,9 @@ import type {
   GraphitePushOptions,
 } from '../../../../src/io/daemon/metrics/graphite-push.ts';
 import { createMetrics } from '../../../../src/io/daemon/metrics/metrics.ts';
-import type { Clock } from '../../../../src/io/base/ports/system.ts';
-import { KeepingLogger, StandingClock } from '../../connectors/monitors/world.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { freePort } from '../../../support/ports.ts';
+import { KeepingLogger, StandingClock } from '../../connectors/monitors/world.ts';
 import { Carbon, hasCarbon } from './carbon.ts';
 import { until } from './until.ts';
 

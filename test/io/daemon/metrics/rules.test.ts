@@ -8,12 +8,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { createMetrics, type Metrics } from '../../../../src/io/daemon/metrics/metrics.ts';
-import { StandingClock } from '../../connectors/monitors/world.ts';
-import { configCommand, pushed, START } from '../node/world.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { config, route } from '../../../support/scenario-config.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { StandingClock } from '../../connectors/monitors/world.ts';
+import { configCommand, pushed, START } from '../node/world.ts';
 
 const folder = path.resolve(import.meta.dirname, '../../../../examples/prometheus');
 const rules = readFileSync(path.join(folder, 'tocsin-rules.yml'), 'utf8');

@@ -8,8 +8,8 @@ import {
   processNonce,
 } from '../../../../src/io/daemon/net/hello.ts';
 import { decodeCanonical, encodeCanonical } from '../../../../src/log/codec.ts';
-import { StandingClock } from '../../connectors/monitors/world.ts';
 import { thorough } from '../../../support/thorough.ts';
+import { StandingClock } from '../../connectors/monitors/world.ts';
 import { call, connectAll, endWorld, greet, helloOf, member, refusalOf, until } from './world.ts';
 
 afterEach(endWorld);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import { encodeHello } from '../../../../src/io/daemon/net/hello.ts';
 import type { JoinAnswer } from '../../../../src/io/base/ports/membership.ts';
+import { encodeHello } from '../../../../src/io/daemon/net/hello.ts';
 import { StandingClock } from '../../connectors/monitors/world.ts';
 import { call, endWorld, member, portOf, pretender, until, welcome, type Member } from './world.ts';
 

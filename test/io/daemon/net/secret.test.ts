@@ -4,9 +4,9 @@
 
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
+import type { JoinRequest } from '../../../../src/io/base/ports/membership.ts';
 import { encodeAnswer, refused } from '../../../../src/io/daemon/net/hello.ts';
 import { Keyring, parseSecrets } from '../../../../src/io/daemon/net/secret.ts';
-import type { JoinRequest } from '../../../../src/io/base/ports/membership.ts';
 import { endWorld, member, onEnd, until, type Member } from './world.ts';
 
 afterEach(endWorld);

@@ -3,8 +3,8 @@ import tls from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import { namesIn, type TlsOptions } from '../../../../src/io/daemon/net/certificates.ts';
 import { encodeHello } from '../../../../src/io/daemon/net/hello.ts';
-import { StandingClock } from '../../connectors/monitors/world.ts';
 import { socketEvents } from '../../../support/socket-events.ts';
+import { StandingClock } from '../../connectors/monitors/world.ts';
 import { EXPIRED, ONE, STRANGER, TWO } from './certificates.ts';
 import { call, connectAll, endWorld, greet, helloOf, member, until, type Member } from './world.ts';
 

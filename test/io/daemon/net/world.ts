@@ -5,6 +5,9 @@
 
 import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
+import type { JoinRequest, JoinAnswer } from '../../../../src/io/base/ports/membership.ts';
+import type { Clock } from '../../../../src/io/base/ports/system.ts';
+import type { FrameProblem, PeerReceiver } from '../../../../src/io/base/ports/transport.ts';
 import { BlockReader, hasChecksum } from '../../../../src/io/daemon/net/blocks.ts';
 import {
   decodeAnswer,
@@ -21,12 +24,9 @@ import {
   type TcpTransport,
   type TransportOptions,
 } from '../../../../src/io/daemon/net/transport.ts';
-import type { JoinRequest, JoinAnswer } from '../../../../src/io/base/ports/membership.ts';
-import type { Clock } from '../../../../src/io/base/ports/system.ts';
-import type { FrameProblem, PeerReceiver } from '../../../../src/io/base/ports/transport.ts';
-import { KeepingLogger } from '../../connectors/monitors/world.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { freePort } from '../../../support/ports.ts';
+import { KeepingLogger } from '../../connectors/monitors/world.ts';
 
 const closers: (() => unknown)[] = [];
 

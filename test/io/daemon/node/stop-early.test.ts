@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { check, config } from '../../../support/scenario-config.ts';
-import { World } from './world.ts';
 import { sampled } from '../../../support/thorough.ts';
+import { World } from './world.ts';
 
 /** Longer than all syncs of a start: three of the election, one of the entry. */
 const MOMENTS_MS = sampled(Array(130).keys(), 3);

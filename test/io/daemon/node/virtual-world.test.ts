@@ -1,11 +1,11 @@
 /** The virtual world itself: the same seed gives the same run, and an endless loop is an error. */
 
 import { describe, expect, test } from 'vitest';
-import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
+import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
+import { check, config, receiver, route } from '../../../support/scenario-config.ts';
 import { VirtualClock } from '../../../support/simulator/virtual-clock.ts';
 import { VirtualTime } from '../../../support/simulator/virtual-time.ts';
-import { check, config, receiver, route } from '../../../support/scenario-config.ts';
 import { START, World } from './world.ts';
 
 describe('a seed', () => {

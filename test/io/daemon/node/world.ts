@@ -9,7 +9,33 @@
 import type { Command, CommandKind } from '../../../../src/commands/command.ts';
 import type { Config } from '../../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
+import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
+import type { Proposed } from '../../../../src/io/base/ports/ingest.ts';
+import type { NodeObserver } from '../../../../src/io/base/ports/node.ts';
+import type { Notifier } from '../../../../src/io/base/ports/notifier.ts';
+import type { SnapshotWritten } from '../../../../src/io/base/ports/snapshots.ts';
+import { entryTypeOf } from '../../../../src/io/daemon/node/consensus/entries.ts';
 import { nodeDigest } from '../../../../src/io/storage/disk/digest.ts';
+import { decodeBatch, encodeBatch } from '../../../../src/log/codec.ts';
+import type { State } from '../../../../src/projections/state/state.ts';
+import type { Transition } from '../../../../src/projections/state/transitions.ts';
+import { decodeConfState } from '../../../../src/raft/confchange.ts';
+import type { EntryType } from '../../../../src/raft/types.ts';
+import { config as defaultConfig, matchers, span } from '../../../support/scenario-config.ts';
+import { SimulatedNetwork } from '../../../support/simulator/network.ts';
+import {
+  openSnapshots,
+  startProcess,
+  type Process,
+  type ProcessOptions,
+} from '../../../support/simulator/process.ts';
+import {
+  FOLLOWED_TYPE,
+  Receivers,
+  type ReceivedNotification,
+} from '../../../support/simulator/receivers.ts';
+import { SimulatedDatabase } from '../../../support/simulator/simulated-database.ts';
 import {
   createSimulatedDisk,
   type DiskFault,
@@ -17,35 +43,8 @@ import {
   type Loss,
   type SimulatedDisk,
 } from '../../../support/simulator/simulated-disk.ts';
-import { entryTypeOf } from '../../../../src/io/daemon/node/consensus/entries.ts';
-import type { Proposed } from '../../../../src/io/base/ports/ingest.ts';
-import type { NodeObserver } from '../../../../src/io/base/ports/node.ts';
-import type { SnapshotWritten } from '../../../../src/io/base/ports/snapshots.ts';
-import {
-  openSnapshots,
-  startProcess,
-  type Process,
-  type ProcessOptions,
-} from '../../../support/simulator/process.ts';
-import { SimulatedNetwork } from '../../../support/simulator/network.ts';
-import {
-  FOLLOWED_TYPE,
-  Receivers,
-  type ReceivedNotification,
-} from '../../../support/simulator/receivers.ts';
-import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
-import { SimulatedDatabase } from '../../../support/simulator/simulated-database.ts';
 import { VirtualClock } from '../../../support/simulator/virtual-clock.ts';
 import { VirtualTime } from '../../../support/simulator/virtual-time.ts';
-import { decodeBatch, encodeBatch } from '../../../../src/log/codec.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import type { Transition } from '../../../../src/projections/state/transitions.ts';
-import { decodeConfState } from '../../../../src/raft/confchange.ts';
-import type { EntryType } from '../../../../src/raft/types.ts';
-import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
-import { config as defaultConfig, matchers, span } from '../../../support/scenario-config.ts';
-
-/** The time at which each world begins. */ import type { Notifier } from '../../../../src/io/base/ports/notifier.ts';
 
 export const START = Date.parse('2026-01-05T00:00:00Z');
 

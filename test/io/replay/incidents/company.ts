@@ -1,7 +1,7 @@
 /** A small company for the tests of incidents. Critical alerts page ana and then ben; warnings are quiet. */
 
-import type { Scenario } from '../../../support/scenario.ts';
 import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
 import { scenarioWith } from '../incident.ts';
 
 const HOOK = "{url: 'http://127.0.0.1:1/'}";

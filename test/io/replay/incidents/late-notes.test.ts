@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { isAuthorOf } from '../../../../src/io/service/actions/may-act.ts';
 import { alertCommand } from '../../../../src/io/cli/client/alert.ts';
 import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
 import { parseSearchTerms } from '../../../../src/io/replay/incidents/search-terms.ts';
@@ -10,9 +9,12 @@ import { searchIncidents } from '../../../../src/io/replay/incidents/search.ts';
 import { closedCopy, decodeHead, listJournal } from '../../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
+import { isAuthorOf } from '../../../../src/io/service/actions/may-act.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import { temporaryFolder } from '../../cli/recording.ts';
 import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/scenario.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
+import { NOON, openHarness, type ApiHarness } from '../../daemon/http/harness.ts';
+import { logOf } from '../../daemon/http/noted-incidents.ts';
 import { ask } from '../incident.ts';
 import {
   ALL,
@@ -22,8 +24,6 @@ import {
   timelineIn,
   writeJournal,
 } from '../journal/journals.ts';
-import { NOON, openHarness, type ApiHarness } from '../../daemon/http/harness.ts';
-import { logOf } from '../../daemon/http/noted-incidents.ts';
 
 const [NOTES, WITHDRAW] = ['/tocsin/v1/alerts/notes', '/tocsin/v1/alerts/notes/withdraw'];
 const DAY = 1_440 * MINUTE;

@@ -1,17 +1,17 @@
 /** The search for incidents, through the route of the history thread and through `tocsin incidents`. */
 
 import { beforeAll, expect, it } from 'vitest';
-import { INCIDENTS_OPERATION } from '../../../../src/io/service/api/incidents.ts';
-import type { FoundIncidents } from '../../../../src/io/service/api/incidents.ts';
 import { incidentsCommand } from '../../../../src/io/cli/history/incidents.ts';
 import { runTool } from '../../../../src/io/cli/node-tools.ts';
 import type { Work } from '../../../../src/io/daemon/app/history/event-queries.ts';
 import { incidents } from '../../../../src/io/daemon/app/history/incidents.ts';
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
-import { temporaryFolder } from '../../cli/recording.ts';
+import { INCIDENTS_OPERATION } from '../../../../src/io/service/api/incidents.ts';
+import type { FoundIncidents } from '../../../../src/io/service/api/incidents.ts';
 import { end, fingerprintOf, START } from '../../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../../support/scenario.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
 import { ask, recorded } from '../incident.ts';
 import { ALL, recordingOf, writeJournal } from '../journal/journals.ts';
 import { acknowledge, company, down } from './company.ts';

@@ -1,16 +1,16 @@
 /** The history tools read and print the believed wall clock, while log time is hours ahead of it. */
 
 import { describe, expect, it, vi } from 'vitest';
-import { rebuild } from '../../../../src/io/daemon/app/journal/rebuild.ts';
 import { clockDetail, clockRecordOf } from '../../../../src/io/base/lib/time/clock-records.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../src/io/base/lib/time/durations.ts';
+import { rebuild } from '../../../../src/io/daemon/app/journal/rebuild.ts';
 import { journalOf } from '../../../../src/io/replay/reader/plan.ts';
 import { correctionsOf, withTimes } from '../../../../src/io/replay/reader/times.ts';
 import { BelievedClock } from '../../../../src/io/replay/recording/believed-clock.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
-import { acknowledge, COMPANY, down } from '../incidents/company.ts';
 import { scenarioWith } from '../incident.ts';
+import { acknowledge, COMPANY, down } from '../incidents/company.ts';
 import { recordingOf, writeJournal } from './journals.ts';
 
 const SCHEDULE = `schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2026-01-05T18:00', shift: 1d}]}]`;

@@ -7,13 +7,13 @@ import type { QueryContext } from '../../../../src/io/daemon/app/history/past.ts
 import { rewrite } from '../../../../src/io/daemon/app/journal/folder.ts';
 import { rebuild } from '../../../../src/io/daemon/app/journal/rebuild.ts';
 import { BURST } from '../../../../src/io/replay/journal/breach-allowance.ts';
-import { closedForm, listJournal, loadChunks } from '../../../../src/io/replay/journal/files.ts';
 import { encodeChunk } from '../../../../src/io/replay/journal/chunks.ts';
+import { closedForm, listJournal, loadChunks } from '../../../../src/io/replay/journal/files.ts';
 import { verifyJournal } from '../../../../src/io/replay/verify/journal.ts';
-import { inProcess } from '../../../system/blackbox/in-process.ts';
-import { record, temporaryFolder } from '../../cli/recording.ts';
 import { journalEvents, journalText } from '../../../support/journal-files.ts';
 import type { Scenario } from '../../../support/scenario.ts';
+import { inProcess } from '../../../system/blackbox/in-process.ts';
+import { record, temporaryFolder } from '../../cli/recording.ts';
 import { scenarioWith, FILE } from '../incident.ts';
 import {
   ALL,

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { applyRetention, bytesOf } from '../../../../src/io/daemon/app/journal/retention.ts';
 import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import { verifyJournal } from '../../../../src/io/replay/verify/journal.ts';
-import { temporaryFolder } from '../../cli/recording.ts';
 import { journalEvents } from '../../../support/journal-files.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
 import { scenarioWith, FILE } from '../incident.ts';
 import { recordingOf, writeJournal } from './journals.ts';
 

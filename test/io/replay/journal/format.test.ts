@@ -8,8 +8,8 @@ import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { verifyJournal } from '../../../../src/io/replay/verify/journal.ts';
-import { temporaryFolder } from '../../cli/recording.ts';
 import { LOGS, readLogs } from '../../../released/pinned-logs.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
 import { ALL, answersOf, dropUnfired, recordingOf } from './journals.ts';
 
 const PINNED = path.join(import.meta.dirname, 'format-1');

@@ -1,8 +1,8 @@
 /** Writes the journal of a log, and asks the history tools the same questions with and without that journal. */
 
+import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
 import { redactSecrets } from '../../../../src/io/config/redact.ts';
 import { replace } from '../../../../src/io/daemon/app/journal/folder.ts';
-import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
 import { copyWithoutUnfiredBreaches } from '../../../../src/io/replay/journal/drop-breaches.ts';
 import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import { pagesIn } from '../../../../src/io/replay/journal/pages-in.ts';
@@ -12,6 +12,7 @@ import { Noise, NOISE_NEEDS } from '../../../../src/io/replay/noise.ts';
 import { sectionsOf } from '../../../../src/io/replay/reader/question.ts';
 import { HistoryReader } from '../../../../src/io/replay/reader/reader.ts';
 import { revisionsOf } from '../../../../src/io/replay/reader/revisions.ts';
+import { BelievedClock } from '../../../../src/io/replay/recording/believed-clock.ts';
 import { Fold } from '../../../../src/io/replay/recording/fold.ts';
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
@@ -21,7 +22,6 @@ import { explain } from '../../../../src/io/replay/story/explain.ts';
 import type { AlertQuery } from '../../../../src/io/replay/timeline/alert-filter.ts';
 import { eventJson } from '../../../../src/io/replay/timeline/event-json.ts';
 import { EVENT_KINDS } from '../../../../src/io/replay/timeline/timeline-event.ts';
-import { BelievedClock } from '../../../../src/io/replay/recording/believed-clock.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 
 export const ALL: Range = { from: null, to: null };

@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest';
 import { rewrite } from '../../../../src/io/daemon/app/journal/folder.ts';
 import { rebuild } from '../../../../src/io/daemon/app/journal/rebuild.ts';
 import { listJournal, type JournalFile } from '../../../../src/io/replay/journal/files.ts';
+import { DAMAGES } from '../../../support/file-damage.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
-import { DAMAGES } from '../../../support/file-damage.ts';
 import { scenarioWith } from '../incident.ts';
 import { writeJournal } from './journals.ts';
 

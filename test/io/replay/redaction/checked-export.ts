@@ -4,8 +4,8 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect } from 'vitest';
 import { exportCommand } from '../../../../src/io/cli/history/export.ts';
-import { record, temporaryFolder } from '../../cli/recording.ts';
 import type { Scenario } from '../../../support/scenario.ts';
+import { record, temporaryFolder } from '../../cli/recording.ts';
 import { ask } from '../incident.ts';
 import { replayOf } from './replayed.ts';
 

@@ -5,13 +5,13 @@
 
 import type { Command } from '../../../../src/commands/command.ts';
 import type { DefinitionKind } from '../../../../src/commands/config/definitions.ts';
-import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
-import { definitionRefusal } from '../../../../src/io/daemon/app/config/versioned-settings.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { WantedChange } from '../../../../src/io/base/ports/definitions.ts';
-import { configOf as appliedConfigOf } from '../../../../src/projections/state/match/routing.ts';
+import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
+import { definitionRefusal } from '../../../../src/io/daemon/app/config/versioned-settings.ts';
 import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
 import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
+import { configOf as appliedConfigOf } from '../../../../src/projections/state/match/routing.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { ruleMonitors } from '../../../support/rule-groups.ts';
 import { define } from '../../../support/scenario-definitions.ts';

@@ -3,7 +3,7 @@
 import type { CommandKind } from '../../../../src/commands/command.ts';
 import { integrationKey } from '../../../../src/commands/config/config.ts';
 import { INTAKE_ACTIONS } from '../../../../src/commands/input/intakes.ts';
-import { labelHash } from '../../../../src/projections/alerting/notifications/label-hash.ts';
+import { withSender } from '../../../../src/commands/input/senders.ts';
 import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import {
   UNREADABLE_DETAIL,
@@ -16,12 +16,12 @@ import {
   overridePeopleFields,
 } from '../../../../src/commands/on-call/overrides.ts';
 import { PAGE_ALERT_NAME } from '../../../../src/commands/on-call/pages.ts';
-import { withSender } from '../../../../src/commands/input/senders.ts';
 import { parseMatchers } from '../../../../src/io/config/matcher-text.ts';
 import { planRename, planSuccession } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
+import { labelHash } from '../../../../src/projections/alerting/notifications/label-hash.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import { configOf } from '../../../../src/projections/state/match/routing.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import { entries, get, type Table } from '../../../../src/projections/state/store/table.ts';
 import { storm } from '../../../projections/bundles/storm-scenario.ts';

@@ -14,8 +14,8 @@ import * as outside from '../../../support/scenario-histories.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { SEED } from '../../../support/seed.ts';
 import { thorough } from '../../../support/thorough.ts';
-import { companyHistory } from './histories.ts';
 import { checkExport } from './checked-export.ts';
+import { companyHistory } from './histories.ts';
 
 const VERSIONS = [10, REDUCERS_MAX];
 

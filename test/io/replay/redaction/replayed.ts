@@ -1,19 +1,19 @@
 /** Replays a data directory, and describes each entry without names, so that a redacted export can be compared with its original. */
 
+import { CHANNEL_TYPES } from '../../../../src/commands/config/channel-traits.ts';
 import type { Flush } from '../../../../src/commands/notifications/decisions.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
 import { isLeftOut } from '../../../../src/io/replay/export/redact/commands.ts';
 import { Fold, type Folded } from '../../../../src/io/replay/recording/fold.ts';
 import { openRecording, recordedState } from '../../../../src/io/replay/recording/recording.ts';
 import { PageHashes } from '../../../../src/io/storage/snapshots/root.ts';
+import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
 import { decide } from '../../../../src/projections/decisions/decide.ts';
 import { configOf } from '../../../../src/projections/state/match/routing.ts';
-import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { addToList } from '../../../../src/projections/state/store/collections.ts';
 import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
 import type { Transition } from '../../../../src/projections/state/transitions.ts';
-import { CHANNEL_TYPES } from '../../../../src/commands/config/channel-traits.ts';
 
 interface Replayed {
   readonly entries: readonly object[];

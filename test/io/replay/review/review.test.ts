@@ -2,7 +2,6 @@
 
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { reviewSchema } from '../../../../src/io/service/api/review.ts';
 import { incidentsCommand } from '../../../../src/io/cli/history/incidents.ts';
 import { noiseCommand } from '../../../../src/io/cli/history/noise.ts';
 import { reviewCommand } from '../../../../src/io/cli/history/review.ts';
@@ -11,11 +10,12 @@ import { rebuild } from '../../../../src/io/daemon/app/journal/rebuild.ts';
 import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import { interruptionsOf } from '../../../../src/io/replay/review/interruptions.ts';
 import { daysOf, periodBefore } from '../../../../src/io/replay/review/periods.ts';
-import { record, temporaryFolder } from '../../cli/recording.ts';
+import { reviewSchema } from '../../../../src/io/service/api/review.ts';
 import { end, fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../../support/scenario.ts';
-import { acknowledge } from '../incidents/company.ts';
+import { record, temporaryFolder } from '../../cli/recording.ts';
 import { ask, scenarioWith, recorded } from '../incident.ts';
+import { acknowledge } from '../incidents/company.ts';
 
 const file = (owner = '', teams = ''): string => `
 global: {resolve_timeout: 30d}

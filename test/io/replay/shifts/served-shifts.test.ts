@@ -11,8 +11,8 @@ import {
   servedShifts,
   type ServedQuestion,
 } from '../../../../src/io/replay/shifts/served-shifts.ts';
-import { record, temporaryFolder } from '../../cli/recording.ts';
 import { override } from '../../../support/schedules.ts';
+import { record, temporaryFolder } from '../../cli/recording.ts';
 import { scenarioWith } from '../incident.ts';
 import { recordingOf } from '../journal/journals.ts';
 

@@ -7,10 +7,10 @@ import { buffer } from 'node:stream/consumers';
 import { expect, it, vi } from 'vitest';
 import { backupFor } from '../../../../src/io/daemon/app/journal/backups.ts';
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { CLUSTER, flipped } from '../../replay/journal/copies/days.ts';
-import { Scenario } from '../../../support/scenario.ts';
 
 const pinned = (format: number): string =>
   path.resolve(import.meta.dirname, `../../replay/journal/copies/format-${format}.backup`);

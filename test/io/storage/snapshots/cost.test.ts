@@ -1,12 +1,12 @@
 /** A snapshot costs what changed since the last one: in chunks, in bytes, and in pauses. */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
-import { pageBytes } from '../../../support/scenario-fold.ts';
-import { CHUNK_KEYS } from '../../../../src/io/storage/snapshots/format.ts';
 import type { Manifest } from '../../../../src/io/base/ports/snapshots.ts';
-import { Scenario } from '../../../support/scenario.ts';
+import { CHUNK_KEYS } from '../../../../src/io/storage/snapshots/format.ts';
+import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { check, config } from '../../../support/scenario-config.ts';
+import { pageBytes } from '../../../support/scenario-fold.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import {
   busyScenario,
   crashImage,

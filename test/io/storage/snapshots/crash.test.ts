@@ -6,11 +6,12 @@
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import type { SnapshotStore } from '../../../../src/io/base/ports/snapshots.ts';
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
+import { openStoreIn, SnapshotWriteFailed } from '../../../../src/io/storage/snapshots/store.ts';
+import { pageBytes } from '../../../support/scenario-fold.ts';
 import { SimulatedDatabase } from '../../../support/simulator/simulated-database.ts';
 import type { SimulatedDiskOptions } from '../../../support/simulator/simulated-disk.ts';
-import type { SnapshotStore } from '../../../../src/io/base/ports/snapshots.ts';
-import { openStoreIn, SnapshotWriteFailed } from '../../../../src/io/storage/snapshots/store.ts';
 import {
   busyScenario,
   crashImage,
@@ -20,7 +21,6 @@ import {
   removeTemporaryFolders,
   temporaryFolder,
 } from './store.ts';
-import { pageBytes } from '../../../support/scenario-fold.ts';
 
 afterEach(removeTemporaryFolders);
 

@@ -5,8 +5,7 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
-import { damageIn, rebuild } from '../../../../src/io/storage/snapshots/leveldb/rebuild.ts';
+import type { LoadedSnapshot, Manifest } from '../../../../src/io/base/ports/snapshots.ts';
 import {
   chunkList,
   encodeManifest,
@@ -14,11 +13,13 @@ import {
   rootOfList,
   SNAPSHOT_FORMAT,
 } from '../../../../src/io/storage/snapshots/format.ts';
+import type { LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
+import { damageIn, rebuild } from '../../../../src/io/storage/snapshots/leveldb/rebuild.ts';
 import { openSnapshotStore } from '../../../../src/io/storage/snapshots/open.ts';
-import type { LoadedSnapshot, Manifest } from '../../../../src/io/base/ports/snapshots.ts';
-import { pageBytes } from '../../../support/scenario-fold.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
+import { pageBytes } from '../../../support/scenario-fold.ts';
+import { sampled, thorough } from '../../../support/thorough.ts';
 import {
   busyScenario,
   changeChunk,
@@ -31,7 +32,6 @@ import {
   removeTemporaryFolders,
   temporaryFolder,
 } from './store.ts';
-import { sampled, thorough } from '../../../support/thorough.ts';
 
 afterEach(removeTemporaryFolders);
 

@@ -1,20 +1,20 @@
 /** `tocsin snapshot` speaks of alerts, series and people, and not of ids and numbers. */
 
 import { describe, expect, it } from 'vitest';
-import { snapshotCommand } from '../../../../src/io/cli/snapshot/snapshot.ts';
 import { redactedConfig } from '../../../../src/io/cli/snapshot/snapshot-redact.ts';
-import { fileConfigOf } from '../../../../src/projections/state/config/lists.ts';
-import { configOf } from '../../../../src/projections/state/match/routing.ts';
 import { describeChanges } from '../../../../src/io/cli/snapshot/snapshot-sentences.ts';
+import { snapshotCommand } from '../../../../src/io/cli/snapshot/snapshot.ts';
+import { fileConfigOf } from '../../../../src/projections/state/config/lists.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
+import { configOf } from '../../../../src/projections/state/match/routing.ts';
 import { TABLES } from '../../../../src/projections/state/tables.ts';
-import { inProcess } from '../../../system/blackbox/in-process.ts';
-import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
 import { A, ack, fingerprintOf, onCall } from '../../../projections/on-call/scenario.ts';
 import { check, config, heartbeat } from '../../../support/scenario-config.ts';
 import { define, put } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { override } from '../../../support/schedules.ts';
+import { inProcess } from '../../../system/blackbox/in-process.ts';
+import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
 
 const CHECKS = [check({ for: '1m' }), check({ name: 'Quiet', series: 'jobs.*', missing: '1h' })];
 const EPOCH_MS = /\b1[78]\d{11}\b/;

@@ -17,19 +17,18 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { SetMember } from '../../../../src/commands/cluster/membership.ts';
+import type { Config } from '../../../../src/commands/config/config.ts';
+import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
+import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
+import type { SnapshotMeta } from '../../../../src/io/base/ports/snapshots.ts';
 import { snapshotCommand } from '../../../../src/io/cli/snapshot/snapshot.ts';
+import { SNAPSHOT_FORMAT } from '../../../../src/io/storage/snapshots/format.ts';
 import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
-import { SNAPSHOT_FORMAT } from '../../../../src/io/storage/snapshots/format.ts';
-import type { Config } from '../../../../src/commands/config/config.ts';
-import type { SetMember } from '../../../../src/commands/cluster/membership.ts';
-import type { SnapshotMeta } from '../../../../src/io/base/ports/snapshots.ts';
-import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
-import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { labelHash } from '../../../../src/projections/alerting/notifications/label-hash.ts';
 import { entries, get } from '../../../../src/projections/state/store/table.ts';
 import { EMPTY_CONFIG } from '../../../../src/raft/confchange.ts';
-import { Captured } from '../../cli/recording.ts';
 import {
   A,
   ack,
@@ -44,7 +43,6 @@ import {
 import { critical, Site } from '../../../projections/reload/site.ts';
 import { RELEASES } from '../../../released/from-git.ts';
 import { intake, trigger } from '../../../support/intake-commands.ts';
-import { Scenario } from '../../../support/scenario.ts';
 import { evaluationOf, ruleMonitors } from '../../../support/rule-groups.ts';
 import {
   check,
@@ -59,7 +57,9 @@ import {
   span,
 } from '../../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../../support/scenario-definitions.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../../support/schedules.ts';
+import { Captured } from '../../cli/recording.ts';
 import { crashImage, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
 
 const GOLDENS = path.resolve(import.meta.dirname, '../../../../snapshots/golden');

@@ -9,15 +9,15 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Batch, Command } from '../../../../src/commands/command.ts';
 import { MalformedCommand } from '../../../../src/commands/schema.ts';
 import { requireFoldable } from '../../../../src/io/daemon/node/proposals/foldable.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { Projection } from '../../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../../src/projections/state/reducers.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
 import { batches } from '../../../commands/arbitraries.ts';
 import { config, receiver } from '../../../support/scenario-config.ts';
-import { crashImage, openStore, removeTemporaryFolders } from './store.ts';
 import { thorough } from '../../../support/thorough.ts';
+import { crashImage, openStore, removeTemporaryFolders } from './store.ts';
 
 const GOLDENS = path.resolve(import.meta.dirname, '../../../../snapshots/golden');
 /** After everything in the stores. */

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { openSnapshotsReadOnly } from '../../../../src/io/storage/snapshots/read-only.ts';
+import { thorough } from '../../../support/thorough.ts';
 import {
   busyScenario,
   metaOf,
@@ -15,7 +16,6 @@ import {
   removeTemporaryFolders,
   temporaryFolder,
 } from './store.ts';
-import { thorough } from '../../../support/thorough.ts';
 
 let writer: ChildProcess | null = null;
 

@@ -11,8 +11,8 @@ import {
   readLevel,
   type LevelReader,
 } from '../../../../src/io/storage/snapshots/leveldb/reader.ts';
-import { flipped, removeTemporaryFolders, temporaryFolder } from './store.ts';
 import { thorough } from '../../../support/thorough.ts';
+import { flipped, removeTemporaryFolders, temporaryFolder } from './store.ts';
 
 afterEach(removeTemporaryFolders);
 

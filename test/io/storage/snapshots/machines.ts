@@ -5,7 +5,11 @@
  */
 
 import path from 'node:path';
-import type { LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
+import type {
+  IncomingSnapshot,
+  Manifest,
+  SnapshotStore,
+} from '../../../../src/io/base/ports/snapshots.ts';
 import {
   chunkKey,
   chunkList,
@@ -13,14 +17,10 @@ import {
   manifestKey,
   rootOfList,
 } from '../../../../src/io/storage/snapshots/format.ts';
-import type {
-  IncomingSnapshot,
-  Manifest,
-  SnapshotStore,
-} from '../../../../src/io/base/ports/snapshots.ts';
+import type { LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
+import { openStoreIn } from '../../../../src/io/storage/snapshots/store.ts';
 import { SimulatedDatabase } from '../../../support/simulator/simulated-database.ts';
 import { rotChunk, rotManifest } from '../../../support/simulator/stored-snapshots.ts';
-import { openStoreIn } from '../../../../src/io/storage/snapshots/store.ts';
 import { flipped, inDatabase, openStore, temporaryFolder } from './store.ts';
 
 export interface Machine {

@@ -1,12 +1,12 @@
 /** A bit of a snapshot flips while it is closed: the behaviour of the next process. */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import { closeMachines, hashesOf, KINDS, storedOf, type Kind, type Machine } from './machines.ts';
-import { busyScenario, metaOf, keepNewest, removeTemporaryFolders } from './store.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import { sampled } from '../../../support/thorough.ts';
+import { closeMachines, hashesOf, KINDS, storedOf, type Kind, type Machine } from './machines.ts';
+import { busyScenario, metaOf, keepNewest, removeTemporaryFolders } from './store.ts';
 
 afterEach(async () => {
   await closeMachines();

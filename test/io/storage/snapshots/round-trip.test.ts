@@ -4,10 +4,12 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { Projection } from '../../../../src/projections/projection.ts';
-import { Scenario } from '../../../support/scenario.ts';
+import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
 import { check, config, receiver, route } from '../../../support/scenario-config.ts';
+import { pageBytes } from '../../../support/scenario-fold.ts';
+import { Scenario } from '../../../support/scenario.ts';
+import { thorough } from '../../../support/thorough.ts';
 import {
   busyScenario,
   metaOf,
@@ -16,8 +18,6 @@ import {
   removeTemporaryFolders,
   temporaryFolder,
 } from './store.ts';
-import { pageBytes } from '../../../support/scenario-fold.ts';
-import { thorough } from '../../../support/thorough.ts';
 
 afterEach(removeTemporaryFolders);
 

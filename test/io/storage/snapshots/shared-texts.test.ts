@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { entries } from '../../../../src/projections/state/store/table.ts';
-import { World } from '../../daemon/node/world.ts';
 import { collectGarbage } from '../../../support/garbage.ts';
 import { check, config, receiver } from '../../../support/scenario-config.ts';
+import { World } from '../../daemon/node/world.ts';
 
 it('after a start, alerts share their texts with owed notifications and within their check', async () => {
   const checks = [check({ series: '*', annotations: { runbook: 'a long text' } })];

@@ -3,16 +3,16 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { openLevel, type LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
-import { chunkKey } from '../../../../src/io/storage/snapshots/format.ts';
-import { openSnapshotStore } from '../../../../src/io/storage/snapshots/open.ts';
 import { realPace, type Pace } from '../../../../src/io/base/lib/event-loop-yield.ts';
-import { droppedFrom } from '../../../../src/io/daemon/node/storage/thinning.ts';
 import type { SnapshotMeta, SnapshotStore } from '../../../../src/io/base/ports/snapshots.ts';
+import { droppedFrom } from '../../../../src/io/daemon/node/storage/thinning.ts';
+import { chunkKey } from '../../../../src/io/storage/snapshots/format.ts';
+import { openLevel, type LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
+import { openSnapshotStore } from '../../../../src/io/storage/snapshots/open.ts';
 import { reducerVersionOf } from '../../../../src/projections/state/reducers.ts';
 import { EMPTY_CONFIG } from '../../../../src/raft/confchange.ts';
-import { Scenario } from '../../../support/scenario.ts';
 import { check, config } from '../../../support/scenario-config.ts';
+import { Scenario } from '../../../support/scenario.ts';
 
 const folders: string[] = [];
 

@@ -7,18 +7,18 @@ import { copyFileSync, rmSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { CHUNK_KEYS, INCOMING_KEY } from '../../../../src/io/storage/snapshots/format.ts';
-import { SnapshotWriteFailed } from '../../../../src/io/storage/snapshots/store.ts';
 import type {
   Manifest,
   SnapshotMeta,
   SnapshotStore,
 } from '../../../../src/io/base/ports/snapshots.ts';
+import { CHUNK_KEYS, INCOMING_KEY } from '../../../../src/io/storage/snapshots/format.ts';
+import { SnapshotWriteFailed } from '../../../../src/io/storage/snapshots/store.ts';
+import type { State } from '../../../../src/projections/state/state.ts';
+import { pageBytes } from '../../../support/scenario-fold.ts';
 import { SimulatedDatabase } from '../../../support/simulator/simulated-database.ts';
 import type { Loss } from '../../../support/simulator/simulated-disk.ts';
 import { snapshotIndexes } from '../../../support/simulator/stored-snapshots.ts';
-import { pageBytes } from '../../../support/scenario-fold.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
 import { bring, chunkOf, hashesOf, offer, openSimulated, transfer } from './machines.ts';
 import {
   busyScenario,

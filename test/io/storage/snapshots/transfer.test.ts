@@ -4,11 +4,11 @@
 
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { manifestKey } from '../../../../src/io/storage/snapshots/format.ts';
 import type { Manifest } from '../../../../src/io/base/ports/snapshots.ts';
+import { manifestKey } from '../../../../src/io/storage/snapshots/format.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import type { Scenario } from '../../../support/scenario.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
+import type { Scenario } from '../../../support/scenario.ts';
 import {
   bring,
   chunkOf,

@@ -4,9 +4,9 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { scratch } from '../../../system/blackbox/program.ts';
 import { Leaping } from '../../../support/leaping-clock.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { scratch } from '../../../system/blackbox/program.ts';
 import * as onCallExample from './oncall/example.ts';
 import * as onCall from './oncall/mock.ts';
 import * as opsgenieExample from './opsgenie/example.ts';

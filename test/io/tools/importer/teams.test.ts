@@ -3,10 +3,10 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
 import type { Account } from '../../../../src/io/tools/importer/account.ts';
 import type { Conversion } from '../../../../src/io/tools/importer/conversion.ts';
 import { convert } from '../../../../src/io/tools/importer/write/convert.ts';
-import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { scratch } from '../../../system/blackbox/program.ts';
 import { openHarness } from '../../daemon/http/harness.ts';

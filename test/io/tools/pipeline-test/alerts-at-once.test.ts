@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
-import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
+import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import { firstNotifications } from '../../../../src/io/tools/pipeline-test/alerts-at-once.ts';
 
 test('one notification for each group, none for muted alerts', async () => {

@@ -5,10 +5,10 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
 import { testCommand } from '../../../../src/io/cli/check/test.ts';
-import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { override } from '../../../support/schedules.ts';
+import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:1'}]";
 const CONFIG = `

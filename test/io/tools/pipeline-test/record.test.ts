@@ -5,13 +5,13 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { ApplyConfig } from '../../../../src/commands/config/config.ts';
-import { exportCommand } from '../../../../src/io/cli/history/export.ts';
 import { testCommand } from '../../../../src/io/cli/check/test.ts';
+import { exportCommand } from '../../../../src/io/cli/history/export.ts';
 import { readConfigFile } from '../../../../src/io/config/files/file.ts';
-import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
-import { ask, configOf, scenarioWith, recorded as stored } from '../../replay/incident.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { thorough } from '../../../support/thorough.ts';
+import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
+import { ask, configOf, scenarioWith, recorded as stored } from '../../replay/incident.ts';
 
 async function run(...args: readonly string[]) {
   const io = { stdout: new Captured(), stderr: new Captured(), codes: [] as number[] };

@@ -9,8 +9,8 @@ import {
   parseSamples,
   samplesText,
 } from '../../../../src/io/tools/pipeline-test/series-notation.ts';
-import { temporaryFolder } from '../../cli/recording.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
 
 const _ = null;
 

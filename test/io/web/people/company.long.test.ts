@@ -8,8 +8,8 @@
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { ListedShift } from '../../../../src/io/service/api/schedules.ts';
-import { codeIn, NEW, OLD } from '../../daemon/http/me/rig.ts';
 import { hasTool } from '../../../support/tools.ts';
+import { codeIn, NEW, OLD } from '../../daemon/http/me/rig.ts';
 import { CHROMIUM } from '../browser.ts';
 import { expectMessage, textOf } from '../expectations.ts';
 import { GLEWLWYD_FILES } from '../glewlwyd.ts';

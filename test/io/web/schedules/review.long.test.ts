@@ -3,10 +3,10 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
+import { reviewSchema } from '../../../../src/io/service/api/review.ts';
 import { DataWriter } from '../../../../src/io/tools/sample/data-writer.ts';
 import { AGED_DEFAULTS } from '../../../../src/io/tools/sample/installation.ts';
-import { reviewSchema } from '../../../../src/io/service/api/review.ts';
-import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
 import {
   configFile,

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { Reach } from '../../../../src/io/service/api/forms.ts';
 import { DEMO_COMMAND, startCommand } from '../../../../src/io/daemon/app/process/start-command.ts';
+import type { Reach } from '../../../../src/io/service/api/forms.ts';
 import { likelyUrl } from '../../../../src/io/web/views/definitions/node-url.ts';
 import {
   openingFlags,
@@ -12,8 +12,8 @@ import {
 } from '../../../../src/io/web/views/setup/addresses.ts';
 import { androidLink, serverOf } from '../../../../src/io/web/views/setup/ntfy.ts';
 import { ownDefinitions } from '../../../../src/io/web/views/setup/own.ts';
-import { selectorFor, selectorIn } from '../../../../src/io/web/views/setup/selector.ts';
 import { lastHandOver, scheduleOf, turnsOf } from '../../../../src/io/web/views/setup/rotation.ts';
+import { selectorFor, selectorIn } from '../../../../src/io/web/views/setup/selector.ts';
 
 const wall = (text: string): number => Date.parse(`${text}Z`);
 const ROTATION = { people: ['ana', 'ben', 'cy'], start: '2026-03-02T09:00', shift: '1w' };

@@ -9,9 +9,9 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { parse } from 'yaml';
 import { DEMO_COMMAND } from '../../../../src/io/daemon/app/process/start-command.ts';
 import { URGENT, WARNINGS } from '../../../../src/io/web/views/setup/matchers.ts';
-import { TwilioMock } from '../../daemon/answers/phone/twilio-mock.ts';
 import { listenOnNewPort } from '../../../support/listen.ts';
 import { longIt } from '../../../support/long.ts';
+import { TwilioMock } from '../../daemon/answers/phone/twilio-mock.ts';
 import { CHROMIUM, hashOf, openBrowser, openPage, visit } from '../browser.ts';
 import { textOf } from '../expectations.ts';
 import { startNode } from '../night.ts';

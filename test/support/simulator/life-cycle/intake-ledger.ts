@@ -18,8 +18,8 @@ import {
 import { labelsText, labelValue } from '../../../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
 import { wasDefined } from '../../../../src/projections/admin/definitions/define.ts';
-import { openAlertKey } from '../../../../src/projections/state/config/intakes.ts';
 import { expiryOf } from '../../../../src/projections/sources/intakes/open-alerts.ts';
+import { openAlertKey } from '../../../../src/projections/state/config/intakes.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { get } from '../../../../src/projections/state/store/table.ts';
 import type { ResolvedCause } from '../../../../src/projections/state/transitions.ts';

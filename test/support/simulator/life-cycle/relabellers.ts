@@ -7,21 +7,21 @@
  * breach is shown as `ok`.
  */
 
-import type { PushedAlert } from '../../../../src/commands/input/alerts.ts';
 import type { Command } from '../../../../src/commands/command.ts';
 import type { Check, Config } from '../../../../src/commands/config/config.ts';
 import type { DefinitionChange, Model } from '../../../../src/commands/config/definitions.ts';
+import type { PushedAlert } from '../../../../src/commands/input/alerts.ts';
 import { labelsFrom, labelValue, type Labels } from '../../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { checksNamed } from '../../../../src/projections/sources/conditions/check-census.ts';
-import { InstanceStatuses } from '../../../../src/projections/views/census/unknown.ts';
 import type { State } from '../../../../src/projections/state/state.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
+import { InstanceStatuses } from '../../../../src/projections/views/census/unknown.ts';
 import { LawBroken, RECURRING_LABEL } from '../checker.ts';
 import { offerReading } from '../clients.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { change, versionOf } from '../editors.ts';
 import type { Host } from '../host.ts';
-import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 
 const PAUSE_MS_MAX = 1_000;
 const PUSH_VALID_MS = 6_000;

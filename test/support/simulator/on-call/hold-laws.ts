@@ -5,8 +5,8 @@
 
 import { labelValue, type Labels } from '../../../../src/commands/labels.ts';
 import { COVERED, type Flush } from '../../../../src/commands/notifications/decisions.ts';
-import { isUrgent } from '../../../../src/io/connectors/notify/urgency.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
+import { isUrgent } from '../../../../src/io/connectors/notify/urgency.ts';
 import type { Notification, State } from '../../../../src/projections/state/state.ts';
 import { get } from '../../../../src/projections/state/store/table.ts';
 import type { Ack } from '../../../../src/projections/state/tables/on-call/acks.ts';

@@ -6,17 +6,17 @@
  * schedules itself, and trusts no row of an escalation.
  */
 
-import { isNotice } from '../../../../src/commands/notifications/decisions.ts';
 import type { Config } from '../../../../src/commands/config/config.ts';
+import { isNotice } from '../../../../src/commands/notifications/decisions.ts';
 import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
-import { configOf, routingOf } from '../../../../src/projections/state/match/routing.ts';
+import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
 import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
 import { peopleOnCall } from '../../../../src/projections/alerting/on-call/schedules/on-call-now.ts';
 import { overridesOf } from '../../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import type { Notification, State } from '../../../../src/projections/state/state.ts';
 import type { LocalTimeIn } from '../../../../src/projections/alerting/suppressors/muting.ts';
-import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
+import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
+import { configOf, routingOf } from '../../../../src/projections/state/match/routing.ts';
+import type { Notification, State } from '../../../../src/projections/state/state.ts';
 import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 

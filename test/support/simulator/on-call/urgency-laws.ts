@@ -5,8 +5,8 @@
 
 import { integrationKey, type Config } from '../../../../src/commands/config/config.ts';
 import { COVERED } from '../../../../src/commands/notifications/decisions.ts';
-import { isUrgent } from '../../../../src/io/connectors/notify/urgency.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
+import { isUrgent } from '../../../../src/io/connectors/notify/urgency.ts';
 import { obstacleKeysOf } from '../../../../src/projections/alerting/notifications/obstacles.ts';
 import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
 import type { Notification } from '../../../../src/projections/state/state.ts';

@@ -5,12 +5,12 @@
  * times out, and a request to a closed port fails at once.
  */
 
-import { MEMBERS_LEVEL } from '../../../../src/io/daemon/node/consensus/wire.ts';
+import type { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { JoinAnswer } from '../../../../src/io/base/ports/membership.ts';
 import type { PeerListNetwork, SurveyResult } from '../../../../src/io/base/ports/peer-list.ts';
 import type { Transport } from '../../../../src/io/base/ports/transport.ts';
+import { MEMBERS_LEVEL } from '../../../../src/io/daemon/node/consensus/wire.ts';
 import { SimulatedNetwork } from '../network.ts';
-import type { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { VirtualClock } from '../virtual-clock.ts';
 import type { Pod } from './pod.ts';
 

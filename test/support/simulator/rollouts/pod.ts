@@ -8,22 +8,22 @@
  */
 
 import type { ApplyConfig } from '../../../../src/commands/config/config.ts';
-import type { Digest } from '../../../../src/log/disk.ts';
-import type { LocalTimeIn } from '../../../../src/projections/alerting/suppressors/muting.ts';
+import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
+import type { JoinRequest } from '../../../../src/io/base/ports/membership.ts';
+import type { PeerListNetwork, Verdict } from '../../../../src/io/base/ports/peer-list.ts';
+import type { Logger } from '../../../../src/io/base/ports/system.ts';
+import type { Transport } from '../../../../src/io/base/ports/transport.ts';
 import { FRAMES_LEVEL } from '../../../../src/io/daemon/node/consensus/wire.ts';
 import type { Node } from '../../../../src/io/daemon/node/node.ts';
 import type { PeerListFacts } from '../../../../src/io/daemon/node/peer-list/options.ts';
 import { PeerList } from '../../../../src/io/daemon/node/peer-list/peer-list.ts';
 import { forkAsSingleNode } from '../../../../src/io/daemon/node/storage/epoch.ts';
 import { openData } from '../../../../src/io/daemon/node/storage/open.ts';
-import type { JoinRequest } from '../../../../src/io/base/ports/membership.ts';
-import type { PeerListNetwork, Verdict } from '../../../../src/io/base/ports/peer-list.ts';
-import type { Logger } from '../../../../src/io/base/ports/system.ts';
-import type { Transport } from '../../../../src/io/base/ports/transport.ts';
+import type { Digest } from '../../../../src/log/disk.ts';
+import type { LocalTimeIn } from '../../../../src/projections/alerting/suppressors/muting.ts';
 import { EPOCH_MS } from '../cluster.ts';
 import { openSnapshots, startProcess, storing } from '../process.ts';
 import type { Receivers } from '../receivers.ts';
-import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { SimulatedDatabase } from '../simulated-database.ts';
 import { createSimulatedDisk, type SimulatedDiskOptions } from '../simulated-disk.ts';
 import { VirtualClock } from '../virtual-clock.ts';

@@ -12,13 +12,13 @@
 import type { Command } from '../../../../src/commands/command.ts';
 import type { Config } from '../../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
+import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { get } from '../../../../src/projections/state/store/table.ts';
 import { members } from '../../../../src/raft/confchange.ts';
 import { LawBroken } from '../checker.ts';
 import { EPOCH_MS } from '../cluster.ts';
 import { FAIR_WEATHER } from '../network.ts';
 import { Receivers } from '../receivers.ts';
-import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import { RolloutLaws } from './laws.ts';
 import { Neighbour } from './neighbour.ts';

@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { expect, it } from 'vitest';
+import { longIt } from '../../../support/long.ts';
 import { freePorts } from '../../../support/ports.ts';
 import {
   configFile,
@@ -14,7 +15,6 @@ import {
   tocsin,
   until,
 } from '../program.ts';
-import { longIt } from '../../../support/long.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 

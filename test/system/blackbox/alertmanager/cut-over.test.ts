@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { runAlertmanager } from '../../../io/daemon/http/alertmanager/oracle.ts';
 import { freePort } from '../../../support/ports.ts';
+import { ALERTMANAGER } from '../../../support/tools.ts';
 import { inProcess } from '../in-process.ts';
 import {
   configFile,
@@ -16,7 +17,6 @@ import {
   until,
   type Finished,
 } from '../program.ts';
-import { ALERTMANAGER } from '../../../support/tools.ts';
 
 interface Sent {
   readonly status: string;

@@ -3,9 +3,9 @@
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { longIt } from '../../../support/long.ts';
 import { scratch, tocsin, until } from '../program.ts';
 import { answers, begun, httpOf, LIMIT_MS, logOf, notificationsOf } from './chaos.ts';
-import { longIt } from '../../../support/long.ts';
 
 /**
  * With this seed a kill, a kill of all, a partition and a kill of the leader happen within the

@@ -2,12 +2,12 @@
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Etcd, hasEtcd } from '../../../io/daemon/discovery/etcd.ts';
 import type { TlsOptions } from '../../../../src/io/daemon/net/certificates.ts';
+import { Etcd, hasEtcd } from '../../../io/daemon/discovery/etcd.ts';
 import { ONE, STRANGER, TWO } from '../../../io/daemon/net/certificates.ts';
+import { longDescribe } from '../../../support/long.ts';
 import { members, refused, tocsin, together, until, type Member } from '../program.ts';
 import { alertNames, betweenPushes, PATIENCE_MS, push, Site, statusOf } from './site.ts';
-import { longDescribe } from '../../../support/long.ts';
 
 longDescribe('a cluster of three', () => {
   it(

@@ -1,9 +1,9 @@
 /** The peer port of real processes: who is accepted, and what non-members can do there. */
 
 import { expect, it } from 'vitest';
+import { longIt } from '../../../support/long.ts';
 import { configFile, refused, scratch, start, together, until } from '../program.ts';
 import { attack, CONFIG, OLD, push, ROUNDS, site, statusOf, STRANGER } from './peer-port.ts';
-import { longIt } from '../../../support/long.ts';
 
 const NEW = 'the new secret of this cluster';
 

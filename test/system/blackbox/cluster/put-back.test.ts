@@ -7,10 +7,10 @@
 import { cp, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
+import { longIt } from '../../../support/long.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { configFile, isReady, refused, scratch, start, until } from '../program.ts';
 import { CONFIG, hasAll, pushed, said, threeMembers, TIMEOUT_MS } from './put-back.ts';
-import { longIt } from '../../../support/long.ts';
 
 /** The whole directory, in which the one part is replaced. */
 const PARTS = thorough(['log', 'snapshots', 'node.json', 'acknowledged', '.'], ['log']);

@@ -3,8 +3,8 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { hasTool } from '../../../support/tools.ts';
 import { startNtfy } from '../../../support/servers.ts';
+import { hasTool } from '../../../support/tools.ts';
 import { configFile, leaderOf, scratch, start, together, tocsin, until } from '../program.ts';
 
 /** The start of links. Nothing listens there: the test asks a member for their paths. */

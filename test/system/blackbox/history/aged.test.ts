@@ -1,10 +1,10 @@
 /** The aged installation of the benchmarks, at its smallest size. */
 
 import { expect, it } from 'vitest';
-import { AGED_DEFAULTS, writeInstallation } from '../../../../src/io/tools/sample/installation.ts';
-import type { Stories } from '../../../../src/io/service/api/stories.ts';
 import { timeText } from '../../../../src/io/base/lib/time/time-text.ts';
 import { listJournal } from '../../../../src/io/replay/journal/files.ts';
+import type { Stories } from '../../../../src/io/service/api/stories.ts';
+import { AGED_DEFAULTS, writeInstallation } from '../../../../src/io/tools/sample/installation.ts';
 import { Receiver, scratch, start, until } from '../program.ts';
 
 const SMALLEST = {

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { readingsSchema, timelineLineSchema } from '../../../../src/io/service/api/history.ts';
 import { storiesSchema } from '../../../../src/io/service/api/stories.ts';
+import { longDescribe } from '../../../support/long.ts';
 import { inProcess } from '../in-process.ts';
 import {
   configFile,
@@ -15,7 +16,6 @@ import {
   type Daemon,
   type Finished,
 } from '../program.ts';
-import { longDescribe } from '../../../support/long.ts';
 
 async function node(): Promise<Daemon> {
   const folder = await scratch();

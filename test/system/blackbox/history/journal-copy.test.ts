@@ -3,9 +3,6 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
-import { inProcess } from '../in-process.ts';
-import { configFile, scratch, start, together, until } from '../program.ts';
-import { thorough } from '../../../support/thorough.ts';
 import {
   backupAt,
   damageDay,
@@ -13,6 +10,9 @@ import {
   NOW,
   rangesIn,
 } from '../../../io/replay/journal/copies/days.ts';
+import { thorough } from '../../../support/thorough.ts';
+import { inProcess } from '../in-process.ts';
+import { configFile, scratch, start, together, until } from '../program.ts';
 
 const DAYS = thorough(400, 8);
 const timeOfDay = (day: number): string => new Date(NOW - (DAYS - day) * DAY_MS).toISOString();

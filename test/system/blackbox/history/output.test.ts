@@ -2,10 +2,10 @@
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { thorough } from '../../../support/thorough.ts';
-import { command, configFile, isReady, PROGRAM, scratch, start, until } from '../program.ts';
-import { NEEDS_LINUX } from '../../../support/tools.ts';
 import { longIt } from '../../../support/long.ts';
+import { thorough } from '../../../support/thorough.ts';
+import { NEEDS_LINUX } from '../../../support/tools.ts';
+import { command, configFile, isReady, PROGRAM, scratch, start, until } from '../program.ts';
 
 const CONFIG = 'route: {receiver: x}\nreceivers: [{name: x}]\n';
 const STORE = path.resolve(import.meta.dirname, '../../../../snapshots/golden/v2/store');

@@ -3,8 +3,8 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { previewSchema } from '../../../../src/io/service/api/preview.ts';
 import { DOCUMENTS } from '../../../../src/io/cli/shared/documents.ts';
+import { previewSchema } from '../../../../src/io/service/api/preview.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start, tocsin, until } from '../program.ts';
 

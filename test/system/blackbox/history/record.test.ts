@@ -8,8 +8,8 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { DOCUMENTS } from '../../../../src/io/cli/shared/documents.ts';
-import { stageIncident } from '../incident.ts';
 import { inProcess } from '../in-process.ts';
+import { stageIncident } from '../incident.ts';
 import { scratch, tocsin } from '../program.ts';
 
 async function hasSchema(...args: readonly string[]): Promise<void> {

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import type { HistoryReach } from '../../../../src/io/service/api/status.ts';
 import { timeText } from '../../../../src/io/base/lib/time/time-text.ts';
+import type { HistoryReach } from '../../../../src/io/service/api/status.ts';
 import { AGED_DEFAULTS, writeInstallation } from '../../../../src/io/tools/sample/installation.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start, together, until, type Daemon } from '../program.ts';

@@ -1,14 +1,14 @@
 /** A real node starts with its clock nine hours ahead. After the correction, the history has the right times. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { ReadingsAnswer } from '../../../../src/io/service/api/history.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../src/io/base/lib/time/durations.ts';
+import type { ReadingsAnswer } from '../../../../src/io/service/api/history.ts';
+import { CHROMIUM, openBrowser, openPage } from '../../../io/web/browser.ts';
+import { textOf } from '../../../io/web/expectations.ts';
 import { isJournalWhole } from '../../../support/journal-files.ts';
 import { Leaping } from '../../../support/leaping-clock.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { hasTool } from '../../../support/tools.ts';
-import { CHROMIUM, openBrowser, openPage } from '../../../io/web/browser.ts';
-import { textOf } from '../../../io/web/expectations.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, isReady, Receiver, scratch, start, until } from '../program.ts';
 import { ask, onCallConfig } from './questions.ts';

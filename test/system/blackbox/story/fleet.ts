@@ -6,8 +6,8 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import type { NodeStatusAnswer } from '../../../../src/io/service/api/status.ts';
 import { HIDDEN_HOST, PeerProxies } from '../../../../src/io/cli/chaos/peer-proxies.ts';
+import type { NodeStatusAnswer } from '../../../../src/io/service/api/status.ts';
 import { Etcd } from '../../../io/daemon/discovery/etcd.ts';
 import { freePort, freePorts } from '../../../support/ports.ts';
 import { send, startRelay, written } from '../cluster/sharded.ts';

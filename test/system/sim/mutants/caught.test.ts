@@ -6,8 +6,8 @@
 import { appendFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { thorough } from '../../../support/thorough.ts';
-import { MUTANTS } from './mutants.ts';
 import { Lab } from './lab.ts';
+import { MUTANTS } from './mutants.ts';
 
 const table = process.env['MUTANTS_TABLE'];
 const SEEDS_MAX = 200;

@@ -5,12 +5,12 @@
 
 import type { Condition, Config } from '../../../../commands/config/config.ts';
 import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { inBreach } from '../../../../projections/state/match/checks.ts';
 import {
   checkOfAlert,
   isPlain,
   levelsOf,
 } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { inBreach } from '../../../../projections/state/match/checks.ts';
 import { durationText } from '../time/durations.ts';
 import { numberText } from './evaluation-text.ts';
 

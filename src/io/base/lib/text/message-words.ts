@@ -1,7 +1,7 @@
 /** Formats users' texts, lists and times for the sentences of a message. */
 
-import { counted } from './counted.ts';
 import { MINUTE_MS } from '../time/durations.ts';
+import { counted } from './counted.ts';
 import { inUnits, truncate } from './truncate.ts';
 
 /** A name or a label value is cut to this many characters, so that it leaves space for the rest of its sentence. */

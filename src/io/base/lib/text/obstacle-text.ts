@@ -3,9 +3,9 @@
 import { channelTraits } from '../../../../commands/config/channel-traits.ts';
 import type { Integration } from '../../../../commands/config/config.ts';
 import type { Obstacle } from '../../../../commands/notifications/obstacles.ts';
-import { settingsOf } from '../../../../projections/state/config/settings.ts';
 import { obstaclesOf } from '../../../../projections/alerting/notifications/obstacles.ts';
 import { recipientOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { settingsOf } from '../../../../projections/state/config/settings.ts';
 import type { AlertingState } from '../../../../projections/state/state.ts';
 
 /** Says what is wrong with an integration that has an obstacle, and how to fix it. */

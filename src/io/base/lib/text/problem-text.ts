@@ -1,7 +1,7 @@
 /** Says what is wrong according to one alert. The alerts of heartbeats and intakes, and a page by hand, have their own wording. */
 
-import { labelValue, sameLabels } from '../../../../commands/labels.ts';
 import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
+import { labelValue, sameLabels } from '../../../../commands/labels.ts';
 import { dueAtOf } from '../../../../projections/sources/heartbeats/deadlines.ts';
 import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
 import type { NotifiedAlert, State } from '../../../../projections/state/state.ts';
@@ -10,8 +10,8 @@ import { alertTexts } from '../../template/alert-texts.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake } from './alert-places.ts';
 import { pageHeadline } from './alert-title.ts';
-import { intakeProblem, isNamedBySummary } from './intake-text.ts';
 import type { DescribedBreach } from './breach-text.ts';
+import { intakeProblem, isNamedBySummary } from './intake-text.ts';
 import { oneLine, sentence, timeText } from './message-words.ts';
 
 /** An alert of a notification. */

@@ -6,9 +6,9 @@
  * offset, such as `+04`.
  */
 
+import type { ZoneOffset, Zones } from '../../template/values.ts';
 import { machineZone, type MachineZone } from './machine-zone.ts';
 import { findZone, isZoneName } from './zone-database.ts';
-import type { ZoneOffset, Zones } from '../../template/values.ts';
 
 /** Returns the time zones for templates. The name `Local` refers to `local`. */
 export function zonesWith(local: MachineZone): Zones {

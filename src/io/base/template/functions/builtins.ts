@@ -4,7 +4,6 @@
  */
 
 import { byBytes, bytesOf, isAscii, textOfBytes } from '../bytes.ts';
-import { sprint, sprintf, sprintln } from './printf.ts';
 import { escapeHtml, escapeJs, escapeQuery } from '../quoting.ts';
 import { comparedKind, isStruct, isTrue, lengthOf, scalarOf, typeName, UINT8 } from '../types.ts';
 import {
@@ -18,6 +17,7 @@ import {
   type GoRun,
   type GoValue,
 } from '../values.ts';
+import { sprint, sprintf, sprintln } from './printf.ts';
 
 export const BUILTINS: Readonly<Record<string, GoFunction>> = {
   not: { parameters: ['value'], call: ([value = null]) => !isTrue(value) },

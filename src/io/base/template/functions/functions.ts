@@ -5,9 +5,6 @@
 
 import { bytesOf, textOfBytes } from '../bytes.ts';
 import { textOf } from '../format.ts';
-import { jsonText } from './json.ts';
-import { matches, replaceMatches } from './regular-expressions.ts';
-import { lower, title, upper } from './text-case.ts';
 import { formatTime, parseTime } from '../time-layout.ts';
 import {
   between,
@@ -30,6 +27,9 @@ import {
   type GoRun,
   type GoValue,
 } from '../values.ts';
+import { jsonText } from './json.ts';
+import { matches, replaceMatches } from './regular-expressions.ts';
+import { lower, title, upper } from './text-case.ts';
 
 export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   toUpper: stringFunction(upper),

@@ -5,13 +5,13 @@
  * Prometheus's query functions are omitted, because a check has only its own reading.
  */
 
-import { BUILTINS } from './builtins.ts';
 import { floatText } from '../floats.ts';
-import { ALERTMANAGER_FUNCTIONS, numberArgument, stringFunction } from './functions.ts';
 import type { FunctionSet } from '../operands.ts';
 import { escapeQuery } from '../quoting.ts';
-import { title } from './text-case.ts';
 import { GoTime, type GoFunction, type GoValue } from '../values.ts';
+import { BUILTINS } from './builtins.ts';
+import { ALERTMANAGER_FUNCTIONS, numberArgument, stringFunction } from './functions.ts';
+import { title } from './text-case.ts';
 
 /** The names of Prometheus's query functions, which the annotations of checks cannot use. */
 export const QUERY_FUNCTIONS: readonly string[] = [

@@ -7,6 +7,7 @@
  * twice, under two names.
  */
 
+import { TemplateError } from '../errors.ts';
 import {
   type ActionNode,
   type At,
@@ -20,7 +21,6 @@ import {
   type RangeNode,
   type TextNode,
 } from '../parse/ast.ts';
-import { TemplateError } from '../errors.ts';
 import {
   contextKey,
   contextOfValue,

@@ -1,10 +1,10 @@
 /** Compiles templates for HTML output. Each template is compiled once for each context in which it is called. Pure. */
 
-import type { Definition } from '../parse/ast.ts';
-import { BUILTINS } from '../functions/builtins.ts';
 import { programOf } from '../executor.ts';
+import { BUILTINS } from '../functions/builtins.ts';
 import { ALERTMANAGER_FUNCTIONS } from '../functions/functions.ts';
 import type { FunctionSet } from '../operands.ts';
+import type { Definition } from '../parse/ast.ts';
 import type { Lookup, Program } from '../run.ts';
 import { HtmlEscaper } from './escape.ts';
 import { HTML_ESCAPERS } from './escapers.ts';

@@ -3,8 +3,8 @@
  * so the parser never sees them. Pure.
  */
 
-import type { Source } from './ast.ts';
 import { TemplateError } from '../errors.ts';
+import type { Source } from './ast.ts';
 
 export type TokenKind =
   | 'text'

@@ -3,6 +3,8 @@
  * errors as Go's parser: unknown functions, undefined variables, misplaced actions. Pure.
  */
 
+import { TemplateError } from '../errors.ts';
+import { TEMPLATE_LIMITS } from '../limits.ts';
 import type {
   Branch,
   Command,
@@ -14,9 +16,7 @@ import type {
   Pipeline,
   Source,
 } from './ast.ts';
-import { TemplateError } from '../errors.ts';
 import { tokensOf, type Token, type TokenKind } from './lexer.ts';
-import { TEMPLATE_LIMITS } from '../limits.ts';
 import { characterValue, numberValue, stringValue } from './literals.ts';
 
 export interface ParsedSource {

@@ -1,6 +1,9 @@
 /** `tocsin oncall away`, `absences` and `back` enter, list and end absences. `leave` replaces a person for good. */
 
 import { z } from 'zod';
+import { EXIT } from '../../../base/exit.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
 import { TOCSIN_API } from '../../../service/api/operation.ts';
 import {
   awaySchema,
@@ -15,10 +18,7 @@ import {
   type ListedAbsence,
   type OnCallAnswer,
 } from '../../../service/api/schedules.ts';
-import { EXIT } from '../../../base/exit.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
 import { unknownName } from '../../../service/queries/on-call/schedules.ts';
-import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
 import type { Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';

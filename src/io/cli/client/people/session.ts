@@ -2,14 +2,14 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
+import { EXIT, type ExitCode } from '../../../base/exit.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
 import { TOCSIN_API } from '../../../service/api/operation.ts';
 import {
   endedSessionsSchema,
   signedInUserSchema,
   type SignedInUser,
 } from '../../../service/api/people/sessions.ts';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
 import { askNode, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';

@@ -3,13 +3,13 @@
  * table.
  */
 
-import type { Target } from './target.ts';
 import {
   hasTagOperator,
   selectionOfPattern,
   selectionOfTags,
   type Selection,
 } from './tag-conditions.ts';
+import type { Target } from './target.ts';
 
 /** Collects the inputs and notes that arise while a target is translated. */
 export interface Translating {

@@ -6,16 +6,16 @@
  * keeps its own timestamp, and is dropped if it arrives too late (docs/internals/adr/0014).
  */
 
-import { CARBON } from '../../../../commands/input/observe.ts';
 import type { Shard } from '../../../../commands/config/config.ts';
+import { CARBON } from '../../../../commands/input/observe.ts';
 import { foreignText, owns } from '../../../../projections/state/match/ownership.ts';
 import { hasMarkAt } from '../../../base/lib/text/text.ts';
+import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../../../base/lib/time/point-time.ts';
 import type { Clock } from '../../../base/ports/system.ts';
-import { readDecimal, type Cursor } from './decimal.ts';
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import type { ReadingBatch } from '../reading-batch.ts';
-import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../../../base/lib/time/point-time.ts';
 import { normalSeriesName } from '../series-name.ts';
+import { readDecimal, type Cursor } from './decimal.ts';
 import type { PrefixCutter } from './metric-prefix.ts';
 import { bytesOf, type Bytes, type SeriesTable } from './series-table.ts';
 

@@ -19,17 +19,18 @@ import {
   expressionChecksOf,
   type Feed,
 } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { asOnePart } from '../../../../projections/state/match/one-part.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { asOnePart } from '../../../../projections/state/match/one-part.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { secretsOfUrl } from '../../../base/http-client/url-secrets.ts';
+import { fromMsOf, graphiteFrom, longestBucketMs } from '../../../base/lib/time/graphite-spans.ts';
 import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { abortable, failureWith, polling, type PollResult } from '../polling.ts';
+import { monitorSeriesName } from '../series-name.ts';
 import { reasonIn } from './error-reason.ts';
 import { NewestPoints } from './newest-points.ts';
 import { readRendered, type Rendered } from './rendered-json.ts';
-import { monitorSeriesName } from '../series-name.ts';
 import { graphiteSchema, storedSettings } from './schema.ts';
 import {
   POLL_BYTES_MAX,
@@ -38,7 +39,6 @@ import {
   type Ask,
   type Outcome,
 } from './target-groups.ts';
-import { fromMsOf, graphiteFrom, longestBucketMs } from '../../../base/lib/time/graphite-spans.ts';
 
 export const graphiteMonitor: MonitorType = { schema: graphiteSchema, run };
 

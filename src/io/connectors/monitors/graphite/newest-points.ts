@@ -9,10 +9,11 @@
  */
 
 import type { Condition } from '../../../../commands/config/config.ts';
-import type { DropReason } from '../ingest-counters.ts';
 import { lateBeforeSeconds } from '../../../base/lib/time/point-time.ts';
+import type { DropReason } from '../ingest-counters.ts';
 import type { Fault, Reading } from '../polling.ts';
 import { READINGS_MAX } from '../reading-batch.ts';
+import { monitorSeriesName } from '../series-name.ts';
 import { describe, type RawPoint, type Rendered, type RenderedSeries } from './rendered-json.ts';
 import {
   mergePoints,
@@ -23,7 +24,6 @@ import {
   type PackedPoints,
   type Revision,
 } from './revised-points.ts';
-import { monitorSeriesName } from '../series-name.ts';
 
 export interface NewestPointsOptions {
   /** The name of the monitor's own series, `<name>.up`. A series from Graphite with this name is dropped. */

@@ -3,9 +3,9 @@
  * expands the templates, which may run further queries.
  */
 
+import type { AlertingRule, RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
-import type { AlertingRule, RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import type { RuleOutcome } from '../../../../projections/views/prometheus/changes.ts';
 import { RuleAlerts } from '../../../base/lib/rule-alerts.ts';
 import { timeZones } from '../../../base/lib/time/template-zones.ts';

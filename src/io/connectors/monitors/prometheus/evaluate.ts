@@ -6,8 +6,8 @@
  * answers still count if they arrive before the next evaluation.
  */
 
-import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
 import type { AlertingRule } from '../../../../commands/config/rule-groups.ts';
+import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
 import type {
   GroupOutcome,
   RuleOutcome,

@@ -10,26 +10,26 @@
 
 import { merge, Observable } from 'rxjs';
 import type { Monitor } from '../../../../commands/config/config.ts';
-import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
 import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
+import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
+import { isFailing } from '../../../../projections/sources/prometheus/replicas.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type {
+  GroupOutcome,
+  RuleOutcome,
+} from '../../../../projections/views/prometheus/changes.ts';
 import {
   activeSets,
   alertOfRule,
   groupStatus,
   ruleStatus,
 } from '../../../../projections/views/prometheus/views.ts';
-import { isFailing } from '../../../../projections/sources/prometheus/replicas.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { pause } from '../../../base/lib/time/within.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
-import type {
-  GroupOutcome,
-  RuleOutcome,
-} from '../../../../projections/views/prometheus/changes.ts';
 import { GroupEvaluator } from './evaluate.ts';
 import { record } from './record.ts';
 import { replicasOf, type Replica } from './replica.ts';

@@ -5,17 +5,17 @@
  * capacity.
  */
 
-import { activeSets, groupStatus } from '../../../../projections/views/prometheus/views.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { MonitorContext } from '../monitor-type.ts';
 import {
   evaluationCommands,
   type GroupOutcome,
   type RuleAlert,
   type RuleOutcome,
 } from '../../../../projections/views/prometheus/changes.ts';
+import { activeSets, groupStatus } from '../../../../projections/views/prometheus/views.ts';
+import { runInTurns } from '../../../base/lib/turns.ts';
+import type { MonitorContext } from '../monitor-type.ts';
 
 /** How often to try to record one evaluation. If all attempts fail, the next evaluation makes up for it. */
 const TRIES = 3;

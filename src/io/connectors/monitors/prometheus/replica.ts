@@ -6,9 +6,9 @@
  */
 
 import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
+import { linkOf, pathOf, urlsById } from '../../../base/lib/replica-urls.ts';
 import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
-import { linkOf, pathOf, urlsById } from '../../../base/lib/replica-urls.ts';
 import type { Sample } from '../../../base/template/prometheus/functions.ts';
 import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext } from '../monitor-type.ts';

@@ -2,6 +2,8 @@
  * Sends notifications to a Discord webhook. Discord does not deduplicate messages, so a possible duplicate is marked.
  */
 
+import { inRunes } from '../../../base/lib/text/truncate.ts';
+import { cutTitle, unlessBlank } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';
 import {
   classifyByStatus,
@@ -11,10 +13,8 @@ import {
   type HttpMessage,
 } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { cutTitle, unlessBlank } from '../fitted-fields.ts';
-import { inRunes } from '../../../base/lib/text/truncate.ts';
-import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
+import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { discordSchema } from './schema.ts';
 
 const LIMITS = {

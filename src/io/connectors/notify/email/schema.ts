@@ -1,5 +1,6 @@
 /** The settings of `email_configs`, as Alertmanager 0.34 has them. */
 
+import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   fields,
   flag,
@@ -11,7 +12,6 @@ import {
   templated,
 } from '../../../base/schema/fields.ts';
 import { tlsConfig } from '../../../base/schema/http-config.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const threading = fields({ enabled: maybe(flag), thread_by_date: plainText });

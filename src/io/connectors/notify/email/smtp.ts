@@ -9,18 +9,18 @@
  *   the message is sent, if the first confirmation has expired.
  */
 
-import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { Readable } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
+import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { connectTcp } from '../../../base/http-client/connection.ts';
 import { HttpClientError, problemOf } from '../../../base/http-client/errors.ts';
+import { blankOut, printable } from '../../../base/http-client/redaction.ts';
+import { Canceller } from '../../../base/lib/cancellation.ts';
 import { AdaptiveTimeout } from '../../../base/lib/net/adaptive-timeout.ts';
 import { tlsOptionsFor, type TlsSettings } from '../../../base/lib/net/trusted-roots.ts';
+import type { Cancellation } from '../../../base/ports/cancellation.ts';
 import type { Confirmation, DeliveryResult } from '../../../base/ports/notifier.ts';
 import type { Clock } from '../../../base/ports/system.ts';
-import { blankOut, printable } from '../../../base/http-client/redaction.ts';
 import type { Mail } from './mail.ts';
 import { loadNodemailer } from './nodemailer.ts';
 

@@ -7,8 +7,8 @@
 
 import { senderName } from '../../../../commands/input/senders.ts';
 import { LEASE_MS_MAX } from '../../../../projections/alerting/notifications/forwards.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
 import { runInSlices } from '../../../base/lib/long-work.ts';
+import type { Cancellation } from '../../../base/ports/cancellation.ts';
 import type { Delivery, DeliveryResult, Forwarding } from '../../../base/ports/notifier.ts';
 import { canConnect } from '../http-integration.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';

@@ -3,11 +3,11 @@
  * identifies an incident by the group key.
  */
 
-import { bearerHeader, classifyByStatus, httpIntegration, readUrl } from '../http-integration.ts';
-import { readSecret } from '../http-settings.ts';
 import { runInSlices } from '../../../base/lib/long-work.ts';
 import { inUnits } from '../../../base/lib/text/truncate.ts';
 import { goMap } from '../go-json.ts';
+import { bearerHeader, classifyByStatus, httpIntegration, readUrl } from '../http-integration.ts';
+import { readSecret } from '../http-settings.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutText } from '../text-limits.ts';
 import { limitedPayload } from '../webhook/limited-payload.ts';

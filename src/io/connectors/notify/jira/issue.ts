@@ -1,11 +1,11 @@
 /** Renders the fields of a Jira issue from the templates in the settings. */
 
+import { inUnits } from '../../../base/lib/text/truncate.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { renderedTrees } from '../template-tree.ts';
-import { inUnits } from '../../../base/lib/text/truncate.ts';
 import { cutText } from '../text-limits.ts';
 import { documentDescription, textDescription } from './description.ts';
 import type { jiraSchema } from './schema.ts';

@@ -1,5 +1,6 @@
 /** The settings of `jira_configs`, as Alertmanager 0.34 has them. */
 
+import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   duration,
   fields,
@@ -13,7 +14,6 @@ import {
   url,
   valueOr,
 } from '../../../base/schema/fields.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const apiType = leaf((value) =>

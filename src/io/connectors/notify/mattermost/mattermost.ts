@@ -4,15 +4,15 @@
  */
 
 import type { Notification } from '../../../../projections/state/state.ts';
+import { inRunes } from '../../../base/lib/text/truncate.ts';
 import { unlessEmpty } from '../go-json.ts';
 import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
-import { shrinkIfTooLarge } from '../smaller-message.ts';
-import { inRunes } from '../../../base/lib/text/truncate.ts';
-import { cutAsAlertmanager, cutMessage, cutText } from '../text-limits.ts';
 import { readableAttachments } from '../readable-message.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
+import { cutAsAlertmanager, cutMessage, cutText } from '../text-limits.ts';
 import { mattermostSchema } from './schema.ts';
 
 type MattermostSettings = ReturnType<typeof mattermostSchema.stored.parse>;

@@ -1,7 +1,7 @@
 /** The settings of `mattermost_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, fields, flag, maps, maybe } from '../../../base/schema/fields.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
+import { exclusive, fields, flag, maps, maybe } from '../../../base/schema/fields.ts';
 import {
   attachmentField,
   integrationSchema,

@@ -3,11 +3,11 @@
  * possible duplicate is marked.
  */
 
+import { unlessBlank } from '../fitted-fields.ts';
 import { httpIntegration, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { classifyTeams, teamsMessage } from '../teams.ts';
-import { unlessBlank } from '../fitted-fields.ts';
 import { readableFrom } from '../readable-message.ts';
+import { classifyTeams, teamsMessage } from '../teams.ts';
 import { msteamsSchema } from './schema.ts';
 
 const COLORS = { firing: '8C1A1A', resolved: '2DC72D', notice: '2F6FD0' };

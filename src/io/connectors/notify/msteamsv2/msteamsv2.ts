@@ -5,8 +5,8 @@
 
 import { httpIntegration, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { classifyTeams, teamsMessage, type CardTexts } from '../teams.ts';
 import { readableFrom } from '../readable-message.ts';
+import { classifyTeams, teamsMessage, type CardTexts } from '../teams.ts';
 import { msteamsv2Schema } from './schema.ts';
 
 const COLORS = { firing: 'Attention', resolved: 'Good', notice: 'Accent' };

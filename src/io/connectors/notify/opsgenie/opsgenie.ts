@@ -22,8 +22,8 @@ import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { cutMessage, cutText } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
+import { cutMessage, cutText } from '../text-limits.ts';
 import { opsgenieSchema } from './schema.ts';
 
 type OpsgenieSettings = ReturnType<typeof opsgenieSchema.stored.parse>;

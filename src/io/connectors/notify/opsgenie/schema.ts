@@ -1,5 +1,6 @@
 /** The settings of `opsgenie_configs`, as Alertmanager 0.34 has them. */
 
+import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -12,7 +13,6 @@ import {
   templated,
   url,
 } from '../../../base/schema/fields.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const TYPES = ['team', 'teams', 'user', 'escalation', 'schedule'];

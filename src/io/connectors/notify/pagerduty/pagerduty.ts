@@ -5,6 +5,7 @@
  */
 
 import { clusterHeaderOf } from '../../../base/lib/cluster-header.ts';
+import { inRunes } from '../../../base/lib/text/truncate.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';
 import { alertList } from '../alert-list.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
@@ -20,10 +21,9 @@ import { readSecret, UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { renderedTrees } from '../template-tree.ts';
-import { inRunes } from '../../../base/lib/text/truncate.ts';
-import { inJsonBytes } from '../text-limits.ts';
 import { alertsInWords } from '../readable-message.ts';
+import { renderedTrees } from '../template-tree.ts';
+import { inJsonBytes } from '../text-limits.ts';
 import { pagerdutySchema } from './schema.ts';
 
 type PagerdutySettings = ReturnType<typeof pagerdutySchema.stored.parse>;

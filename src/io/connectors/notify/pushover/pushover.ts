@@ -6,15 +6,15 @@
 import { jsonObject } from '../../../base/lib/text/json-values.ts';
 import { inRunes } from '../../../base/lib/text/truncate.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';
+import { cutTitle } from '../fitted-fields.ts';
 import { httpIntegration, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutTitle } from '../fitted-fields.ts';
+import { readableFrom } from '../readable-message.ts';
 import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { classifyPushover, urlOf } from './api.ts';
 import { withPacing } from './pace.ts';
-import { readableFrom } from '../readable-message.ts';
 import { askAboutSiren } from './receipts.ts';
 import { isTemplate, pushoverSchema, type PushoverSettings } from './schema.ts';
 

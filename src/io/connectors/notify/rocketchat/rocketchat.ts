@@ -3,8 +3,11 @@
  * duplicate is marked.
  */
 
+import { jsonObject } from '../../../base/lib/text/json-values.ts';
+import { inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
+import { cutTitle } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';
 import {
   classifyByStatus,
@@ -16,14 +19,11 @@ import {
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { shrinkIfTooLarge } from '../smaller-message.ts';
-import { cutTitle } from '../fitted-fields.ts';
-import { cutMessage } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
+import { cutMessage } from '../text-limits.ts';
 import { rocketchatSchema } from './schema.ts';
 
 type RocketchatSettings = ReturnType<typeof rocketchatSchema.stored.parse>;

@@ -1,5 +1,6 @@
 /** The settings of `rocketchat_configs`, as Alertmanager 0.35 has them. */
 
+import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -10,7 +11,6 @@ import {
   secret,
   url,
 } from '../../../base/schema/fields.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const field = fields({ title: template, value: template, short: maybe(flag) });

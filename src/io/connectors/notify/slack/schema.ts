@@ -1,6 +1,7 @@
 /** The settings of `slack_configs`, as Alertmanager 0.35 has them, and the keys for buttons. */
 
 import { LIMITS } from '../../../../commands/limits.ts';
+import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -15,7 +16,6 @@ import {
 } from '../../../base/schema/fields.ts';
 import type { GlobalSettings } from '../../../base/schema/global.ts';
 import type { HttpConfig } from '../../../base/schema/http-config.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   answerKeys,
   attachmentField,

@@ -11,10 +11,13 @@
  * With `interactive`, a message has buttons and a status line. An edit of such a message never posts a new one.
  */
 
-import type { Delivery } from '../../../base/ports/notifier.ts';
 import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
+import { jsonObject } from '../../../base/lib/text/json-values.ts';
+import { inRunes, type TextLimit } from '../../../base/lib/text/truncate.ts';
+import type { Delivery } from '../../../base/ports/notifier.ts';
 import { secretsOfInteraction } from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
+import { cutTitle } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';
 import {
   bearerHeader,
@@ -30,13 +33,10 @@ import {
 import { readSecret, UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { Integration } from '../integration.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inRunes, type TextLimit } from '../../../base/lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
-import { cutTitle } from '../fitted-fields.ts';
-import { cutMessage } from '../text-limits.ts';
 import { readableAttachments } from '../readable-message.ts';
+import { cutMessage } from '../text-limits.ts';
 import { buttonAttachments } from './buttons.ts';
 import { obstacleOfError } from './obstacles.ts';
 import { DEFAULT_TEXT, slackSchema, type SlackSettings } from './schema.ts';

@@ -6,9 +6,9 @@
  * in a message that only the person who pressed can see.
  */
 
+import type { Route } from '../../../base/http-client/connection.ts';
 import { problemOf } from '../../../base/http-client/errors.ts';
 import { readHttpSettings } from '../../../base/http-client/settings.ts';
-import type { Route } from '../../../base/http-client/connection.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
 import type { ConnectionModules, Interactive } from '../../../base/ports/answers.ts';
 import type { Cancellation } from '../../../base/ports/cancellation.ts';

@@ -6,11 +6,11 @@
  */
 
 import { createHash } from 'node:crypto';
+import { fits, inBytes, withDots } from '../../../base/lib/text/truncate.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey, markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { fits, inBytes, withDots } from '../../../base/lib/text/truncate.ts';
 import { cutMessage, cutText, lostNames } from '../text-limits.ts';
 import type { SnsSettings } from './schema.ts';
 

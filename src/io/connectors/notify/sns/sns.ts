@@ -10,10 +10,10 @@ import { unlessAborted } from '../../../base/lib/time/within.ts';
 import { httpDialogue, classifyByStatus, type ResponseOutcome } from '../http-integration.ts';
 import type { Integration } from '../integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
+import { readableFrom } from '../readable-message.ts';
 import { withAwsDefaults } from './aws-defaults.ts';
 import { awsLogin, type AwsLogin } from './credentials.ts';
 import { publication } from './publication.ts';
-import { readableFrom } from '../readable-message.ts';
 import { snsSchema, type SnsSettings } from './schema.ts';
 import { awsEncode, signed } from './sigv4.ts';
 

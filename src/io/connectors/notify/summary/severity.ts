@@ -1,5 +1,6 @@
 /** Orders severities, and finds the alerts that continue a resolved alert with another severity. */
 
+import type { Config } from '../../../../commands/config/config.ts';
 import {
   fingerprint,
   labelPairs,
@@ -7,7 +8,6 @@ import {
   labelValue,
   type Labels,
 } from '../../../../commands/labels.ts';
-import type { Config } from '../../../../commands/config/config.ts';
 import { checkOfAlert, levelsOf } from '../../../../projections/views/conditions/check-of-alert.ts';
 
 /** The usual values of the label `severity`, from the lowest to the highest. */

@@ -10,14 +10,14 @@ import { groupByInterruptibly } from '../../../../projections/state/store/collec
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
-import { noteLinesOf, type NoteLines } from './notes.ts';
-import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
-import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';
-import { severityOf } from './severity.ts';
 import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '../../../base/lib/text/endings.ts';
 import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';
 import { COMMENT_MAX, listText, oneLine, timeText } from '../../../base/lib/text/message-words.ts';
 import type { DescribedAlert } from '../../../base/lib/text/problem-text.ts';
+import { noteLinesOf, type NoteLines } from './notes.ts';
+import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
+import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';
+import { severityOf } from './severity.ts';
 
 /** With more authors than this, one sentence names the first authors together. */
 const AUTHORS_MAX = 3;

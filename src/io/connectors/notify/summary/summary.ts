@@ -7,18 +7,18 @@ import { sendsMessages } from '../../../../projections/alerting/notifications/no
 import type { Notification, State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { FAILURES_ALERT_NAME } from '../../../../projections/state/tables/failures.ts';
+import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { oneLine, sentence } from '../../../base/lib/text/message-words.ts';
+import { PROBLEM_MAX } from '../../../base/lib/text/problem-text.ts';
+import type { Summary } from '../template-data.ts';
+import { codeLine, fitsShortSms } from '../twilio/sms.ts';
 import { bundleSummaryOf } from './bundle.ts';
 import { NOTE_MIN, withLongestNote } from './notes.ts';
 import { hasAlertWithPolicy } from './paged-alerts.ts';
-import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import type { Summary } from '../template-data.ts';
-import { codeLine, fitsShortSms } from '../twilio/sms.ts';
 import { firstFitting, NAMED_MAX, type Extent } from './phrases.ts';
-import { PROBLEM_MAX } from '../../../base/lib/text/problem-text.ts';
 import type { Summarized } from './sections.ts';
 import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
-import { oneLine, sentence } from '../../../base/lib/text/message-words.ts';
 
 const TITLE: Extent = { alerts: 3, characters: 0 };
 const SUBJECT: Extent = { alerts: 3, characters: 120 };

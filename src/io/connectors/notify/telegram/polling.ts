@@ -8,8 +8,8 @@
 
 import { problemOf } from '../../../base/http-client/errors.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
-import { pause } from '../../../base/lib/time/within.ts';
 import { fits, inUnits, truncate } from '../../../base/lib/text/truncate.ts';
+import { pause } from '../../../base/lib/time/within.ts';
 import type {
   ConnectionModules,
   Interactive,

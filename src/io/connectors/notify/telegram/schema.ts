@@ -1,5 +1,6 @@
 /** The settings of `telegram_configs`, as Alertmanager 0.35 has them, and the key for buttons. */
 
+import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   exclusive,
   flag,
@@ -10,7 +11,6 @@ import {
   secret,
   url,
 } from '../../../base/schema/fields.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   answerKeys,
   buttonHints,

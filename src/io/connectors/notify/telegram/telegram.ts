@@ -7,10 +7,13 @@
  * With `interactive`, a message has buttons and ends with a status line. An edit replaces both its text and its buttons.
  */
 
+import { jsonObject } from '../../../base/lib/text/json-values.ts';
+import { fits, inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
 import type { Button } from '../../../base/ports/answers.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';
 import { retryAfterInBody, secretsOfInteraction, statusLine } from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
+import { unlessBlank } from '../fitted-fields.ts';
 import { goMap } from '../go-json.ts';
 import {
   httpIntegration,
@@ -23,10 +26,7 @@ import {
 import { UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { Integration } from '../integration.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { fits, inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { unlessBlank } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';
 import { botMethod, chatId, obstacleOfRefusal, receiptOf } from './bot.ts';
 import { escapeMarkup, parsedText, plainText } from './markup.ts';

@@ -1,5 +1,7 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
+import { phoneNumber } from '../../../../projections/alerting/reload/phone-number.ts';
+import { bad, good } from '../../../base/lib/parsed.ts';
 import { exclusive, leaf, maybe, refuse, secret, url } from '../../../base/schema/fields.ts';
 import {
   isSmsSender,
@@ -7,7 +9,6 @@ import {
   PUBLIC_URLS,
   twilioSid,
 } from '../../../base/schema/providers.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   answerKeys,
   checkAnswerKeys,
@@ -16,7 +17,6 @@ import {
   plainText,
   template,
 } from '../integration-schema.ts';
-import { phoneNumber } from '../../../../projections/alerting/reload/phone-number.ts';
 
 function phoneNumberHint(text: string): string {
   if (/\d.*[,;+].*\d{6}/.test(text.replace(/[ ().-]/g, ''))) {

@@ -1,5 +1,6 @@
 /** The settings of `victorops_configs`, as Alertmanager 0.34 has them. */
 
+import { bad, good } from '../../../base/lib/parsed.ts';
 import {
   exclusive,
   maybe,
@@ -9,7 +10,6 @@ import {
   templated,
   url,
 } from '../../../base/schema/fields.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const RESERVED = [

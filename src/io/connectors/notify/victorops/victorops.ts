@@ -18,8 +18,8 @@ import {
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
+import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { victoropsSchema } from './schema.ts';
 
 const MESSAGE = inRunes(20_480);

@@ -1,7 +1,7 @@
 /** The settings of `webex_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, refuse, url } from '../../../base/schema/fields.ts';
 import { good } from '../../../base/lib/parsed.ts';
+import { maybe, refuse, url } from '../../../base/schema/fields.ts';
 import { integrationSchema, isGiven, template } from '../integration-schema.ts';
 
 export const webexSchema = integrationSchema({

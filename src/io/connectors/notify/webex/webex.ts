@@ -1,13 +1,13 @@
 /** Sends notifications to a Webex room. Webex does not deduplicate messages, so a possible duplicate is marked. */
 
+import { inBytes } from '../../../base/lib/text/truncate.ts';
+import { unlessBlank } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';
 import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { shrinkIfTooLarge } from '../smaller-message.ts';
-import { unlessBlank } from '../fitted-fields.ts';
-import { inBytes } from '../../../base/lib/text/truncate.ts';
-import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
+import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';
 import { webexSchema } from './schema.ts';
 
 /** Webex's limit on the size of a message. */

@@ -7,10 +7,10 @@
 
 import type { Notification, NotifiedAlert } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { BodyReservation } from '../body-memory.ts';
-import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert } from '../../../base/template/data.ts';
 import type { OnCallData } from '../../../base/template/on-call-data.ts';
+import type { BodyReservation } from '../body-memory.ts';
+import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import { alertData, templateDataInterruptibly, type GroupData } from '../template-data.ts';
 
 /** What differs in the body for incident.io. */

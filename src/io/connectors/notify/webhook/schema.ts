@@ -7,6 +7,7 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../../../commands/limits.ts';
+import { good } from '../../../base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -23,7 +24,6 @@ import {
   type TextTree,
 } from '../../../base/schema/fields.ts';
 import { httpConfig, type HttpConfig } from '../../../base/schema/http-config.ts';
-import { good } from '../../../base/lib/parsed.ts';
 import type { IntegrationSchema } from '../integration.ts';
 
 /** The settings as the log stores them. */

@@ -6,6 +6,10 @@
  * fewer alerts, until only one alert is left.
  */
 
+import { WEBHOOK_PAYLOAD } from '../../../base/lib/channel-texts.ts';
+import { clusterHeaderOf } from '../../../base/lib/cluster-header.ts';
+import { runInSlices } from '../../../base/lib/long-work.ts';
+import { goJson } from '../go-json.ts';
 import {
   httpIntegration,
   classifyByStatus,
@@ -13,17 +17,13 @@ import {
   readUrl,
   type HttpMessage,
 } from '../http-integration.ts';
-import { goJson } from '../go-json.ts';
 import { readSecretFile, UnsendableText } from '../http-settings.ts';
-import { clusterHeaderOf } from '../../../base/lib/cluster-header.ts';
-import { runInSlices } from '../../../base/lib/long-work.ts';
-import { WEBHOOK_PAYLOAD } from '../../../base/lib/channel-texts.ts';
 import type { Integration } from '../integration.ts';
-import { channelBodies } from './channel-bodies.ts';
+import { alertsInWords } from '../readable-message.ts';
 import { renderedTree } from '../template-tree.ts';
+import { channelBodies } from './channel-bodies.ts';
 import { limitedPayload } from './limited-payload.ts';
 import { webhookPayload } from './payload.ts';
-import { alertsInWords } from '../readable-message.ts';
 import { webhookSchema, type WebhookSettings } from './schema.ts';
 
 const TOO_LARGE = 413;

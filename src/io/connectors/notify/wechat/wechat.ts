@@ -5,8 +5,13 @@
  * Each request needs an access token. A process fetches one and reuses it until it expires or is rejected.
  */
 
+import { TemporaryValues } from '../../../base/lib/temporary-values.ts';
+import { jsonObject } from '../../../base/lib/text/json-values.ts';
+import { inBytes } from '../../../base/lib/text/truncate.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';
+import { escapeMarkdown } from '../../../base/template/summary-data.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
+import { unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpDialogue,
@@ -18,15 +23,10 @@ import {
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inBytes } from '../../../base/lib/text/truncate.ts';
-import { escapeMarkdown } from '../../../base/template/summary-data.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { TemporaryValues } from '../../../base/lib/temporary-values.ts';
-import { unlessBlank } from '../fitted-fields.ts';
-import { cutMessage } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
+import { cutMessage } from '../text-limits.ts';
 import { wechatSchema } from './schema.ts';
 
 type WechatSettings = ReturnType<typeof wechatSchema.stored.parse>;

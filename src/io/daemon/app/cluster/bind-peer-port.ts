@@ -1,12 +1,12 @@
 /** Opens the peer port with its certificates and its secret, which may change while the node runs. */
 
+import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
 import { createTransport, type TcpTransport } from '../../net/transport.ts';
 import { FRAMES_LEVEL } from '../../node/consensus/wire.ts';
-import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
-import type { Cleanups } from '../process/cleanups.ts';
-import { listenError } from '../process/failure.ts';
 import type { NodeFacts } from '../data/node-file.ts';
 import type { DaemonOptions } from '../options.ts';
+import type { Cleanups } from '../process/cleanups.ts';
+import { listenError } from '../process/failure.ts';
 import { warningOfPeerPort } from './peer-port.ts';
 import { readSecretFile, SecretFile, warnOfReaders } from './secret-file.ts';
 import { readTlsFiles } from './tls-files.ts';

@@ -6,16 +6,16 @@
  * either side.
  */
 
-import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
-import { pause } from '../../../base/lib/time/within.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import type { Node } from '../../node/node.ts';
-import { newClusterId } from '../../node/cluster/cluster-id.ts';
-import { isRemovalRefusal } from '../../node/cluster/isolation.ts';
-import type { FoundCluster } from '../../node/peer-list/creation.ts';
-import type { PeerList } from '../../node/peer-list/peer-list.ts';
+import { pause } from '../../../base/lib/time/within.ts';
 import type { JoinRequest } from '../../../base/ports/membership.ts';
 import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
+import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
+import { newClusterId } from '../../node/cluster/cluster-id.ts';
+import { isRemovalRefusal } from '../../node/cluster/isolation.ts';
+import type { Node } from '../../node/node.ts';
+import type { FoundCluster } from '../../node/peer-list/creation.ts';
+import type { PeerList } from '../../node/peer-list/peer-list.ts';
 import type { DaemonOptions } from '../options.ts';
 import { StartupError } from '../process/startup-error.ts';
 

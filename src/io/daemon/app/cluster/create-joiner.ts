@@ -1,17 +1,17 @@
 /** Creates the parts that find a cluster for this node and follow its list of peers. */
 
+import type { JoinRequest } from '../../../base/ports/membership.ts';
+import { LABEL_LENGTH_MAX, type PeerListNetwork } from '../../../base/ports/peer-list.ts';
+import type { Logger } from '../../../base/ports/system.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { resolveAll } from '../../net/survey.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import { emptyClusterId } from '../../node/cluster/cluster-id.ts';
 import { PeerList } from '../../node/peer-list/peer-list.ts';
-import type { JoinRequest } from '../../../base/ports/membership.ts';
-import { LABEL_LENGTH_MAX, type PeerListNetwork } from '../../../base/ports/peer-list.ts';
-import type { Logger } from '../../../base/ports/system.ts';
-import { ClusterJoiner } from './cluster-joiner.ts';
-import type { DaemonOptions } from '../options.ts';
 import type { Storage } from '../data/storage.ts';
+import type { DaemonOptions } from '../options.ts';
 import { realClock, realRandom } from '../process/system-ports.ts';
+import { ClusterJoiner } from './cluster-joiner.ts';
 
 export interface JoinerModules {
   readonly storage: Storage;

@@ -6,11 +6,11 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { decodeText } from '../../../base/lib/text/text.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { sharedGroupOf } from '../../../storage/disk/private-files.ts';
 import type { FailedReload } from '../../http/modules.ts';
-import { decodeText } from '../../../base/lib/text/text.ts';
 import { parseSecrets, SECRETS_MAX } from '../../net/secret.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { StartupError } from '../process/startup-error.ts';
 
 /** Returns the secrets in `file`. Rejects with a {@link StartupError} that names the flag. */

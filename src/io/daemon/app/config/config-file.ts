@@ -9,31 +9,32 @@
 import type { Actor } from '../../../../commands/actor.ts';
 import type { ApplyConfig, Config, MetricPrefix } from '../../../../commands/config/config.ts';
 import { encodeConfig, keepEncoded } from '../../../../log/codec.ts';
-import { replacementWarnings } from '../../../../projections/views/replacement-warnings.ts';
 import { REPLACED_NAMED_MAX } from '../../../../projections/admin/definitions/claims.ts';
 import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import { jsonOf } from '../../../config/files/json.ts';
-import { missingRuleWarnings, ruleFilePaths } from '../../../config/rule-files/rule-files.ts';
-import { isOtherServerWarning } from '../../../config/warnings/other-servers.ts';
-import type { FailedReload, Reloaded } from '../../http/modules.ts';
-import type { Metrics } from '../../metrics/metrics.ts';
-import type { NodeConfiguration } from '../../node/options.ts';
+import { replacementWarnings } from '../../../../projections/views/replacement-warnings.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
-import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
-import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
-import { movedShiftWarnings } from '../../../service/queries/on-call/moved-shifts.ts';
-import { newOwnBackupWarnings } from '../../../service/queries/on-call/own-backups.ts';
+import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../../base/schema/global.ts';
+import { jsonOf } from '../../../config/files/json.ts';
+import { missingRuleWarnings, ruleFilePaths } from '../../../config/rule-files/rule-files.ts';
+import { isOtherServerWarning } from '../../../config/warnings/other-servers.ts';
 import {
   lostCoverWarnings,
   shiftWhileAwayWarnings,
 } from '../../../service/queries/on-call/absences.ts';
+import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
+import { movedShiftWarnings } from '../../../service/queries/on-call/moved-shifts.ts';
 import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
-import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../../base/schema/global.ts';
+import { newOwnBackupWarnings } from '../../../service/queries/on-call/own-backups.ts';
+import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
+import type { FailedReload, Reloaded } from '../../http/modules.ts';
+import type { Metrics } from '../../metrics/metrics.ts';
+import type { NodeConfiguration } from '../../node/options.ts';
+import { StartupError } from '../process/startup-error.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
 import {
@@ -51,7 +52,6 @@ import { movedTopicWarnings } from './moved-topics.ts';
 import { otherServerWarningsOfApi } from './other-servers.ts';
 import { strandedOverrideWarnings } from './stranded-overrides.ts';
 import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
-import { StartupError } from '../process/startup-error.ts';
 
 export interface ConfigFileModules {
   readonly clock: Clock;

@@ -18,26 +18,40 @@ import {
 } from '../../../../commands/config/definitions.ts';
 import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
 import {
+  definitionsIn,
+  refusalOfDefine,
+} from '../../../../projections/admin/definitions/refusals.ts';
+import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
+import {
   changedLists,
   fileConfigOf,
   isInFile,
   withLists,
 } from '../../../../projections/state/config/lists.ts';
-import {
-  definitionsIn,
-  refusalOfDefine,
-} from '../../../../projections/admin/definitions/refusals.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
 import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
+import { draftsIn } from '../../../../projections/state/match/draft-subscriptions.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import {
   runToCompletion,
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import { mayAct } from '../../../service/actions/may-act.ts';
-import { jsonOf } from '../../../config/files/json.ts';
+import { isPrivateUrl } from '../../../base/lib/net/private-hosts.ts';
+import { runInTurns } from '../../../base/lib/turns.ts';
+import type {
+  Declined,
+  Definitions,
+  DefinitionsChanged,
+  Plan,
+  ValidatedDraft,
+  WantedChange,
+} from '../../../base/ports/definitions.ts';
+import { NO_PROVIDERS, type Providers } from '../../../base/ports/forms.ts';
+import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { Principal } from '../../../base/ports/principal.ts';
+import type { Clock, Random } from '../../../base/ports/system.ts';
+import type { GlobalSettings } from '../../../base/schema/global.ts';
 import {
   comingOf,
   readDefinition,
@@ -49,37 +63,23 @@ import {
 import { withStoredSecrets } from '../../../config/definitions/secrets.ts';
 import { withHashedKey } from '../../../config/definitions/stored-keys.ts';
 import { faultOfJson } from '../../../config/definitions/tree.ts';
+import { jsonOf } from '../../../config/files/json.ts';
 import { pathText } from '../../../config/problems.ts';
 import { providersIn } from '../../../config/providers.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../../config/sections/templates.ts';
-import type { WebSettings } from '../../http/auth/web-settings.ts';
-import { isPrivateUrl } from '../../../base/lib/net/private-hosts.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { Principal } from '../../../base/ports/principal.ts';
-import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
-import { draftsIn } from '../../../../projections/state/match/draft-subscriptions.ts';
-import { countTakenOverAlerts } from '../../../service/queries/notifications/taken-over-alerts.ts';
 import { yieldWarnings } from '../../../config/warnings/yielding.ts';
+import { mayAct } from '../../../service/actions/may-act.ts';
+import { countTakenOverAlerts } from '../../../service/queries/notifications/taken-over-alerts.ts';
 import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
+import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
 import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
-import type {
-  Declined,
-  Definitions,
-  DefinitionsChanged,
-  Plan,
-  ValidatedDraft,
-  WantedChange,
-} from '../../../base/ports/definitions.ts';
-import { NO_PROVIDERS, type Providers } from '../../../base/ports/forms.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Random } from '../../../base/ports/system.ts';
-import type { GlobalSettings } from '../../../base/schema/global.ts';
+import type { WebSettings } from '../../http/auth/web-settings.ts';
+import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
 import {
   deletedCoverWarnings,
   refusalOfOverrides,
   scheduleWarnings,
 } from './on-call-definitions.ts';
-import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
 import { tokenTeamWarnings } from './token-teams.ts';
 import { definitionRefusal } from './versioned-settings.ts';
 

@@ -5,8 +5,8 @@
 
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
 import { definitionKey, singular } from '../../../../commands/config/definitions.ts';
-import { definedRecipients, isInFile } from '../../../../projections/state/config/lists.ts';
 import { withRemaining } from '../../../../projections/admin/definitions/refusals.ts';
+import { definedRecipients, isInFile } from '../../../../projections/state/config/lists.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';

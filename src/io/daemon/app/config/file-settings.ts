@@ -6,9 +6,9 @@
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
 import type { FoldRule } from '../../../../projections/state/fold-rules.ts';
 import { FAILURES_ALERT_NAME } from '../../../../projections/state/tables/failures.ts';
-import { Reader } from '../../../config/reader.ts';
 import { PROVIDER_FIELDS } from '../../../base/schema/providers.ts';
 import { isFields, type Fields } from '../../../base/schema/tree.ts';
+import { Reader } from '../../../config/reader.ts';
 
 interface FileSetting {
   /** A cheap test that is true for every file that has the setting. It spares most files the parsing. */

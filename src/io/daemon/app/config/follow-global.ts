@@ -7,21 +7,21 @@
 
 import { actorOf } from '../../../../commands/actor.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { definedRecipients } from '../../../../projections/state/config/lists.ts';
 import type { DefinitionName } from '../../../../projections/admin/definitions/references.ts';
+import { definedRecipients } from '../../../../projections/state/config/lists.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import { OPEN } from '../../http/auth/web-settings.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Definitions, WantedChange } from '../../../base/ports/definitions.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import type { GlobalSettings } from '../../../base/schema/global.ts';
+import { OPEN } from '../../http/auth/web-settings.ts';
+import type { ConfigFile } from './config-file.ts';
+import { DefinitionChanges, type DefinitionsModules } from './definitions.ts';
 import { watchLogins } from './login-warnings.ts';
 import { otherServerWarningsOfApi } from './other-servers.ts';
 import type { WebAccess } from './web-access.ts';
-import type { ConfigFile } from './config-file.ts';
-import { DefinitionChanges, type DefinitionsModules } from './definitions.ts';
 
 interface Modules extends Pick<DefinitionsModules, 'clock' | 'random'> {
   readonly node: NodeHandle;

@@ -4,10 +4,10 @@
  */
 
 import type { Config, Receiver } from '../../../../commands/config/config.ts';
-import { whyGroupNeverArrives } from '../../../config/web-sign-in.ts';
-import type { WebSettings } from '../../http/auth/web-settings.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { whyGroupNeverArrives } from '../../../config/web-sign-in.ts';
+import type { WebSettings } from '../../http/auth/web-settings.ts';
 
 const CHECK_EVERY_MS = 1_000;
 

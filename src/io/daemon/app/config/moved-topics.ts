@@ -7,7 +7,6 @@ import type { State } from '../../../../projections/state/state.ts';
 import { addToList } from '../../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import { treeOf } from '../../../config/definitions/tree.ts';
 import { linkOf } from '../../../base/lib/replica-urls.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import {
@@ -16,6 +15,7 @@ import {
   type ProviderSettings,
 } from '../../../base/schema/providers.ts';
 import { isFields, scalarText } from '../../../base/schema/tree.ts';
+import { treeOf } from '../../../config/definitions/tree.ts';
 
 /** The most people and receivers that one warning names. */
 const NAMED_MAX = 100;

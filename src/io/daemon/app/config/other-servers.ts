@@ -5,10 +5,10 @@ import { definedRecipients } from '../../../../projections/state/config/lists.ts
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import { treeOf } from '../../../config/definitions/tree.ts';
-import { otherServerWarning } from '../../../config/warnings/other-servers.ts';
 import { PUBLIC_URLS, type ProviderSettings } from '../../../base/schema/providers.ts';
 import type { Fields, Value } from '../../../base/schema/tree.ts';
+import { treeOf } from '../../../config/definitions/tree.ts';
+import { otherServerWarning } from '../../../config/warnings/other-servers.ts';
 
 /** The most warnings about the definitions of the API. Further channels are named once these are corrected. */
 const WARNINGS_MAX = 100;

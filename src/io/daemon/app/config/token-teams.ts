@@ -2,8 +2,8 @@
 
 import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
 import { titleOf } from '../../../../projections/admin/definitions/references.ts';
-import type { WebSettings } from '../../http/auth/web-settings.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
+import type { WebSettings } from '../../http/auth/web-settings.ts';
 
 /** The most tokens that one warning names. */
 const NAMED_MAX = 5;

@@ -8,9 +8,8 @@
 
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
 import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
-import { changedLists, withLists } from '../../../../projections/state/config/lists.ts';
 import { withoutRule } from '../../../../projections/decisions/readable-commands.ts';
-import { REDUCERS_MAX } from '../../../../projections/state/reducers.ts';
+import { changedLists, withLists } from '../../../../projections/state/config/lists.ts';
 import type { FoldRuleDefinition } from '../../../../projections/state/fold-rule-definition.ts';
 import {
   FINALIZE_COMMAND,
@@ -19,6 +18,7 @@ import {
   FOLD_RULES,
   type FoldRule,
 } from '../../../../projections/state/fold-rules.ts';
+import { REDUCERS_MAX } from '../../../../projections/state/reducers.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { hasFileSetting } from './file-settings.ts';
 

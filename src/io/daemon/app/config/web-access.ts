@@ -9,8 +9,10 @@
 
 import { constants, createHash } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { readConfigText } from '../../../config/files/file.ts';
 import { problemText } from '../../../config/problems.ts';
+import { proxyGrantWarnings } from '../../../config/web-sign-in.ts';
 import {
   readWebFile,
   type WebOidc,
@@ -18,16 +20,14 @@ import {
   type WebTls,
   type WebToken,
 } from '../../../config/web.ts';
-import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import {
   requiresAuthentication,
   type TlsSettings,
   type WebSettings,
 } from '../../http/auth/web-settings.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import { StartupError } from '../process/startup-error.ts';
-import { proxyGrantWarnings } from '../../../config/web-sign-in.ts';
+import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import { warnOfReaders } from '../cluster/secret-file.ts';
+import { StartupError } from '../process/startup-error.ts';
 import { fileStamp } from './auto-reload.ts';
 
 const FLAG = '--web-config';

@@ -7,8 +7,8 @@
 
 import { mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
 import { LogDamaged } from '../../../../log/damage.ts';
+import { unlessMissing } from '../../../base/lib/missing-files.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import { SnapshotWriteFailed } from '../../../storage/snapshots/store.ts';
 import type { DaemonOptions, Remedy } from '../options.ts';

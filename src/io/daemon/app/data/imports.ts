@@ -9,8 +9,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
-import { clientTime } from '../../http/modules.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { clientTime } from '../../http/modules.ts';
 import { importCommands } from '../../http/tocsin/import.ts';
 import { carryOver, type CarryOverModules } from '../merge/carry-over.ts';
 import type { DaemonOptions } from '../options.ts';

@@ -15,8 +15,8 @@ import { z } from 'zod';
 import type { LogIdentity } from '../../../../log/entry.ts';
 import { replaceJsonFile } from '../../../base/lib/durable-files.ts';
 import { jsonValue } from '../../../base/lib/text/json-values.ts';
-import { isEarlierStart } from '../../node/storage/latest-start.ts';
 import type { PeerAddress } from '../../../base/ports/transport.ts';
+import { isEarlierStart } from '../../node/storage/latest-start.ts';
 
 const FILE = 'node.json';
 

@@ -9,12 +9,12 @@
 
 import { actorOf } from '../../../../commands/actor.ts';
 import { isLaterEpoch } from '../../../../log/epoch.ts';
+import { EXIT } from '../../../base/exit.ts';
 import { pause } from '../../../base/lib/time/within.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
 import type { Node } from '../../node/node.ts';
 import { recordOf } from '../../node/proposals/admin-records.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
 import type { ClusterJoiner } from '../cluster/cluster-joiner.ts';
-import { EXIT } from '../../../base/exit.ts';
 import { storageError } from '../process/failure.ts';
 import { StartupError } from '../process/startup-error.ts';
 import type { NodeFacts } from './node-file.ts';

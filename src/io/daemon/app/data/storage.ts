@@ -9,27 +9,28 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { nextEpoch } from '../../../../log/epoch.ts';
 import type { LogModules } from '../../../../log/disk.ts';
 import type { LogIdentity } from '../../../../log/entry.ts';
+import { nextEpoch } from '../../../../log/epoch.ts';
 import { isLaterEpoch } from '../../../../log/epoch.ts';
 import { readLogIdentity } from '../../../../log/recovery.ts';
+import { EXIT, type ExitCode } from '../../../base/exit.ts';
+import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
+import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
+import { exportNoteIn } from '../../../replay/recording/export-note.ts';
 import { createNodeCompressor } from '../../../storage/disk/compressor.ts';
 import { nodeDigest } from '../../../storage/disk/digest.ts';
-import { lockDataDirectory } from '../../../storage/snapshots/leveldb/lock.ts';
 import { makePrivate } from '../../../storage/disk/private-files.ts';
 import { createRealDisk } from '../../../storage/disk/real-disk.ts';
-import { SyncTimes, timedDisk } from '../../node/cluster/sync-times.ts';
+import { lockDataDirectory } from '../../../storage/snapshots/leveldb/lock.ts';
 import type { LevelRefusalCode } from '../../../storage/snapshots/leveldb/open.ts';
 import { damageIn, rebuild, undoRebuild } from '../../../storage/snapshots/leveldb/rebuild.ts';
 import { openSnapshotStore } from '../../../storage/snapshots/open.ts';
 import type { OpenedSnapshotStore } from '../../../storage/snapshots/store.ts';
+import { SyncTimes, timedDisk } from '../../node/cluster/sync-times.ts';
 import { forkAsSingleNode, type ForkedCluster } from '../../node/storage/epoch.ts';
 import { openData, type OpenedData } from '../../node/storage/open.ts';
 import { START_ANEW } from '../../node/storage/restore.ts';
-import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
-import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
-import { exportNoteIn } from '../../../replay/recording/export-note.ts';
 import {
   beginMerge,
   completeMerge,
@@ -38,7 +39,6 @@ import {
   type MergeOrder,
 } from '../merge/merged-data.ts';
 import type { Remedy } from '../options.ts';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
 import { setAsideToRejoin } from './healing.ts';
 import { NodeFile } from './node-file.ts';
 

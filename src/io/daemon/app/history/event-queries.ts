@@ -3,16 +3,8 @@
 import { countsAsFailing } from '../../../../projections/alerting/notifications/deliveries.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
-import { AlertFilter, parseAlertQuery } from '../../../replay/timeline/alert-filter.ts';
-import { parseEventKinds } from '../../../replay/timeline/event-filter.ts';
-import { eventJson } from '../../../replay/timeline/event-json.ts';
-import { explain } from '../../../replay/story/explain.ts';
-import {
-  detailText,
-  EVENT_KINDS,
-  textsOfEvent,
-  type TimelineEvent,
-} from '../../../replay/timeline/timeline-event.ts';
+import { marksIn } from '../../../replay/journal/extent.ts';
+import { loadChunks } from '../../../replay/journal/files.ts';
 import { newestIn, type Newest } from '../../../replay/reader/newest.ts';
 import { journalOf, stretchesIn, type ListedJournal } from '../../../replay/reader/plan.ts';
 import { sectionsOf, type Question } from '../../../replay/reader/question.ts';
@@ -20,9 +12,17 @@ import { HistoryReader } from '../../../replay/reader/reader.ts';
 import type { Range } from '../../../replay/recording/point.ts';
 import { earliestKnown } from '../../../replay/recording/range.ts';
 import type { Recording } from '../../../replay/recording/recording.ts';
+import { explain } from '../../../replay/story/explain.ts';
+import { AlertFilter, parseAlertQuery } from '../../../replay/timeline/alert-filter.ts';
+import { parseEventKinds } from '../../../replay/timeline/event-filter.ts';
+import { eventJson } from '../../../replay/timeline/event-json.ts';
+import {
+  detailText,
+  EVENT_KINDS,
+  textsOfEvent,
+  type TimelineEvent,
+} from '../../../replay/timeline/timeline-event.ts';
 import { isUnknownPart } from '../../../replay/timeline/unknown-events.ts';
-import { marksIn } from '../../../replay/journal/extent.ts';
-import { loadChunks } from '../../../replay/journal/files.ts';
 import { refused, type QueryContext } from './past.ts';
 
 /** The default and the maximum number of events in one answer. */

@@ -8,8 +8,8 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import type { History, HistoryAnswer, HistoryQuery } from '../../http/history-port.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { History, HistoryAnswer, HistoryQuery } from '../../http/history-port.ts';
 import { LANE_WIDTHS, laneOf, type Lane } from './lanes.ts';
 import type { FromThread, HistorySettings, Present, ToThread } from './protocol.ts';
 

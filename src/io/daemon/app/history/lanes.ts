@@ -3,9 +3,9 @@
  * view or a plot.
  */
 
+import { NOTED_INCIDENTS_PATH } from '../../../base/ports/noted-incidents.ts';
 import { HISTORY_PATHS, RECENT_READINGS_PATH } from '../../../service/api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
-import { NOTED_INCIDENTS_PATH } from '../../../base/ports/noted-incidents.ts';
 
 /** How many queries of each lane run at once. Each fold holds a whole state in memory, so few folds may run. */
 export const LANE_WIDTHS = {

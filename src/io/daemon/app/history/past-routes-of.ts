@@ -1,15 +1,15 @@
 /** Creates the HTTP routes for an earlier state. They parse requests as the node does, and change nothing. */
 
 import type { Hono } from 'hono';
+import { NO_PROVIDERS } from '../../../base/ports/forms.ts';
 import type { HttpEnv } from '../../http/env.ts';
 import type { HttpModules } from '../../http/modules.ts';
 import { pastRoutes } from '../../http/past-routes.ts';
-import { NO_PROVIDERS } from '../../../base/ports/forms.ts';
 import { httpFormats } from '../http-formats.ts';
 import { realClock, realRandom } from '../process/system-ports.ts';
 import type { PastNode } from './past-node.ts';
-import { recordedMessage } from './recorded-message.ts';
 import type { HistorySettings } from './protocol.ts';
+import { recordedMessage } from './recorded-message.ts';
 
 const nothing = (): void => undefined;
 const refused = { ok: false, message: 'past state is read-only' } as const;

@@ -1,11 +1,11 @@
 /** Renders the message of a notification from an earlier state. */
 
 import type { State } from '../../../../projections/state/state.ts';
-import type { MessageAnswer } from '../../../service/api/notifications.ts';
-import { previewMessage, type PreviewOptions } from '../../../connectors/notify/message-preview.ts';
-import { realClock } from '../process/system-ports.ts';
 import { timeZones } from '../../../base/lib/time/template-zones.ts';
 import { VERSION } from '../../../base/version.ts';
+import { previewMessage, type PreviewOptions } from '../../../connectors/notify/message-preview.ts';
+import type { MessageAnswer } from '../../../service/api/notifications.ts';
+import { realClock } from '../process/system-ports.ts';
 
 /** Returns null if there is no such notification. Never rejects. */
 export async function recordedMessage(

@@ -2,12 +2,6 @@
 
 import path from 'node:path';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import {
-  backupOf,
-  backupWithJournal,
-  type BackupPart,
-  type JournalPart,
-} from '../../../storage/disk/backup-format.ts';
 import { syncDirectory } from '../../../base/lib/durable-files.ts';
 import type { View } from '../../../base/ports/node.ts';
 import {
@@ -17,6 +11,12 @@ import {
   type JournalFile,
 } from '../../../replay/journal/files.ts';
 import { stretchesOf } from '../../../replay/journal/stretches.ts';
+import {
+  backupOf,
+  backupWithJournal,
+  type BackupPart,
+  type JournalPart,
+} from '../../../storage/disk/backup-format.ts';
 import { storeCopy, type CopiedJournal } from './copies.ts';
 
 /** How long a backup waits for the newest records. This is below the default `--timeout` of `tocsin backup`. */

@@ -3,8 +3,8 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import { replaceFile } from '../../../base/lib/durable-files.ts';
 import { isLaterEpoch } from '../../../../log/epoch.ts';
+import { replaceFile } from '../../../base/lib/durable-files.ts';
 import {
   decodeHead,
   fileNameOf,

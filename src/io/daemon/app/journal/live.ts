@@ -4,12 +4,12 @@
  */
 
 import { EventLoopYield, realPace } from '../../../base/lib/event-loop-yield.ts';
-import { BackgroundPace } from '../../node/storage/background-pace.ts';
 import type { FoldedEntry, FoldFollower, View } from '../../../base/ports/node.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import type { EntryPosition } from '../../../replay/journal/chunks.ts';
 import { pendingEntryOf, type PendingEntry } from '../../../replay/journal/recorder.ts';
 import { JournalWriter, type WriterOptions } from '../../../replay/journal/writer.ts';
+import { BackgroundPace } from '../../node/storage/background-pace.ts';
 import { checkFreeSpace } from './limits.ts';
 
 /** A change waits this long in the queue, so that the decisions and sends that it causes come first. */

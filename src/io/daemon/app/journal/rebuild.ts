@@ -1,8 +1,8 @@
 /** Fills a hole of the journal by folding the local log. This runs in the history thread. */
 
 import type { LogItem } from '../../../../log/read-log.ts';
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import type { EntryPosition } from '../../../replay/journal/chunks.ts';
 import { pendingEntryOf } from '../../../replay/journal/recorder.ts';
 import { JournalWriter, type WriterStart } from '../../../replay/journal/writer.ts';

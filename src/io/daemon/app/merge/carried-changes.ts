@@ -6,7 +6,6 @@
  * leaves no trace in its table, so the audit is used as evidence of the removal.
  */
 
-import type { Acknowledge } from '../../../../commands/on-call/acks.ts';
 import type { Actor } from '../../../../commands/actor.ts';
 import { auditText } from '../../../../commands/cluster/admin.ts';
 import {
@@ -18,20 +17,21 @@ import {
 } from '../../../../commands/config/definitions.ts';
 import { labelsText } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
-import type { CreateCalendarLink } from '../../../../commands/on-call/schedules.ts';
+import type { Acknowledge } from '../../../../commands/on-call/acks.ts';
 import { ABSENCES, type SetOverride } from '../../../../commands/on-call/overrides.ts';
-import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
-import { auditEvents, oldestAudited } from '../../../../projections/state/audit.ts';
-import { definedIn } from '../../../../projections/state/config/lists.ts';
+import type { CreateCalendarLink } from '../../../../commands/on-call/schedules.ts';
 import { keysOfUse } from '../../../../projections/admin/definitions/references.ts';
 import { overridesOf } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import { auditEvents, oldestAudited } from '../../../../projections/state/audit.ts';
+import { definedIn } from '../../../../projections/state/config/lists.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
 import type { CalendarLink } from '../../../../projections/state/tables/on-call/calendar-links.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
+import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
 import { withHashedKey } from '../../../config/definitions/stored-keys.ts';
 import type { Carried, MergeStates } from './carried-rows.ts';
 

@@ -10,34 +10,34 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { actorOf, type Actor } from '../../../../commands/actor.ts';
 import { auditText } from '../../../../commands/cluster/admin.ts';
-import type { PushedAlert } from '../../../../commands/input/alerts.ts';
 import type { Command } from '../../../../commands/command.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../../commands/entry-size.ts';
+import type { PushedAlert } from '../../../../commands/input/alerts.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
-import { CALENDAR_LINKS_MAX } from '../../../../commands/on-call/schedules.ts';
 import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../../commands/on-call/overrides.ts';
+import { CALENDAR_LINKS_MAX } from '../../../../commands/on-call/schedules.ts';
 import { epochOf } from '../../../../log/epoch.ts';
-import { auditEvents } from '../../../../projections/state/audit.ts';
 import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
 import {
   definitionsIn,
   refusalOfDefine,
 } from '../../../../projections/admin/definitions/refusals.ts';
-import { intakesOf } from '../../../../projections/state/config/intakes.ts';
 import {
   hasRoomFor,
   overridesOf,
 } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { readableCommands } from '../../../../projections/decisions/readable-commands.ts';
+import { auditEvents } from '../../../../projections/state/audit.ts';
+import { intakesOf } from '../../../../projections/state/config/intakes.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import { clientTime } from '../../http/modules.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { clientTime } from '../../http/modules.ts';
 import {
   carriedAck,
   carriedCalendarLink,
@@ -46,6 +46,7 @@ import {
   definitionsToCarry,
   revokedCalendarLinks,
 } from './carried-changes.ts';
+import { carriedClose, carriedTrigger } from './carried-intakes.ts';
 import {
   carriedAlert,
   carriedNotifications,
@@ -53,7 +54,6 @@ import {
   type Carried,
   type MergeStates,
 } from './carried-rows.ts';
-import { carriedClose, carriedTrigger } from './carried-intakes.ts';
 import type { Merge } from './merged-data.ts';
 
 export interface CarryOverModules {

@@ -6,12 +6,10 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import type { HistoryRange, OlderLogReach } from '../../../service/api/status.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { pause, unlessAborted } from '../../../base/lib/time/within.ts';
-import { hex } from '../../node/storage/restore.ts';
 import type {
   OlderLogKeeper,
   OlderLogLimits,
@@ -20,6 +18,8 @@ import type {
   OlderLogRequest,
 } from '../../../base/ports/older-log.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { HistoryRange, OlderLogReach } from '../../../service/api/status.ts';
+import { hex } from '../../node/storage/restore.ts';
 import type { diskSpaceOf } from '../journal/limits.ts';
 import { Copies, type Copy } from './copies.ts';
 import { CopyFetcher, type FetchModules, type Gap } from './fetch.ts';

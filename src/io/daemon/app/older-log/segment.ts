@@ -22,12 +22,12 @@ import {
   type SegmentHeader,
 } from '../../../../log/segment-header.ts';
 import { scanSegment, tailBefore } from '../../../../log/segment.ts';
-import { brotliCompressor } from '../../../storage/disk/compressor.ts';
-import { nodeDigest } from '../../../storage/disk/digest.ts';
 import { replaceFile } from '../../../base/lib/durable-files.ts';
-import { hex } from '../../node/storage/restore.ts';
 import type { Checkpoint } from '../../../replay/recording/checkpoints.ts';
 import { COMMANDS } from '../../../replay/recording/fold.ts';
+import { brotliCompressor } from '../../../storage/disk/compressor.ts';
+import { nodeDigest } from '../../../storage/disk/digest.ts';
+import { hex } from '../../node/storage/restore.ts';
 
 /** The most entries in a group of a segment that is written anew. The thread can pause only between groups. */
 const GROUP_ENTRIES = 256;

@@ -5,8 +5,8 @@
 
 import { CARBON_CONNECTIONS_MAX } from '../../../connectors/monitors/carbon/carbon.ts';
 import { HTTP_LIMITS, type ConnectionLimits } from '../../http/limits.ts';
-import { descriptorLimit } from './descriptors.ts';
 import type { DaemonOptions } from '../options.ts';
+import { descriptorLimit } from './descriptors.ts';
 
 export interface ConnectionShares {
   /** The connection limits of each HTTP port. */

@@ -4,10 +4,10 @@ import path from 'node:path';
 import { LogFailed } from '../../../../log/damage.ts';
 import { UnsupportedReducerVersion } from '../../../../projections/state/reducers.ts';
 import { CommittedConflict } from '../../../../raft/follower.ts';
+import { EXIT, type ExitCode } from '../../../base/exit.ts';
+import type { Logger } from '../../../base/ports/system.ts';
 import { SnapshotWriteFailed } from '../../../storage/snapshots/store.ts';
 import { StateDiffers } from '../../node/storage/roots.ts';
-import type { Logger } from '../../../base/ports/system.ts';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
 import type { HostPort } from '../options.ts';
 import { MustRejoin, StartupError } from './startup-error.ts';
 

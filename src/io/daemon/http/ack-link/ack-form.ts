@@ -7,14 +7,12 @@
  */
 
 import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
 import { ackTimeoutMsOf } from '../../../../projections/alerting/on-call/acks.ts';
 import { keepsReturning } from '../../../../projections/alerting/on-call/dips.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { existing, get } from '../../../../projections/state/store/table.ts';
 import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
-import type { AckTerms } from '../../../service/actions/acknowledge.ts';
-import { notificationOf } from '../../answers/addressee.ts';
 import type { AckLink } from '../../../base/lib/ack-links.ts';
 import { bad } from '../../../base/lib/parsed.ts';
 import { MORNING } from '../../../base/lib/text/morning.ts';
@@ -27,6 +25,8 @@ import {
 } from '../../../base/lib/time/durations.ts';
 import { instantsOf, offsetAt } from '../../../base/lib/time/zone.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
+import type { AckTerms } from '../../../service/actions/acknowledge.ts';
+import { notificationOf } from '../../answers/addressee.ts';
 import type { Query } from '../alertmanager/query.ts';
 import { readTerms } from '../tocsin/acks.ts';
 import { readInstant } from '../tocsin/posted-override.ts';

@@ -13,6 +13,7 @@ import { titleAmong } from '../../../base/lib/text/alert-title.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { shortened } from '../../../base/lib/text/truncate.ts';
 import { durationText, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { html, type Markup } from '../../../base/template/markup.ts';
 import { problemOfAlert } from '../../../service/queries/alerts/alert-details.ts';
 import {
   ackSentence,
@@ -22,7 +23,6 @@ import {
   reassignedSentence,
   silenceSentence,
 } from '../../../service/queries/wording/sentences.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
 import { readerTimeText, type ReaderClock } from './ack-form.ts';
 
 /** Older notes are folded away. A comment such as "Yours" must not hide the warning that came before it. */

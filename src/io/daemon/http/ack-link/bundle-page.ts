@@ -7,12 +7,12 @@
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../../projections/state/store/table.ts';
-import { ALL_ALERTS, setsAmong } from '../../answers/bundle-parts.ts';
 import { CONTEXT_LABELS } from '../../../base/lib/text/alert-places.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { oneLine } from '../../../base/lib/text/message-words.ts';
-import { ackInForce } from '../../../service/queries/on-call/acks.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
+import { ackInForce } from '../../../service/queries/on-call/acks.ts';
+import { ALL_ALERTS, setsAmong } from '../../answers/bundle-parts.ts';
 import { summaryOf } from './alert-item.ts';
 import { newerWarning, outcomeLine, page, type PageData } from './page.ts';
 import { seenField } from './seen-alerts.ts';

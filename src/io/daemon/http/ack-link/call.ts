@@ -9,14 +9,14 @@
 import type { Context } from 'hono';
 import { integrationOfMessage } from '../../../../projections/alerting/answers/interactive.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import { addresseeOf, HAS_LEFT_TEXT } from '../../answers/addressee.ts';
-import { answerKey, recordAnswer, takeAnswer, TOKEN_REPLIES } from '../../answers/answer.ts';
-import { verifyToken } from '../../answers/verify.ts';
 import { keyUrlOf } from '../../../base/lib/ack-links.ts';
 import { runInSlices } from '../../../base/lib/long-work.ts';
 import type { CallKeys, KeyRequest, Reply } from '../../../base/ports/answers.ts';
-import { problem } from '../body/responses.ts';
+import { addresseeOf, HAS_LEFT_TEXT } from '../../answers/addressee.ts';
+import { answerKey, recordAnswer, takeAnswer, TOKEN_REPLIES } from '../../answers/answer.ts';
+import { verifyToken } from '../../answers/verify.ts';
 import { refusedBody, wholeFormBody } from '../body/request-body.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 

@@ -9,8 +9,9 @@
 import { createHash } from 'node:crypto';
 import type { Labels } from '../../../../commands/labels.ts';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { byAlertLabels } from '../../../../projections/views/alert-order.ts';
 import { DIP_MS_MAX } from '../../../../projections/alerting/on-call/dips.ts';
+import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
+import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import {
@@ -18,19 +19,18 @@ import {
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
 import { existing } from '../../../../projections/state/store/table.ts';
-import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
-import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
 import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+import { byAlertLabels } from '../../../../projections/views/alert-order.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { durationText, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { NextSteps } from '../../../service/queries/on-call/next-steps.ts';
-import { ackInForce } from '../../../service/queries/on-call/acks.ts';
-import { canClose } from '../../../service/queries/alerts/closing.ts';
-import { ackSentence } from '../../../service/queries/wording/sentences.ts';
 import { html, Markup } from '../../../base/template/markup.ts';
+import { canClose } from '../../../service/queries/alerts/closing.ts';
+import { ackInForce } from '../../../service/queries/on-call/acks.ts';
+import type { NextSteps } from '../../../service/queries/on-call/next-steps.ts';
+import { ackSentence } from '../../../service/queries/wording/sentences.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 import { endingText, HELD_RETURN, reassignedText } from '../../answers/wording.ts';
 import { ackFields, chosenEnd, readerTimeText, type ReaderClock } from './ack-form.ts';

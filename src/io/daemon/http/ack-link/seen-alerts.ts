@@ -5,8 +5,8 @@
 
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import type { Coverage } from '../../answers/coverage.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
+import type { Coverage } from '../../answers/coverage.ts';
 
 /** A page with more alerts than this has no such field, and its buttons answer like the button of a push message. */
 export const SEEN_MAX = 2_000;

@@ -5,24 +5,24 @@
  * shows one state at one time. Arrays are never null.
  */
 
-import { causesByField } from '../../../../commands/notifications/causes.ts';
 import { labelValue } from '../../../../commands/labels.ts';
-import { byAlertLabels, byLabelSet } from '../../../../projections/views/alert-order.ts';
+import { causesByField } from '../../../../commands/notifications/causes.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import type { Alert, Group, State } from '../../../../projections/state/state.ts';
 import {
   firstOf,
   sortInterruptibly,
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { entries, existing, get, pagesOf } from '../../../../projections/state/store/table.ts';
 import { hasTemplates } from '../../../../projections/state/tables/alerts.ts';
+import { byAlertLabels, byLabelSet } from '../../../../projections/views/alert-order.ts';
 import { isFiring, textsOf } from '../../../../projections/views/views.ts';
-import { SEVERITY_RANKS, severityOf } from '../../../service/api/severity.ts';
 import { alertLink } from '../../../base/lib/alert-link.ts';
-import { policiesOf, teamsOfAlert } from '../../../service/queries/alerts/alert-teams.ts';
 import { alertTexts } from '../../../base/template/alert-texts.ts';
+import { SEVERITY_RANKS, severityOf } from '../../../service/api/severity.ts';
+import { policiesOf, teamsOfAlert } from '../../../service/queries/alerts/alert-teams.ts';
 import { labelsJson, textJson, textsJson } from '../body/json-text.ts';
 import { ByFingerprint } from './by-fingerprint.ts';
 import { stateOf, type AlertQuery, type AlertStatus } from './query.ts';

@@ -8,8 +8,8 @@
 import type { PushAlerts, PushedAlert } from '../../../../commands/input/alerts.ts';
 import { textLengthOf } from '../../../../commands/labels.ts';
 import { END_AHEAD_MS } from '../../../../projections/alerting/alerts/pushed-ends.ts';
-import { Problems } from '../body/responses.ts';
 import { Oversized } from '../body/json-slices.ts';
+import { Problems } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { fieldNames, fieldsOf, textOf } from './posted-fields.ts';
 import { readAnnotations, readLabels, type LabelRules } from './posted-labels.ts';

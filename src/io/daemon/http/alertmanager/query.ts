@@ -7,17 +7,17 @@
  */
 
 import type { Context } from 'hono';
-import type { Cause, CauseKind } from '../../../../commands/notifications/causes.ts';
 import type { Receiver } from '../../../../commands/config/config.ts';
 import { withLabel, type Labels } from '../../../../commands/labels.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
+import type { Cause, CauseKind } from '../../../../commands/notifications/causes.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import {
   compileRegexp,
   regexpFault,
   isOverLimit,
   listFault,
 } from '../../../../projections/state/match/regexps.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import { routingOf } from '../../../../projections/state/match/routing.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { cutMatcher } from '../../../base/lib/text/cut-labels.ts';

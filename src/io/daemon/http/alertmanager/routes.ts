@@ -7,27 +7,29 @@
  */
 
 import { Hono, type Context } from 'hono';
-import { withoutPeople, type Receiver } from '../../../../commands/config/config.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
 import type { Command } from '../../../../commands/command.ts';
+import { withoutPeople, type Receiver } from '../../../../commands/config/config.ts';
 import { withoutReturned } from '../../../../commands/input/senders.ts';
+import { LIMITS } from '../../../../commands/limits.ts';
 import { isPushedEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import {
   EXPIRED_KEEP_MS,
   silenceStatus,
 } from '../../../../projections/alerting/suppressors/silences.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
-import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../../service/api/alertmanager.ts';
-import { refusedInput } from '../catch-up.ts';
-import { requireReady, requireState } from '../require-ready.ts';
-import { refusedSilences } from '../shard-hints.ts';
 import { silenceWarnings } from '../../../service/queries/shards/shard-writes.ts';
+import { sameSiteChanges, cors } from '../auth/origins.ts';
+import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
+import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
+import { SharedLists } from '../body/shared-lists.ts';
+import { refusedInput } from '../catch-up.ts';
 import { configText } from '../config-text.ts';
-import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
+import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import {
   clientTime,
   localTimeOf,
@@ -35,12 +37,10 @@ import {
   type HttpModules,
   type HttpOptions,
 } from '../modules.ts';
-import { sameSiteChanges, cors } from '../auth/origins.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { requireReady, requireState } from '../require-ready.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
-import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
-import { SharedLists } from '../body/shared-lists.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
+import { refusedSilences } from '../shard-hints.ts';
 import { forbidden } from '../tocsin/identity.ts';
 import { announcements } from '../tocsin/senders.ts';
 import { alertList, groupList, sourcesOf, type ListedState } from './alert-rows.ts';

@@ -6,8 +6,8 @@
  */
 
 import type { Clock } from '../../../base/ports/system.ts';
-import { networkOf } from '../server/client-address.ts';
 import { HTTP_LIMITS } from '../limits.ts';
+import { networkOf } from '../server/client-address.ts';
 
 interface Bucket {
   left: number;

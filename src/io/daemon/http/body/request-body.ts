@@ -14,7 +14,9 @@ import type { Context } from 'hono';
 import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';
 import { toUtf8, utf8Problem, type TextProblem } from '../../../base/lib/text/text.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
-import { problem, setRetryAfter } from './responses.ts';
+import type { HttpEnv } from '../env.ts';
+import { HTTP_LIMITS } from '../limits.ts';
+import type { Holding } from '../server/request-work.ts';
 import {
   BodyFault,
   jsonSlices,
@@ -23,9 +25,7 @@ import {
   type ListShape,
   type Slice,
 } from './json-slices.ts';
-import { HTTP_LIMITS } from '../limits.ts';
-import type { HttpEnv } from '../env.ts';
-import type { Holding } from '../server/request-work.ts';
+import { problem, setRetryAfter } from './responses.ts';
 import { smallList } from './small-list.ts';
 
 export type Body<T> = { readonly ok: true; readonly value: T } | RefusedBody;

@@ -9,11 +9,11 @@
 import { ReadableStream } from 'node:stream/web';
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import type { Refusal } from '../../../service/actions/action.ts';
 import type { Parsed } from '../../../base/lib/parsed.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
-import { HTTP_LIMITS } from '../limits.ts';
+import type { Refusal } from '../../../service/actions/action.ts';
 import type { HttpEnv } from '../env.ts';
+import { HTTP_LIMITS } from '../limits.ts';
 import { pieceOfWork, type RequestWork } from '../server/request-work.ts';
 
 export function problem(

@@ -8,10 +8,10 @@
  */
 
 import type { Context } from 'hono';
-import { chunksOf, jsonStream, type TextParts } from './responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { RequestWork } from '../server/request-work.ts';
+import { chunksOf, jsonStream, type TextParts } from './responses.ts';
 
 export class SharedLists {
   /** The lists by request URL. The references are weak, so only its readers keep a list in memory. */

@@ -6,8 +6,8 @@
  * up and json-slices.ts parses it.
  */
 
-import type { ListShape } from './json-slices.ts';
 import { HTTP_LIMITS } from '../limits.ts';
+import type { ListShape } from './json-slices.ts';
 
 /** Returns the items of a body that fits into one slice, or null if the body must be parsed in slices. */
 export function smallList(body: Buffer, shape: ListShape): readonly unknown[] | null {

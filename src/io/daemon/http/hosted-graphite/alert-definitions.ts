@@ -7,11 +7,11 @@
  * The monitors have no URL and use the configured `graphite_url`, so a request cannot choose where a node connects.
  */
 
-import type { State } from '../../../../projections/state/state.ts';
-import { configOf, routesOf, routingOf } from '../../../../projections/state/match/routing.ts';
 import { labelsFrom } from '../../../../commands/labels.ts';
 import { ID_ANNOTATION, literal } from '../../../../projections/sources/conditions/composites.ts';
 import { nameInPart, PART_ESCAPES } from '../../../../projections/state/match/one-part.ts';
+import { configOf, routesOf, routingOf } from '../../../../projections/state/match/routing.ts';
+import type { State } from '../../../../projections/state/state.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { durationText, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import {

@@ -5,18 +5,18 @@ import {
   checksByName,
   seriesCounts,
 } from '../../../../projections/sources/conditions/check-census.ts';
-import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
-import { instancesOf, type InstanceView } from '../../../../projections/views/conditions/views.ts';
 import {
   NEVER,
   READ_AT,
   READING,
   type Samples,
 } from '../../../../projections/sources/windows/samples.ts';
-import { listeningTime } from '../../../../projections/state/time/gaps.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { listeningTime } from '../../../../projections/state/time/gaps.ts';
+import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
+import { instancesOf, type InstanceView } from '../../../../projections/views/conditions/views.ts';
 import { inputsOf, metricName, spanMs, type Input } from './alert-definitions.ts';
 import type { Alert } from './alert-request.ts';
 

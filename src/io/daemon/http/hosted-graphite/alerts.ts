@@ -2,8 +2,8 @@
 
 import type { Context, Hono } from 'hono';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { checksByName } from '../../../../projections/sources/conditions/check-census.ts';
 import { teamOf } from '../../../../projections/admin/definitions/teams.ts';
+import { checksByName } from '../../../../projections/sources/conditions/check-census.ts';
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';

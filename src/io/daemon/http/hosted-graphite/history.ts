@@ -9,9 +9,9 @@ import { ID_ANNOTATION } from '../../../../projections/sources/conditions/compos
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import { DAY_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { jsonText, problem } from '../body/responses.ts';
-import { askTimeline } from '../timeline-lines.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
+import { askTimeline } from '../timeline-lines.ts';
 import { inputsOf, leadOf, metricName } from './alert-definitions.ts';
 import { ALERTS, type Alert } from './alert-request.ts';
 import { invalid, numberOf } from './form.ts';

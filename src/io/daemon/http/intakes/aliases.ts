@@ -3,8 +3,8 @@
 import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get, pagesOf } from '../../../../projections/state/store/table.ts';
-import type { OpsgenieAction } from '../../../connectors/intakes/opsgenie.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { OpsgenieAction } from '../../../connectors/intakes/opsgenie.ts';
 import type { RequestWork } from '../server/request-work.ts';
 import { withMergedSlashes, type ActionInPath } from './paths.ts';
 

@@ -2,11 +2,11 @@
 
 import type { Context } from 'hono';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { readBody } from '../../../connectors/intakes/body.ts';
 import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Failure } from '../body/responses.ts';
+import { readBody } from '../../../connectors/intakes/body.ts';
 import { bytesBody } from '../body/request-body.ts';
+import type { Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 

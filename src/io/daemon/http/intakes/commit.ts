@@ -2,10 +2,10 @@
 
 import type { Intake, IntakeEvent, IntakeRequest } from '../../../../commands/input/intakes.ts';
 import { intakesOf, intakeWithKey } from '../../../../projections/state/config/intakes.ts';
-import { lengthOfEvent } from '../../../connectors/intakes/event.ts';
-import type { Translation } from '../../../connectors/intakes/translate.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
+import { lengthOfEvent } from '../../../connectors/intakes/event.ts';
+import type { Translation } from '../../../connectors/intakes/translate.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 

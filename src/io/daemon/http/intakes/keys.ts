@@ -3,10 +3,10 @@
 import type { Context } from 'hono';
 import type { Intake } from '../../../../commands/input/intakes.ts';
 import { intakeWithKey } from '../../../../projections/state/config/intakes.ts';
-import { fieldsOf, firstText } from '../../../connectors/intakes/draft.ts';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
+import { fieldsOf, firstText } from '../../../connectors/intakes/draft.ts';
+import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
 import { schemeAndCredentials } from '../auth/auth.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

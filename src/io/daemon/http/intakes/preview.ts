@@ -5,13 +5,6 @@ import type { Intake } from '../../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { intakesOf } from '../../../../projections/state/config/intakes.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import {
-  intakePreviewRequestSchema,
-  type IntakePreview,
-  type IntakePreviewRequest,
-  type LastBodyAnswer,
-} from '../../../service/api/intakes.ts';
-import { API } from '../../../service/api/operations.ts';
 import { readBody } from '../../../connectors/intakes/body.ts';
 import {
   formatOf,
@@ -19,6 +12,13 @@ import {
   type IntakeRoute,
   type TranslationRules,
 } from '../../../connectors/intakes/translate.ts';
+import {
+  intakePreviewRequestSchema,
+  type IntakePreview,
+  type IntakePreviewRequest,
+  type LastBodyAnswer,
+} from '../../../service/api/intakes.ts';
+import { API } from '../../../service/api/operations.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';

@@ -5,12 +5,14 @@
  */
 
 import type { Context } from 'hono';
-import type { Intake, IntakeFormat } from '../../../../commands/input/intakes.ts';
 import { outputsOf } from '../../../../commands/input/heartbeats.ts';
+import type { Intake, IntakeFormat } from '../../../../commands/input/intakes.ts';
 import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
 import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { CLUSTER_HEADER } from '../../../base/lib/cluster-header.ts';
+import { isObject } from '../../../base/lib/text/json-values.ts';
 import { fieldsOf, wordOf, type Fields } from '../../../connectors/intakes/draft.ts';
 import { heartbeatNameOf } from '../../../connectors/intakes/opsgenie.ts';
 import {
@@ -19,26 +21,24 @@ import {
   type IntakeRoute,
   type Received,
 } from '../../../connectors/intakes/translate.ts';
-import { CLUSTER_HEADER } from '../../../base/lib/cluster-header.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { IntakeResult } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import type { CommitPing } from '../pings.ts';
 import { withRestoredAlias } from './aliases.ts';
-import {
-  acceptedResponse,
-  failureResponse,
-  pingResponse,
-  requestStatusResponse,
-} from './responses.ts';
 import { receiveBody, type ParseBody } from './bodies.ts';
 import { commitEvents } from './commit.ts';
 import { findIntake, knownIntake, opsgenieKeyOf, pagerDutyKeyOf, unknownKey } from './keys.ts';
 import type { LastBodies } from './last-bodies.ts';
 import type { IntakePath } from './paths.ts';
 import { failuresText, Refusals } from './refusals.ts';
+import {
+  acceptedResponse,
+  failureResponse,
+  pingResponse,
+  requestStatusResponse,
+} from './responses.ts';
 import type { UnknownKeys } from './unknown-keys.ts';
 
 export interface IntakeParts {

@@ -2,16 +2,16 @@
 
 import type { Context, Hono } from 'hono';
 import { intakeWithKey } from '../../../../projections/state/config/intakes.ts';
-import { HIDDEN_KEY } from '../../../connectors/intakes/hidden-key.ts';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
+import { HIDDEN_KEY } from '../../../connectors/intakes/hidden-key.ts';
+import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
 import { isPreflight } from '../auth/auth.ts';
 import type { HttpEnv } from '../env.ts';
 import { INTAKE_ROUTES } from '../route-table.ts';
-import { failureResponse } from './responses.ts';
 import { decoded, INTAKE_ROOTS, ownPathOf, readIntakePath } from './paths.ts';
 import { alertInQuery, type IntakeRequests } from './requests.ts';
+import { failureResponse } from './responses.ts';
 
 /** Returns the text of a 404 for each route. The texts do not repeat the path, which may contain a key. */
 function usagesUnder(prefix: string): Readonly<Record<IntakeRoute, string>> {

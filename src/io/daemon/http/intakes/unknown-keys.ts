@@ -5,11 +5,11 @@
 
 import { KEY_LENGTH_MIN } from '../../../../commands/input/heartbeats.ts';
 import { intakesOf } from '../../../../projections/state/config/intakes.ts';
-import type { UnknownIntakeKeys } from '../../../service/api/status.ts';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import { HOUR_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
+import type { UnknownIntakeKeys } from '../../../service/api/status.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 
 /** The requests need attention until no request with an unknown key has come for this long. */

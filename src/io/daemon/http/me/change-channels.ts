@@ -14,13 +14,13 @@ import {
 import { recentCodes } from '../../../../projections/admin/definitions/channel-codes.ts';
 import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import {
   codeSchema,
   type ChangedChannels,
   type OwnChannel,
 } from '../../../service/api/people/me.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { badRequest, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';

@@ -9,12 +9,14 @@ import {
 } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
 import { CODE_TRIES_MAX } from '../../../../commands/on-call/channel-codes.ts';
-import { settingsOf } from '../../../../projections/state/config/settings.ts';
 import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
+import { settingsOf } from '../../../../projections/state/config/settings.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { ChannelCode } from '../../../../projections/state/tables/on-call/channel-codes.ts';
+import { durationText } from '../../../base/lib/time/durations.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
 import { noPersonText } from '../../../service/actions/may-act.ts';
 import type {
   OwnChannel,
@@ -22,8 +24,6 @@ import type {
   OwnOverview,
   PendingCode,
 } from '../../../service/api/people/me.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';

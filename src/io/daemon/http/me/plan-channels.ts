@@ -2,10 +2,10 @@
 
 import type { Receiver } from '../../../../commands/config/config.ts';
 import { settingsOf } from '../../../../projections/state/config/settings.ts';
-import { ownChannelsSchema, type OwnChannel } from '../../../service/api/people/me.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { parseDuration, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import type { Providers } from '../../../base/ports/forms.ts';
+import { ownChannelsSchema, type OwnChannel } from '../../../service/api/people/me.ts';
 import {
   listIn,
   providedTypes,

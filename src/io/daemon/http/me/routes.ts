@@ -2,11 +2,11 @@
 
 import type { Context } from 'hono';
 import { integrationKey } from '../../../../commands/config/config.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { API } from '../../../service/api/operations.ts';
 import { ownTestSchema } from '../../../service/api/people/me.ts';
 import type { ReceiverTestAnswer } from '../../../service/api/receivers.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

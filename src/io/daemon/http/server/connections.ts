@@ -12,10 +12,10 @@
 import type { Socket } from 'node:net';
 import type { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import type { Clock } from '../../../base/ports/system.ts';
-import { networkOf, type TrustedProxies } from './client-address.ts';
 import type { HttpCounters } from '../counters.ts';
-import { Connection, Exchange, type Incoming, type Outgoing } from './exchange.ts';
 import { HTTP_LIMITS, type ClosingReason, type ConnectionLimits } from '../limits.ts';
+import { networkOf, type TrustedProxies } from './client-address.ts';
+import { Connection, Exchange, type Incoming, type Outgoing } from './exchange.ts';
 
 export interface ConnectionModules {
   readonly clock: Pick<Clock, 'monotonicMs' | 'after'>;

@@ -16,22 +16,22 @@ import {
 } from 'node:http';
 import { createServer as createHttp2, type Http2Server, type ServerHttp2Session } from 'node:http2';
 import { createServer as createHttps } from 'node:https';
-import type { Duplex } from 'node:stream';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
-import type { Connections } from './connections.ts';
-import type { ConnectionLimits } from '../limits.ts';
-import type { Incoming, Outgoing } from './exchange.ts';
-import { HTTP_LIMITS } from '../limits.ts';
+import type { LogLimiter } from '../../../base/lib/log-limiter.ts';
+import type { TlsSettings, WebSettings } from '../auth/web-settings.ts';
 import type { HttpCounters } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';
+import type { ConnectionLimits } from '../limits.ts';
+import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpOptions } from '../modules.ts';
-import type { LogLimiter } from '../../../base/lib/log-limiter.ts';
+import type { Connections } from './connections.ts';
+import type { Incoming, Outgoing } from './exchange.ts';
 import { withShortBodies } from './short-bodies.ts';
 import type { IsUrgent } from './urgent.ts';
-import type { TlsSettings, WebSettings } from '../auth/web-settings.ts';
 
 type Fetch = Hono<HttpEnv>['fetch'];
 

@@ -12,11 +12,11 @@
 import type { MiddlewareHandler } from 'hono';
 import type { Clock } from '../../../base/ports/system.ts';
 import { problem } from '../body/responses.ts';
+import type { HttpEnv } from '../env.ts';
+import { HTTP_LIMITS } from '../limits.ts';
 import { networkOf } from './client-address.ts';
 import type { Connections } from './connections.ts';
 import type { Exchange } from './exchange.ts';
-import { HTTP_LIMITS } from '../limits.ts';
-import type { HttpEnv } from '../env.ts';
 
 const LOOK_EVERY_MS = 100;
 

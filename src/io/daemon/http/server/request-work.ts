@@ -12,8 +12,8 @@ import { setImmediate as nextTurn } from 'node:timers';
 import { setImmediate } from 'node:timers/promises';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { HttpCounters } from '../counters.ts';
-import type { Exchange } from './exchange.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
+import type { Exchange } from './exchange.ts';
 
 export class RequestWork {
   /** These three limits come from {@link HTTP_LIMITS}, scaled down in a process with little memory. */

@@ -5,9 +5,9 @@
 import type { Context } from 'hono';
 import { createMiddleware } from 'hono/factory';
 import { isOverLimit } from '../../../../projections/state/match/regexps.ts';
-import type { Connections } from './connections.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
+import type { Connections } from './connections.ts';
 import type { RequestWork } from './request-work.ts';
 
 /** Returns the middleware that sets `work` and `exchange` in the context of each request. */

@@ -7,11 +7,16 @@
 
 import type { Context } from 'hono';
 import type { ZodType } from 'zod';
-import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
+import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
+import { bad } from '../../../base/lib/parsed.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { isObject } from '../../../base/lib/text/json-values.ts';
+import { parseDuration, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import type { Principal } from '../../../base/ports/principal.ts';
 import { acknowledge, type AckTerms } from '../../../service/actions/acknowledge.ts';
 import type { SelectedAlerts } from '../../../service/actions/action.ts';
 import { unacknowledge } from '../../../service/actions/unacknowledge.ts';
@@ -22,10 +27,6 @@ import {
   type AckRequest,
 } from '../../../service/api/acks.ts';
 import { API } from '../../../service/api/operations.ts';
-import { bad } from '../../../base/lib/parsed.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import { parseDuration, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import type { Principal } from '../../../base/ports/principal.ts';
 import {
   ackRow,
   ackRows,
@@ -40,7 +41,6 @@ import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import type { Serve } from '../serve.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { principalOf, withSignedInAuthor } from './identity.ts';

@@ -4,12 +4,12 @@ import type { Context } from 'hono';
 import { auditEvents, oldestAudited } from '../../../../projections/state/audit.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { AuditEvent } from '../../../../projections/state/state.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { AuditAnswer } from '../../../service/api/administration.ts';
 import { problem } from '../body/responses.ts';
-import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
+import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 
 const LIMIT_DEFAULT = 100;
 

@@ -9,13 +9,13 @@
  */
 
 import { timingSafeEqual } from 'node:crypto';
-import { setImmediate } from 'node:timers/promises';
 import { ReadableStream } from 'node:stream/web';
+import { setImmediate } from 'node:timers/promises';
 import type { Context } from 'hono';
 import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../../service/api/backup-key.ts';
 import { problem } from '../body/responses.ts';
-import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
+import { HTTP_LIMITS } from '../limits.ts';
 import type { BackupKey, HttpModules } from '../modules.ts';
 
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'via'] as const;

@@ -18,6 +18,9 @@ import {
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
+import { calendarLinkId, tokenOfFileName } from '../../../base/lib/calendar-tokens.ts';
+import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
 import {
   CALENDAR_PATH,
   postedCalendarLinkSchema,
@@ -25,9 +28,6 @@ import {
   type ListedCalendarLink,
 } from '../../../service/api/calendar-links.ts';
 import { API } from '../../../service/api/operations.ts';
-import { calendarLinkId, tokenOfFileName } from '../../../base/lib/calendar-tokens.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
 import { unknownName } from '../../../service/queries/on-call/schedules.ts';
 import { badRequest, jsonList, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

@@ -6,8 +6,8 @@
 import { auditEvents } from '../../../../projections/state/audit.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { AuditAction, AuditEvent } from '../../../../projections/state/tables/audit.ts';
-import type { ConfigurationsAnswer } from '../../../service/api/administration.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import type { ConfigurationsAnswer } from '../../../service/api/administration.ts';
 
 /** Returns the applied configurations, newest first. */
 export function configurations(state: State): ConfigurationsAnswer {

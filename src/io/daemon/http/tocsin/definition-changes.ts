@@ -11,12 +11,19 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
-import { fileConfigOf, hasItem, isInFile } from '../../../../projections/state/config/lists.ts';
 import { titleOf } from '../../../../projections/admin/definitions/references.ts';
 import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
+import { fileConfigOf, hasItem, isInFile } from '../../../../projections/state/config/lists.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+import { isObject } from '../../../base/lib/text/json-values.ts';
+import { withNeededTags } from '../../../base/lib/text/needed-tags.ts';
+import type {
+  DefinitionsChanged,
+  ValidatedDraft,
+  WantedChange,
+} from '../../../base/ports/definitions.ts';
 import {
   KIND_OPERATIONS,
   REFERENCE_OPERATIONS,
@@ -24,13 +31,6 @@ import {
   type Dependents,
 } from '../../../service/api/definitions.ts';
 import { API } from '../../../service/api/operations.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import type {
-  DefinitionsChanged,
-  ValidatedDraft,
-  WantedChange,
-} from '../../../base/ports/definitions.ts';
-import { withNeededTags } from '../../../base/lib/text/needed-tags.ts';
 import {
   dependentsOf,
   inUseText,

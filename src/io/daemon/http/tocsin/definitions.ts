@@ -12,6 +12,9 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
+import { teamInFile } from '../../../../projections/admin/definitions/teams.ts';
+import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
+import { isCall } from '../../../../projections/alerting/on-call/urgency.ts';
 import {
   checksByName,
   checksNamed,
@@ -19,16 +22,14 @@ import {
 } from '../../../../projections/sources/conditions/check-census.ts';
 import { definedOfKind } from '../../../../projections/state/config/lists.ts';
 import { checkKey } from '../../../../projections/state/match/checks.ts';
-import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
-import { isCall } from '../../../../projections/alerting/on-call/urgency.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { groupBy } from '../../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+import type { WrittenDefinition, WrittenDefinitions } from '../../../base/ports/definitions.ts';
 import { KIND_OPERATIONS, type DirectoryAnswer } from '../../../service/api/definitions.ts';
 import { API } from '../../../service/api/operations.ts';
-import type { WrittenDefinition, WrittenDefinitions } from '../../../base/ports/definitions.ts';
 import { checkStatuses } from '../../../service/queries/checks/check-status.ts';
 import { heartbeatStatus, recentPingsOf } from '../../../service/queries/sources/heartbeats.ts';
 import { intakeStatus } from '../../../service/queries/sources/intakes.ts';
@@ -37,7 +38,6 @@ import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { monitorStatuses } from './monitor-status.ts';
 import { peopleOf, unreachableOf } from './schedules.ts';
-import { teamInFile } from '../../../../projections/admin/definitions/teams.ts';
 
 export type DefinitionsOf = (state: State) => Promise<WrittenDefinitions>;
 

@@ -2,9 +2,9 @@
 
 import type { Context } from 'hono';
 import { get } from '../../../../projections/state/store/table.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { escalate } from '../../../service/actions/escalate.ts';
 import { escalateRequestSchema } from '../../../service/api/acks.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { escalationRows, isFiringOrInDip } from '../../../service/queries/on-call/acks.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, refusalResponse, refusedAction } from '../body/responses.ts';

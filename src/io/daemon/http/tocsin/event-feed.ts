@@ -6,6 +6,8 @@
  * {@link HTTP_LIMITS} bounds the memory.
  */
 
+import { failingCount } from '../../../../projections/alerting/notifications/deliveries.ts';
+import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
 import type {
   AppliedTransition,
   AppliedTransitions,
@@ -13,15 +15,13 @@ import type {
   View,
 } from '../../../base/ports/node.ts';
 import type { Clock } from '../../../base/ports/system.ts';
-import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../../service/api/events.ts';
-import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
-import { failingCount } from '../../../../projections/alerting/notifications/deliveries.ts';
 import { detailText, eventsOf, whoText } from '../../../replay/timeline/timeline-event.ts';
+import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../../service/api/events.ts';
+import { forwardingShardOf } from '../../../service/queries/shards/shard-writes.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
 import { troublesJson } from '../status-json.ts';
 import { bothChanges, isNothing, stateChanges } from './state-changes.ts';
-import { forwardingShardOf } from '../../../service/queries/shards/shard-writes.ts';
 
 /** The changes since the previous `Change`, up to log index `index`. */
 interface Change {

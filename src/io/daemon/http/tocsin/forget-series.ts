@@ -4,21 +4,21 @@ import type { Context } from 'hono';
 import { auditText } from '../../../../commands/cluster/admin.ts';
 import type { ByHand } from '../../../../commands/input/series.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
-import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
-import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import {
   seriesGenerationOf,
   seriesTotal,
 } from '../../../../projections/sources/series/series-ids.ts';
+import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
+import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import {
   forgetRequestSchema,
   NEEDS_CONFIRMATION,
   type ForgetRequest,
   type ForgottenAnswer,
 } from '../../../service/api/forgetting.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import {
   forgettable,
   forgottenBetween,

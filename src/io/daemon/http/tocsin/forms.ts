@@ -2,19 +2,19 @@
 
 import type { Context } from 'hono';
 import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
 import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
 import { rosterOf } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { hasRule, type FoldRule } from '../../../../projections/state/fold-rules.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { FORM_KINDS, schedulePreviewSchema } from '../../../service/api/forms.ts';
-import { API } from '../../../service/api/operations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { FormField, FormKind } from '../../../base/ports/forms.ts';
+import type { policyKeys } from '../../../replay/file-keys.ts';
+import { FORM_KINDS, schedulePreviewSchema } from '../../../service/api/forms.ts';
+import { API } from '../../../service/api/operations.ts';
 import { shiftJson, shiftsBetween } from '../../../service/queries/on-call/schedules.ts';
 import { setupSigns } from '../../../service/queries/setup-signs.ts';
 import { setupOf } from '../../../service/queries/setup.ts';
-import type { policyKeys } from '../../../replay/file-keys.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { badRequest, jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

@@ -1,18 +1,18 @@
 /** Identifies the principal of a request, and serves `/me` and `/access`, which tell a client who it is. */
 
 import type { Context } from 'hono';
-import { mayAct, type Action, type Target } from '../../../service/actions/may-act.ts';
-import type { AccessAnswer, MeAnswer } from '../../../service/api/administration.ts';
-import { API } from '../../../service/api/operations.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
 import { hasScope, type Principal } from '../../../base/ports/principal.ts';
 import { SCOPES, type Scope } from '../../../base/ports/sign-in.ts';
+import { mayAct, type Action, type Target } from '../../../service/actions/may-act.ts';
+import { teamsOfPrincipal } from '../../../service/actions/ownership.ts';
+import type { AccessAnswer, MeAnswer } from '../../../service/api/administration.ts';
+import { API } from '../../../service/api/operations.ts';
 import { refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { personOf, personWithLogin } from '../sign-in/users.ts';
-import { teamsOfPrincipal } from '../../../service/actions/ownership.ts';
 
 type Modules = Pick<HttpModules, 'node'>;
 

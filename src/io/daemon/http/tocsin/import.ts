@@ -12,6 +12,7 @@ import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.t
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import {
   importSchema,
   type ImportAnswer,
@@ -19,13 +20,12 @@ import {
 } from '../../../service/api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
 import { readTime, storedTime } from '../alertmanager/times.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { refusedSilences } from '../shard-hints.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import { forbidden } from './identity.ts';
 
 export async function postImport(

@@ -1,16 +1,18 @@
 /** Reports the status of each monitor, and which alerts, integrations, policies, checks, intakes, monitors and rules need attention. */
 
-import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
-import { failingRuleNames } from '../../../../projections/views/census/rules.ts';
-import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
+import { downConnections } from '../../../../projections/alerting/answers/connections.ts';
 import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
+import { hasObstacle } from '../../../../projections/alerting/notifications/obstacles.ts';
+import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { failingRuleNames } from '../../../../projections/views/census/rules.ts';
+import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { NodeStatusAnswer } from '../../../service/api/status.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import {
   failingChannel,
   unstaffedAlertNames,
@@ -20,12 +22,10 @@ import { alertsReachingNobody } from '../../../service/queries/alerts/reach.ts';
 import { intakesInTrouble } from '../../../service/queries/sources/intakes.ts';
 import { monitorStatus } from '../../../service/queries/sources/monitors.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import { troublesJson } from '../status-json.ts';
 import { unreachableOf } from './schedules.ts';
-import { downConnections } from '../../../../projections/alerting/answers/connections.ts';
-import { hasObstacle } from '../../../../projections/alerting/notifications/obstacles.ts';
 
 /**
  * Returns a function that gives the status of a monitor by name, or null if the applied configuration has no such

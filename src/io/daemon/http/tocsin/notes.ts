@@ -6,6 +6,18 @@ import { directoryOf } from '../../../../projections/alerting/on-call/directory.
 import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { alertTitle } from '../../../base/lib/text/alert-title.ts';
+import { listText } from '../../../base/lib/text/message-words.ts';
+import {
+  AMENDED_INCIDENTS_MAX,
+  NOTED_INCIDENTS_PATH,
+  precisionMsOf,
+  type NotedIncident,
+  type WantedIncidents,
+} from '../../../base/ports/noted-incidents.ts';
+import { hasScope } from '../../../base/ports/principal.ts';
 import type { SelectedAlerts } from '../../../service/actions/action.ts';
 import { note, withdrawNotes } from '../../../service/actions/note.ts';
 import { reassign } from '../../../service/actions/reassign.ts';
@@ -17,18 +29,6 @@ import {
   type NoteTitles,
 } from '../../../service/api/acks.ts';
 import { API } from '../../../service/api/operations.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import { alertTitle } from '../../../base/lib/text/alert-title.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
-import {
-  AMENDED_INCIDENTS_MAX,
-  NOTED_INCIDENTS_PATH,
-  precisionMsOf,
-  type NotedIncident,
-  type WantedIncidents,
-} from '../../../base/ports/noted-incidents.ts';
-import { hasScope } from '../../../base/ports/principal.ts';
 import { ackRefusal } from '../../../service/queries/shards/shard-writes.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

@@ -16,8 +16,8 @@ import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import { printable } from '../../../base/lib/text/characters.ts';
 import { loggedTime, pointSeconds } from '../../../base/lib/time/point-time.ts';
 import type { Ingest } from '../../../base/ports/ingest.ts';
-import { Problems } from '../body/responses.ts';
 import { BodyFault, Oversized } from '../body/json-slices.ts';
+import { Problems } from '../body/responses.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
 

@@ -9,6 +9,8 @@ import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../../commands/on-call/
 import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
 import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
+import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
 import { close } from '../../../service/actions/close.ts';
 import { API } from '../../../service/api/operations.ts';
 import {
@@ -18,8 +20,6 @@ import {
   type OpenedPage,
   type PageRequest,
 } from '../../../service/api/pages.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
 import { firingAmong } from '../../../service/queries/on-call/acks.ts';
 import { pageCourse } from '../../../service/queries/on-call/page-course.ts';
 import {

@@ -9,9 +9,9 @@ import {
   type SetOverride,
 } from '../../../../commands/on-call/overrides.ts';
 import { PEOPLE_ON_CALL_MAX } from '../../../../commands/on-call/schedules.ts';
-import { postedOverrideSchema, type PostedOverride } from '../../../service/api/schedules.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import { postedOverrideSchema, type PostedOverride } from '../../../service/api/schedules.ts';
 import { readTime } from '../alertmanager/times.ts';
 
 type Content = Pick<

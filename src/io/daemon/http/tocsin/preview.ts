@@ -4,15 +4,15 @@
  */
 
 import type { Context } from 'hono';
+import { REFERRED_KINDS } from '../../../../commands/config/definitions.ts';
 import { TOCSIN_API } from '../../../service/api/operation.ts';
 import { PREVIEW_PATH, previewRequestSchema } from '../../../service/api/preview.ts';
 import { previewQueryOf } from '../../../service/queries/checks/preview-query.ts';
-import { problem } from '../body/responses.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
+import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
-import { logTimeNow, type HttpModules } from '../modules.ts';
 import { askHistory } from '../history.ts';
-import { REFERRED_KINDS } from '../../../../commands/config/definitions.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 
 /** The maximum number of JSON values in the body, as many as the longest definition can have. */
 const VALUES_MAX = 65_536;

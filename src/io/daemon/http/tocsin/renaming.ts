@@ -11,9 +11,9 @@ import {
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
 import { writtenMatcher } from '../../../../commands/matchers.ts';
-import { hasItem } from '../../../../projections/state/config/lists.ts';
 import { keysOfUse, titleOf } from '../../../../projections/admin/definitions/references.ts';
 import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
+import { hasItem } from '../../../../projections/state/config/lists.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';

@@ -4,7 +4,33 @@
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
+import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
+import type { State } from '../../../../projections/state/state.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
+import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import type { ConfigAnswer, ObservedAnswer } from '../../../service/api/administration.ts';
+import { ALERTS_ASKED_MAX } from '../../../service/api/alertmanager.ts';
+import type { ExplanationAnswer } from '../../../service/api/notifications.ts';
+import { openApiDocument } from '../../../service/api/openapi.ts';
+import { API, OPERATIONS, routerPath } from '../../../service/api/operations.ts';
+import { activeCounts } from '../../../service/queries/alerts/active-counts.ts';
+import type { AlertSelector } from '../../../service/queries/explain/alert-selector.ts';
+import { explain } from '../../../service/queries/explain/explain.ts';
+import { notificationsSince } from '../../../service/queries/explain/retained-history.ts';
+import { integrationRows } from '../../../service/queries/notifications/integration-rows.ts';
+import {
+  isStatus,
+  notificationRows,
+  STATUS_WORDS,
+} from '../../../service/queries/notifications/notification-rows.ts';
+import { alertList, urgentList } from '../alertmanager/alert-rows.ts';
+import { QueryText } from '../alertmanager/query-text.ts';
+import { alertQuery, matchersOf, type Query } from '../alertmanager/query.ts';
+import { stateAtTime } from '../alertmanager/routes.ts';
+import { ownPages, sameSiteChanges } from '../auth/origins.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
+import { readingsBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import {
   jsonList,
   jsonText,
@@ -14,65 +40,40 @@ import {
   problem,
   type RefusedProposal,
 } from '../body/responses.ts';
-import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
-import type { State } from '../../../../projections/state/state.ts';
 import { refusedInput } from '../catch-up.ts';
+import { configText, fromSource } from '../config-text.ts';
+import { diskOf } from '../disk-space.ts';
+import type { HttpEnv } from '../env.ts';
+import { historyRoutes } from '../history.ts';
 import type { LastBodies } from '../intakes/last-bodies.ts';
 import { intakePreviewRoutes } from '../intakes/preview.ts';
-import { meRoutes } from '../me/routes.ts';
-import { configText, fromSource } from '../config-text.ts';
-import { historyRoutes } from '../history.ts';
-import { HTTP_LIMITS } from '../limits.ts';
-import type { HttpEnv } from '../env.ts';
-import { localTimeOf, logTimeNow, type HttpModules, type HttpOptions } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
-import { alertList, urgentList } from '../alertmanager/alert-rows.ts';
-import { alertQuery, matchersOf, type Query } from '../alertmanager/query.ts';
-import { QueryText } from '../alertmanager/query-text.ts';
-import { stateAtTime } from '../alertmanager/routes.ts';
-import { ownPages, sameSiteChanges } from '../auth/origins.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { HTTP_LIMITS } from '../limits.ts';
+import { meRoutes } from '../me/routes.ts';
+import { localTimeOf, logTimeNow, type HttpModules, type HttpOptions } from '../modules.ts';
 import { serveOn } from '../serve.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
-import { readingsBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
-import type { ConfigAnswer, ObservedAnswer } from '../../../service/api/administration.ts';
-import type { ExplanationAnswer } from '../../../service/api/notifications.ts';
-import { openApiDocument } from '../../../service/api/openapi.ts';
-import { ALERTS_ASKED_MAX } from '../../../service/api/alertmanager.ts';
-import { API, OPERATIONS, routerPath } from '../../../service/api/operations.ts';
-import { activeCounts } from '../../../service/queries/alerts/active-counts.ts';
+import { failedReloadJson, statusJson } from '../status-json.ts';
 import { ackRoutes } from './acks.ts';
-import { noteRoutes } from './notes.ts';
-import { postEscalate } from './escalate.ts';
-import { pageByHandRoutes } from './pages.ts';
 import { getAudit } from './audit.ts';
+import { backupRoute } from './backup.ts';
+import { calendarLinkRoutes } from './calendar-links.ts';
 import { configurations } from './configurations.ts';
 import { definitionChangeRoutes } from './definition-changes.ts';
 import { definitionRoutes } from './definitions.ts';
-import { formRoutes } from './forms.ts';
-import { attention } from './monitor-status.ts';
-import { watchedRoutes } from './watched.ts';
-import { failedReloadJson, statusJson } from '../status-json.ts';
-import { diskOf } from '../disk-space.ts';
-import { backupRoute } from './backup.ts';
-import { calendarLinkRoutes } from './calendar-links.ts';
+import { postEscalate } from './escalate.ts';
 import type { EventStreams } from './events.ts';
+import { postForget } from './forget-series.ts';
+import { formRoutes } from './forms.ts';
 import { identityRoutes } from './identity.ts';
 import { postImport } from './import.ts';
-import type { AlertSelector } from '../../../service/queries/explain/alert-selector.ts';
-import { explain } from '../../../service/queries/explain/explain.ts';
-import { integrationRows } from '../../../service/queries/notifications/integration-rows.ts';
-import { notificationsSince } from '../../../service/queries/explain/retained-history.ts';
 import { finalizeUpgrade, removeMember, transferLeadership } from './members.ts';
-import {
-  isStatus,
-  notificationRows,
-  STATUS_WORDS,
-} from '../../../service/queries/notifications/notification-rows.ts';
+import { attention } from './monitor-status.ts';
+import { noteRoutes } from './notes.ts';
 import { foreignDropper, observeCommands, Readings, type Reading } from './observations.ts';
+import { pageByHandRoutes } from './pages.ts';
 import { absenceRoutes } from './people/absence-routes.ts';
-import type { WebSettings } from '../auth/web-settings.ts';
 import { postPreview } from './preview.ts';
 import { ReceiverTests } from './receivers.ts';
 import { routingRoutes } from './routing.ts';
@@ -80,8 +81,7 @@ import { getRuleMetrics, getRules } from './rules.ts';
 import { scheduleRoutes } from './schedules.ts';
 import { senderRoutes } from './senders.ts';
 import { silenceRoutes } from './silences.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { postForget } from './forget-series.ts';
+import { watchedRoutes } from './watched.ts';
 
 export function tocsinRoutes(
   options: Pick<HttpOptions, 'classicNames' | 'dataDirectory' | 'prefix' | 'version'>,

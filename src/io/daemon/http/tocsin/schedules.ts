@@ -20,16 +20,18 @@ import {
 import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { API } from '../../../service/api/operations.ts';
 import { good } from '../../../base/lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import { API } from '../../../service/api/operations.ts';
+import type { Unreachable } from '../../../service/api/unreachable.ts';
+import { unreachableOnCall } from '../../../service/queries/notifications/unreachable.ts';
+import { absenceJson, comingAbsences } from '../../../service/queries/on-call/absences.ts';
 import {
   FEED_PAST_MS,
   shiftsOfFeed,
   shiftsOfRange,
 } from '../../../service/queries/on-call/calendar-shifts.ts';
-import { absenceJson, comingAbsences } from '../../../service/queries/on-call/absences.ts';
 import { overrideEffects } from '../../../service/queries/on-call/override-effects.ts';
 import {
   onCallNow,
@@ -49,8 +51,6 @@ import {
   textStream,
   type TextParts,
 } from '../body/responses.ts';
-import type { Unreachable } from '../../../service/api/unreachable.ts';
-import { unreachableOnCall } from '../../../service/queries/notifications/unreachable.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';

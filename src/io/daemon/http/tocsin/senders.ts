@@ -6,13 +6,13 @@ import type { Context, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../../commands/input/senders.ts';
 import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import { API } from '../../../service/api/operations.ts';
+import { runInSlices } from '../../../base/lib/long-work.ts';
 import {
   announcementSchema,
   SENDER_HEADER,
   type MovedAnswer,
 } from '../../../base/ports/announcement.ts';
-import { runInSlices } from '../../../base/lib/long-work.ts';
+import { API } from '../../../service/api/operations.ts';
 import { movedSeries, shouldAsk } from '../../../service/queries/shards/moved-series.ts';
 import { senderRows } from '../../../service/queries/shards/senders.ts';
 import { problem, refusalResponse } from '../body/responses.ts';

@@ -5,9 +5,9 @@
 
 import type { Context } from 'hono';
 import type { Roster, Shift } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
 import { HISTORY_PATHS } from '../../../service/api/history.ts';
 import type { ServedShiftsAnswer } from '../../../service/api/schedules.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
 import { badRequest, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { askHistory } from '../history.ts';

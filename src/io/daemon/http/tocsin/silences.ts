@@ -6,17 +6,18 @@
 
 import type { Context } from 'hono';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { matchesOfSilences } from '../../../../projections/views/silence-matches.ts';
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
-import type { Alert, Silence, State } from '../../../../projections/state/state.ts';
-import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import { NOTHING_WITHHELD } from '../../../../projections/alerting/suppressors/withheld.ts';
+import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import type { Alert, Silence, State } from '../../../../projections/state/state.ts';
+import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
+import { matchesOfSilences } from '../../../../projections/views/silence-matches.ts';
+import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { API } from '../../../service/api/operations.ts';
 import type {
   ListedSilence,
@@ -26,8 +27,8 @@ import type {
 } from '../../../service/api/silences.ts';
 import { teamsOfAlert } from '../../../service/queries/alerts/alert-teams.ts';
 import { isMetByNothing } from '../alertmanager/posted-silence.ts';
-import { filtersOf } from '../alertmanager/query.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
+import { filtersOf } from '../alertmanager/query.ts';
 import { matcherJson, silenceJson, silencesInOrder } from '../alertmanager/silence-rows.ts';
 import { jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
@@ -35,7 +36,6 @@ import { HTTP_LIMITS } from '../limits.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 
 export function silenceRoutes(serve: Serve, modules: HttpModules): void {
   const { node } = modules;

@@ -6,8 +6,9 @@
  */
 
 import { fingerprint } from '../../../../commands/labels.ts';
-import { hasWaitingChanged } from '../../../../projections/views/sources/registry.ts';
+import { canEscalate } from '../../../../projections/alerting/on-call/directory.ts';
 import { alertLabels, checksOf } from '../../../../projections/state/match/checks.ts';
+import type { Alert, State, Withheld } from '../../../../projections/state/state.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
 import { comparedRows, rowAt } from '../../../../projections/state/store/paged-table.ts';
 import {
@@ -15,9 +16,8 @@ import {
   changesIn,
   type RowChange,
 } from '../../../../projections/state/store/table-changes.ts';
-import { canEscalate } from '../../../../projections/alerting/on-call/directory.ts';
 import type { Table } from '../../../../projections/state/store/table.ts';
-import type { Alert, State, Withheld } from '../../../../projections/state/state.ts';
+import { hasWaitingChanged } from '../../../../projections/views/sources/registry.ts';
 import type { Changed } from '../../../service/api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 

@@ -8,12 +8,12 @@ import { fileConfigOf, isInFile } from '../../../../projections/state/config/lis
 import { routingWithDrafts } from '../../../../projections/state/match/draft-subscriptions.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { subscriptionDraftSchema, type SubscriptionPreview } from '../../../service/api/routing.ts';
+import { overlapsOf } from '../../../service/queries/notifications/subscription-overlaps.ts';
 import {
   firstOfferedLabels,
   previewSubscription,
   type Firing,
 } from '../../../service/queries/notifications/subscription-preview.ts';
-import { overlapsOf } from '../../../service/queries/notifications/subscription-overlaps.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { localTimeOf, type HttpModules } from '../modules.ts';

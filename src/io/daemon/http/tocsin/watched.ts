@@ -4,6 +4,8 @@
  */
 
 import type { Context } from 'hono';
+import type { Labels } from '../../../../commands/labels.ts';
+import { LIMITS } from '../../../../commands/limits.ts';
 import {
   checksWatching,
   type AnyCheck,
@@ -16,10 +18,9 @@ import {
 } from '../../../../projections/state/match/glob.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
 import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { ALERTS_ASKED_MAX } from '../../../service/api/alertmanager.ts';
 import type { EvaluationAnswer } from '../../../service/api/evaluations.ts';
 import {
@@ -33,23 +34,22 @@ import type {
   PendingListAnswer,
   SeriesSearchAnswer,
 } from '../../../service/api/watched.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { alertDetailRows } from '../../../service/queries/alerts/alert-details.ts';
+import { firstPending } from '../../../service/queries/alerts/pending-rows.ts';
 import { checkStatuses } from '../../../service/queries/checks/check-status.ts';
 import {
   instancesOfCheck,
   plainInstance,
   plainSeries,
 } from '../../../service/queries/checks/instances.ts';
-import { firstPending } from '../../../service/queries/alerts/pending-rows.ts';
 import { firstSeries, nearestSeries } from '../../../service/queries/checks/series-search.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
-import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { checkFinder, itemsNamed, notFoundText, type DefinitionsOf } from './definitions.ts';

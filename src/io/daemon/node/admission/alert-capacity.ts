@@ -13,8 +13,8 @@ import {
   limitReached,
   rowsTaken,
 } from '../../../../projections/alerting/alerts/deferrals.ts';
-import { ROW_BYTES } from '../../../../projections/state/row-bytes.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { ROW_BYTES } from '../../../../projections/state/row-bytes.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';

@@ -3,20 +3,20 @@
  * turns of the event loop, and reads only the pages that have changed.
  */
 
+import { summarizeFullPages } from '../../../../projections/sources/series/name-summaries.ts';
 import {
   checksOf,
   type Checks,
   type Watchers,
 } from '../../../../projections/state/match/checks.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import {
   BreachCount,
   NO_BREACHES,
   type BreachBytes,
   type Counted,
 } from '../../../../projections/views/memory/breach-bytes.ts';
-import { summarizeFullPages } from '../../../../projections/sources/series/name-summaries.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { runInTurns, Turns } from '../../../base/lib/turns.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 

@@ -10,11 +10,11 @@ import {
   type Definition,
 } from '../../../../commands/config/definitions.ts';
 import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { growthByDefine } from '../../../../projections/views/memory/reload-growth.ts';
 import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { growthByDefine } from '../../../../projections/views/memory/reload-growth.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import { noMemoryFor, refuse, type AdmissionContext } from './context.ts';

@@ -5,8 +5,8 @@
 
 import type { Imported } from '../../../../commands/notifications/imported.ts';
 import { importedKey } from '../../../../projections/alerting/notifications/imported.ts';
-import type { RowPage } from '../../../../projections/state/store/row-page.ts';
 import type { State } from '../../../../projections/state/state.ts';
+import type { RowPage } from '../../../../projections/state/store/row-page.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type {
   ImportedGroup,

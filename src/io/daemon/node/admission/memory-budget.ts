@@ -10,15 +10,15 @@
  */
 
 import { LIMITS } from '../../../../commands/limits.ts';
-import type { Growth } from '../../../../projections/views/memory/reload-growth.ts';
+import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
 import { ROW_BYTES } from '../../../../projections/state/row-bytes.ts';
+import type { State } from '../../../../projections/state/state.ts';
 import {
   largestBytesOf,
   worstBytesOf,
   type WorstBytes,
 } from '../../../../projections/views/memory/breach-bytes.ts';
-import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import type { Growth } from '../../../../projections/views/memory/reload-growth.ts';
 import type { HeapMoment, Vitals } from '../../../base/ports/status.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import type { BreachCounter } from './breach-counter.ts';

@@ -5,16 +5,16 @@
  * if an alert can match several routes.
  */
 
-import type { PushedAlert } from '../../../../commands/input/alerts.ts';
 import type { Command } from '../../../../commands/command.ts';
+import type { PushedAlert } from '../../../../commands/input/alerts.ts';
 import { fingerprint, type Labels } from '../../../../commands/labels.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import {
   groupOf,
   routesOf,
   routingOf,
   type Routing,
 } from '../../../../projections/state/match/routing.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';

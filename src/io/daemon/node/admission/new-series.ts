@@ -7,8 +7,8 @@
  */
 
 import type { Observe } from '../../../../commands/input/observe.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { OnReadingsLost } from '../../../base/ports/ingest.ts';

@@ -8,7 +8,6 @@
  */
 
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import { growthBy, type Growth } from '../../../../projections/views/memory/reload-growth.ts';
 import {
   definitionsIn,
   refusalOfFile,
@@ -18,6 +17,7 @@ import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../../projections/state/state-limits.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { growthBy, type Growth } from '../../../../projections/views/memory/reload-growth.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { AdmissionContext } from './context.ts';

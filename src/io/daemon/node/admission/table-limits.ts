@@ -8,18 +8,18 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import { IMPORTED_KEEP_MS } from '../../../../projections/alerting/notifications/imported.ts';
-import { newSetCount } from '../../../../projections/views/prometheus/views.ts';
+import { addsSilence } from '../../../../projections/alerting/suppressors/silences.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { addsSilence } from '../../../../projections/alerting/suppressors/silences.ts';
+import { newSetCount } from '../../../../projections/views/prometheus/views.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
 import type { StateLimitName } from '../../../base/ports/node.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 import { importedGrowth, importedSize } from './imported-size.ts';
-import { reserveSeries } from './new-series.ts';
 import { alertReservations } from './new-alerts.ts';
 import { intakeReservations } from './new-intake-alerts.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
+import { reserveSeries } from './new-series.ts';
 
 type CommandOf<Kind> = Extract<Command, { readonly kind: Kind }>;
 type Reserve<Input> = (command: Input, context: AdmissionContext) => Admitted;

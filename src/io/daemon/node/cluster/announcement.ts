@@ -7,9 +7,9 @@
  */
 
 import { actorOf } from '../../../../commands/actor.ts';
+import type { SetMember } from '../../../../commands/cluster/membership.ts';
 import type { Command } from '../../../../commands/command.ts';
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import type { SetMember } from '../../../../commands/cluster/membership.ts';
 import type { Build } from '../../../../projections/state/reducers.ts';
 import type { Member, State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';

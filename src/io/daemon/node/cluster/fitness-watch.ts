@@ -15,6 +15,8 @@ import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { NodeObserver } from '../../../base/ports/node.ts';
 import type { Fitness, FitnessReport, TransferReason, Vitals } from '../../../base/ports/status.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { FITNESS_LEVEL, type Frame } from '../consensus/wire.ts';
+import { PROBE_MS_MAX, type ReceiverProbes } from '../delivery/receiver-probes.ts';
 import {
   isSettled,
   mayTransfer,
@@ -23,8 +25,6 @@ import {
   type Pauses,
   type TransferDecision,
 } from './fitness.ts';
-import { PROBE_MS_MAX, type ReceiverProbes } from '../delivery/receiver-probes.ts';
-import { FITNESS_LEVEL, type Frame } from '../consensus/wire.ts';
 
 export interface FitnessModules {
   readonly clock: Clock;

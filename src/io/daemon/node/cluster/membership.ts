@@ -11,8 +11,8 @@
 
 import { actorOf, type Actor } from '../../../../commands/actor.ts';
 import type { Command } from '../../../../commands/command.ts';
-import type { State } from '../../../../projections/state/state.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import { isJoint, members } from '../../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../../raft/types.ts';
@@ -20,8 +20,8 @@ import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Candidate, MembershipAnswer } from '../../../base/ports/membership.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import type { PeerAddress } from '../../../base/ports/transport.ts';
-import { isRecorded, recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
+import { isRecorded, recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import { removalRefusal } from './isolation.ts';
 import { findReplaced, SILENT_TICKS } from './replaced.ts';
 

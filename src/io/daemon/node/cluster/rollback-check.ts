@@ -9,6 +9,7 @@
 
 import { TERM_LIMIT } from '../../../../raft/guard.ts';
 import type { Message } from '../../../../raft/types.ts';
+import type { Frame } from '../consensus/wire.ts';
 import {
   PeerDurablePositions,
   isBefore,
@@ -17,7 +18,6 @@ import {
   positionShownBy,
   type DurablePosition,
 } from './durable-positions.ts';
-import type { Frame } from '../consensus/wire.ts';
 
 /** The lowest frames level at which a build can read the frames of this check. */
 const LEVEL = 2;

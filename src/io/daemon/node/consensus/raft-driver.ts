@@ -11,8 +11,8 @@
 
 import { ENTRY_BYTES_MAX, type HardState, type LogPoint } from '../../../../log/entry.ts';
 import type { Log } from '../../../../log/log.ts';
-import { limitsWithin } from '../../../../raft/limits.ts';
 import { createRaft } from '../../../../raft/core.ts';
+import { limitsWithin } from '../../../../raft/limits.ts';
 import type {
   ConfigAt,
   Effect,

@@ -8,13 +8,13 @@
 import type { Batch } from '../../../../commands/command.ts';
 import { StringInterner } from '../../../../commands/string-interner.ts';
 import { decodeBatch } from '../../../../log/codec.ts';
-import type { Checks, Watchers } from '../../../../projections/state/match/checks.ts';
-import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
-import { compileExpressionChecks } from '../../../../projections/sources/conditions/compiled-checks.ts';
 import { Projection } from '../../../../projections/projection.ts';
+import { compileExpressionChecks } from '../../../../projections/sources/conditions/compiled-checks.ts';
 import { seriesIdsOf } from '../../../../projections/sources/series/series-ids.ts';
-import type { Build } from '../../../../projections/state/reducers.ts';
 import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
+import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
+import type { Checks, Watchers } from '../../../../projections/state/match/checks.ts';
+import type { Build } from '../../../../projections/state/reducers.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';

@@ -6,6 +6,7 @@
  */
 
 import { actorField, type Actor } from '../../../../commands/actor.ts';
+import { LIMITS } from '../../../../commands/limits.ts';
 import {
   list,
   flag,
@@ -21,7 +22,6 @@ import {
   type TypeOf,
   type Wire,
 } from '../../../../commands/schema.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
 import { decodeCanonical, encodeWire } from '../../../../log/codec.ts';
 import { ENTRY_BYTES_MAX } from '../../../../log/entry.ts';
 import { INCARNATION_LIMIT } from '../../../../log/epoch.ts';

@@ -6,10 +6,10 @@ import { readableCommands } from '../../../../projections/decisions/readable-com
 import { nextCronTime } from '../../../base/lib/time/cron.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Decider } from './decider.ts';
+import { Dispatcher } from './dispatcher.ts';
 import { Forwarder } from './forwarder.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
 import { SenderAnnouncer } from './sender-announcer.ts';
-import { Dispatcher } from './dispatcher.ts';
 import { StatusPoller } from './status-poller.ts';
 
 export function createDelivery(

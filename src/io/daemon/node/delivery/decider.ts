@@ -16,8 +16,9 @@ import {
   AttemptQueue,
   type SendLimits,
 } from '../../../../projections/alerting/notifications/attempt-queue.ts';
-import type { NextCronTime } from '../../../../projections/decisions/heartbeat-schedules.ts';
+import { lacksLinkKey } from '../../../../projections/alerting/on-call/acks.ts';
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
+import type { NextCronTime } from '../../../../projections/decisions/heartbeat-schedules.ts';
 import {
   firstAttempts,
   nextCommandsInterruptibly,
@@ -26,13 +27,12 @@ import {
   type FirstAttempts,
   type NextOptions,
 } from '../../../../projections/decisions/next-commands.ts';
-import { lacksLinkKey } from '../../../../projections/alerting/on-call/acks.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { budgetAfterPreparing, Turns } from '../../../base/lib/turns.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
 import type { Dispatcher } from './dispatcher.ts';
-import { budgetAfterPreparing, Turns } from '../../../base/lib/turns.ts';
 
 /** The longest sleep. Node.js cannot set a timer arbitrarily far ahead, and an extra wakeup costs nothing. */
 const SLEEP_MS_MAX = 3_600_000;

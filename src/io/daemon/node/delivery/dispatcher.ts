@@ -9,6 +9,7 @@
  * - Concurrent attempts are limited, in total and per integration, so one slow receiver cannot delay the others.
  */
 
+import { LIMITS } from '../../../../commands/limits.ts';
 import {
   interruptedDetail,
   OWN_FAULT_STATUS,
@@ -16,20 +17,20 @@ import {
   type Attempt,
   type Outcome,
 } from '../../../../commands/notifications/delivery.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
 import { messageOfAttempt } from '../../../../projections/alerting/bundles/bundles.ts';
 import { receiptFor } from '../../../../projections/alerting/notifications/notifications.ts';
 import { isDetached } from '../../../../projections/alerting/notifications/superseded.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { keyOf } from '../../../../projections/alerting/notifications/uncertain-deliveries.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import { routeLabelsOf } from '../../../../projections/state/match/route-labels.ts';
 import type { Notification, State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { get } from '../../../../projections/state/store/table.ts';
 import { openAttemptsInterruptibly } from '../../../../projections/views/views.ts';
 import { ackUrlOf, withoutToken } from '../../../base/lib/ack-links.ts';
 import { interactionOf } from '../../../base/lib/buttons.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
+import { inTurn } from '../../../base/lib/turns.ts';
 import type {
   Confirmation,
   Delivery,
@@ -39,7 +40,6 @@ import type {
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { integrationAt } from './integrations.ts';
 import { OutcomeBatch } from './outcome-batch.ts';
-import { inTurn } from '../../../base/lib/turns.ts';
 
 /** The most attempts that start in one turn of the event loop. Their setup runs before the next turn. */
 const BEGUN_PER_TURN = 64;

@@ -7,14 +7,14 @@
  * process leads.
  */
 
-import { OWN_FAULT_STATUS } from '../../../../commands/notifications/delivery.ts';
 import { senderName } from '../../../../commands/input/senders.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
+import { OWN_FAULT_STATUS } from '../../../../commands/notifications/delivery.ts';
 import {
   FORWARD,
   forwardsOf,
   type Forward,
 } from '../../../../projections/alerting/notifications/forwards.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
 import type {
   Confirmation,
@@ -23,8 +23,8 @@ import type {
   ForwardedAlert,
   Notifier,
 } from '../../../base/ports/notifier.ts';
-import { ForwardStream } from './forward-stream.ts';
 import type { DispatcherModules, DispatcherOptions } from './dispatcher.ts';
+import { ForwardStream } from './forward-stream.ts';
 
 type ForwarderOptions = Omit<DispatcherOptions, 'node'>;
 type ForwarderModules = Omit<DispatcherModules, 'report'>;

@@ -11,8 +11,8 @@
 import type { State } from '../../../../projections/state/state.ts';
 import type { Notifier } from '../../../base/ports/notifier.ts';
 import type { Clock } from '../../../base/ports/system.ts';
-import { integrationAt } from './integrations.ts';
 import { PROBES_MAX } from '../consensus/wire.ts';
+import { integrationAt } from './integrations.ts';
 
 export interface ReceiverProbesModules {
   readonly clock: Clock;

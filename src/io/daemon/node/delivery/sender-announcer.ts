@@ -17,10 +17,11 @@ import {
   SENDER_KEEP_MS,
   senderName,
 } from '../../../../commands/input/senders.ts';
+import { FORWARD, forwardsOf } from '../../../../projections/alerting/notifications/forwards.ts';
 import { expressionChecksOf } from '../../../../projections/sources/conditions/compiled-checks.ts';
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { FORWARD, forwardsOf } from '../../../../projections/alerting/notifications/forwards.ts';
+import { Canceller } from '../../../base/lib/cancellation.ts';
 import {
   announcementText,
   movedAnswerSchema,
@@ -28,7 +29,6 @@ import {
 } from '../../../base/ports/announcement.ts';
 import type { Announcement, MovedAnswer } from '../../../base/ports/announcement.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
 import type { DeliveryResult, Notifier } from '../../../base/ports/notifier.ts';
 import type { FailedAnnouncement } from '../../../base/ports/status.ts';
 import type { DispatcherModules } from './dispatcher.ts';

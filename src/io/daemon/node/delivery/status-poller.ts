@@ -5,11 +5,11 @@
  * stopped. Polls have separate limits, so they do not delay attempts, and one slow service does not delay another.
  */
 
+import { LIMITS } from '../../../../commands/limits.ts';
 import {
   UNDELIVERED_DETAIL,
   type FinalOutcome,
 } from '../../../../commands/notifications/delivery.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
 import {
   awaitingGroups,
   type Rows,
@@ -20,8 +20,8 @@ import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { Followed } from '../../../../projections/state/tables/followed.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
 import type { MessageStatus } from '../../../base/ports/notifier.ts';
-import { integrationAt } from './integrations.ts';
 import type { DispatcherModules } from './dispatcher.ts';
+import { integrationAt } from './integrations.ts';
 
 /** How long a message is polled. Twilio keeps a message in its queue for up to ten hours. */
 const FOLLOW_MS_MAX = 10 * 3_600_000;

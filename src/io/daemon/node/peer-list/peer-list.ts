@@ -21,9 +21,9 @@ import type {
 } from '../../../base/ports/peer-list.ts';
 import { Creation, type FoundCluster } from './creation.ts';
 import { inOtherClusters, mergeVerdict, viewOf, type LocalNode } from './decisions.ts';
+import { ForcedRecovery } from './forced-recovery.ts';
 import { JoinGuard } from './join-guard.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
-import { ForcedRecovery } from './forced-recovery.ts';
 import { Surveyor, type Survey } from './survey.ts';
 
 /** The running node. */

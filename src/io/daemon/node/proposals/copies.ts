@@ -7,18 +7,18 @@
  * the first copy in the log, so once the entry is committed, the first copy is too.
  */
 
+import type { BeginRequest } from '../../../../commands/cluster/membership.ts';
+import type { Command } from '../../../../commands/command.ts';
 import {
   NO_TIMES,
   type PushAlerts,
   type PushedAlert,
   type RefreshAlerts,
 } from '../../../../commands/input/alerts.ts';
-import type { Command } from '../../../../commands/command.ts';
 import { fingerprint, sameLabels } from '../../../../commands/labels.ts';
-import type { BeginRequest } from '../../../../commands/cluster/membership.ts';
+import { isDone } from '../../../../projections/admin/cluster/requests.ts';
 import { isNearEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
 import { isRefreshOf } from '../../../../projections/alerting/alerts/refreshes.ts';
-import { isDone } from '../../../../projections/admin/cluster/requests.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
 import { get } from '../../../../projections/state/store/table.ts';

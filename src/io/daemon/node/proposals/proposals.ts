@@ -12,8 +12,8 @@
  */
 
 import type { Command } from '../../../../commands/command.ts';
-import type { Observe } from '../../../../commands/input/observe.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../../commands/entry-size.ts';
+import type { Observe } from '../../../../commands/input/observe.ts';
 import type { FirstAttempts } from '../../../../projections/decisions/next-commands.ts';
 import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
 import { FEW_NAMES, namesInAll } from './reading-parts.ts';

@@ -7,9 +7,9 @@ import type { Input, NodeId } from '../../../../raft/types.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import type { Channel } from '../../../base/ports/transport.ts';
+import type { Frame } from '../consensus/wire.ts';
 import type { GapDetector } from '../time/gap-detector.ts';
 import type { ProposalQueue } from './proposals.ts';
-import type { Frame } from '../consensus/wire.ts';
 
 export type Refusal = Extract<Proposed, { ok: false }>;
 

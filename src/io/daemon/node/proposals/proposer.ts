@@ -16,6 +16,7 @@ import { decodeCommands, encodeBatch, encodeCommands, joinBatch } from '../../..
 import type { FirstAttempts } from '../../../../projections/decisions/next-commands.ts';
 import type { ConfChange, Effect, Input, NodeId } from '../../../../raft/types.ts';
 import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
+import type { Frame } from '../consensus/wire.ts';
 import { EntryPushes } from './copies.ts';
 import {
   answerOf,
@@ -36,7 +37,6 @@ import { IN_FLIGHT_MAX, type Pending } from './pending-entry.ts';
 import { settleProposal, type Proposal, type ProposalQueue } from './proposals.ts';
 import type { ProposerModules, Refusal, Self } from './proposer-modules.ts';
 import { Requests, type Request } from './requests.ts';
-import type { Frame } from '../consensus/wire.ts';
 
 /** Each proposal is answered within this time, even if the cluster is unavailable. */
 const PROPOSAL_TIMEOUT_MS = 10_000;

@@ -10,8 +10,8 @@
  * state are pushed in full first.
  */
 
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../../commands/input/alerts.ts';
 import type { Command } from '../../../../commands/command.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../../commands/input/alerts.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
 import { isNearEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
 import { isRefreshOf, refreshEndOf } from '../../../../projections/alerting/alerts/refreshes.ts';

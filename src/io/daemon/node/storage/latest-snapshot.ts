@@ -7,8 +7,8 @@
  */
 
 import type { Input, NodeId } from '../../../../raft/types.ts';
-import { RootComparison, StateDiffers } from './roots.ts';
 import type { Frame } from '../consensus/wire.ts';
+import { RootComparison, StateDiffers } from './roots.ts';
 
 export interface LatestSnapshotModules {
   readonly step: (input: Input) => void;

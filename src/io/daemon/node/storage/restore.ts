@@ -13,8 +13,8 @@ import type { Build } from '../../../../projections/state/reducers.ts';
 import { emptyDisk } from '../../../../raft/bootstrap.ts';
 import { decodeConfState, EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
 import type { ConfigAt, Restored, TermRun } from '../../../../raft/types.ts';
-import type { PeerAddress } from '../../../base/ports/transport.ts';
 import type { LoadedSnapshot, Manifest } from '../../../base/ports/snapshots.ts';
+import type { PeerAddress } from '../../../base/ports/transport.ts';
 import { entryTypeOf, toLogEntry } from '../consensus/entries.ts';
 
 export interface StartPoint {

@@ -13,8 +13,8 @@
 
 import type { Log } from '../../../../log/log.ts';
 import type { OlderLogKeeper } from '../../../base/ports/older-log.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
 import type { KeptSnapshot, SnapshotStore } from '../../../base/ports/snapshots.ts';
+import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { WAITING_PART } from '../proposals/proposals.ts';
 import { droppedFrom } from './thinning.ts';
 

@@ -11,13 +11,13 @@ import type { Input } from '../../../../raft/types.ts';
 import type { LogTime } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import type { Transport } from '../../../base/ports/transport.ts';
-import { ClockCheck } from './clock-check.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { Peers } from '../consensus/peers.ts';
+import { FITNESS_LEVEL } from '../consensus/wire.ts';
+import { ClockCheck } from './clock-check.ts';
 import { GapDetector } from './gap-detector.ts';
 import { LogClock, medianOf } from './log-clock.ts';
 import { OffsetRecorder, type OffsetRecorderModules } from './offset-recorder.ts';
-import type { Peers } from '../consensus/peers.ts';
-import { FITNESS_LEVEL } from '../consensus/wire.ts';
 
 /** How often clocks are compared, and how often a leader sends the time. */
 const TIME_TICKS = 10;

@@ -3,13 +3,13 @@
  * become alerts.
  */
 
-import { causeWords } from '../../../../commands/notifications/causes.ts';
 import { labelValue } from '../../../../commands/labels.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { causeWords } from '../../../../commands/notifications/causes.ts';
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { Alert, State } from '../../../../projections/state/state.ts';
+import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import {
   alertView,

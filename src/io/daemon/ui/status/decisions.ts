@@ -9,11 +9,11 @@ import type {
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
+import { html, type Markup } from '../../../base/template/markup.ts';
 import { positionOf } from '../../../service/queries/notifications/notification-rows.ts';
 import { endingsOf, reasonWithoutRecovery } from '../../../service/queries/wording/endings.ts';
 import { readableReason } from '../../../service/queries/wording/names.ts';
 import type { Counted } from './alerts.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
 import { section } from './section.ts';
 import { untrusted, timeElement } from './words.ts';
 

@@ -9,18 +9,18 @@
  * - Each status is shown by a word and a symbol, never by colour alone.
  */
 
-import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
-import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
+import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
 import type { PageFacts, StatusPage } from '../../../base/ports/ui.ts';
+import { html, type Markup } from '../../../base/template/markup.ts';
 import { expiredAlerts } from '../../../service/queries/alerts/expired-alerts.ts';
 import { alertsReachingNobody } from '../../../service/queries/alerts/reach.ts';
 import { alertsSection, pendingSection } from './alerts.ts';
-import { deliveriesSection } from './deliveries.ts';
 import { groupsSection, notificationsSection } from './decisions.ts';
+import { deliveriesSection } from './deliveries.ts';
 import { ICON } from './icon.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
 import { monitorsSection } from './monitors.ts';
 import { nodeSection } from './node.ts';
 import { STYLE } from './style.ts';

@@ -2,8 +2,8 @@
 
 import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
-import type { PageFacts } from '../../../base/ports/ui.ts';
 import type { Trouble } from '../../../base/ports/troubles.ts';
+import type { PageFacts } from '../../../base/ports/ui.ts';
 import { html, type Markup, type Part } from '../../../base/template/markup.ts';
 import { untrusted } from './words.ts';
 

@@ -10,9 +10,9 @@ import {
 } from '../../../../commands/config/expression-checks.ts';
 import { labelPairs, labelValue } from '../../../../commands/labels.ts';
 import type { NoFields } from '../../../../commands/schema.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { isPlain, type AnyCheck } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
+import { isPlain, type AnyCheck } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { durationText } from '../../../base/lib/time/durations.ts';
 import type { Context } from './context.ts';
 
 export function checkOf(check: AnyCheck, context: Context): object {

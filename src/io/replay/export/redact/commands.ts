@@ -2,13 +2,13 @@
 
 import type { Command, CommandKind } from '../../../../commands/command.ts';
 import type { Define } from '../../../../commands/config/definitions.ts';
+import type { Context, RedactConfig } from './context.ts';
 import { redactChanges } from './definitions.ts';
 import * as field from './fields.ts';
 import { ACTOR, fingerprint, fingerprints, integration, labels, node } from './fields.ts';
 import type { NotificationIds } from './notification-ids.ts';
 import { each, emptyList, emptyString, keep, omit, redact, type Redactors } from './redactors.ts';
 import { redactDetail } from './results.ts';
-import type { Context, RedactConfig } from './context.ts';
 
 export interface CommandContext extends Context {
   /** Returns whether the original command changed the state. */

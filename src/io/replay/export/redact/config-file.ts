@@ -5,8 +5,8 @@
  * The settings of integrations and monitors, templates and annotations are never copied.
  */
 
-import { channelTraits, REDACTED_URL } from '../../../../commands/config/channel-traits.ts';
 import { stringify } from 'yaml';
+import { channelTraits, REDACTED_URL } from '../../../../commands/config/channel-traits.ts';
 import type {
   Config,
   InhibitRule,
@@ -15,26 +15,26 @@ import type {
   Route,
   TimeInterval,
 } from '../../../../commands/config/config.ts';
+import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import { receiverOfSubscription } from '../../../../commands/config/subscriptions.ts';
 import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
 import type { Intake } from '../../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
-import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import type { NoFields } from '../../../../commands/schema.ts';
-import { dataSourceOf } from '../../../../projections/sources/prometheus/definitions.ts';
 import { hasOwnTemplate } from '../../../../projections/alerting/bundles/allowances.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import { dataSourceOf } from '../../../../projections/sources/prometheus/definitions.ts';
 import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { durationText } from '../../../base/lib/time/durations.ts';
 import { WEEKDAYS } from '../../../base/lib/time/weekdays.ts';
 import { optionalDuration, receiverKeys } from '../../file-keys.ts';
 import { checkOf } from './checks.ts';
+import type { Context } from './context.ts';
 import { redactedSettingsOf } from './credentials.ts';
 import { alertName, fingerprint, labels, matchers, person, pseudonym, receiver } from './fields.ts';
 import { policyOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import { emptyList, omit, redact, type Redactors } from './redactors.ts';
-import type { Context } from './context.ts';
 
 export function configFileOf(config: Config, context: Context): string {
   const { names } = context;

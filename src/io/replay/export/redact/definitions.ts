@@ -19,13 +19,13 @@ import {
   type WrittenRoute,
 } from '../../../../commands/config/definitions.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
+import { targetsOf, usesOf } from '../../../../projections/admin/definitions/references.ts';
 import {
   changedLists,
   countsOf,
   isOfKind,
   withLists,
 } from '../../../../projections/state/config/lists.ts';
-import { targetsOf, usesOf } from '../../../../projections/admin/definitions/references.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { changedTable, emptyTable, existing } from '../../../../projections/state/store/table.ts';
 import type { DefinedRoute, MergedConfig } from '../../../../projections/state/tables/config.ts';
@@ -35,10 +35,10 @@ import { definitionsIn, type Put } from '../../recording/definitions.ts';
 import { NotExported } from '../not-exported.ts';
 import { checkOf } from './checks.ts';
 import { heartbeatOf, intakeOf, intervalOf, receiverOf } from './config-file.ts';
+import type { Context } from './context.ts';
 import { intake, interval, matchers, pseudonym } from './fields.ts';
 import { policyOf, scheduleOf } from './on-call.ts';
 import { each, emptyList, keep, redact, type Redactors } from './redactors.ts';
-import type { Context } from './context.ts';
 
 export function isExported({ kind }: Pick<DefinitionChange, 'kind'>): boolean {
   return kind !== 'monitors' && kind !== 'teams';

@@ -21,8 +21,8 @@ import {
 import { globMatches, parseGlob } from '../../../../projections/state/match/glob.ts';
 import { matches } from '../../../../projections/state/match/matching.ts';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
-import { FAILURES, type Pseudonyms } from './pseudonyms.ts';
 import { NotExported } from '../not-exported.ts';
+import { FAILURES, type Pseudonyms } from './pseudonyms.ts';
 
 /** A pattern that has only wildcards and operators reveals nothing, and is kept. */
 const PLAIN_EXPRESSION = /^[.*+?|()]*$/;

@@ -7,10 +7,14 @@
  */
 
 import { createHash } from 'node:crypto';
-import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
+import {
+  receiverOfSubscription,
+  subscriptionOfReceiver,
+} from '../../../../commands/config/subscriptions.ts';
 import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import { marksOf, senderOf, withMark, withSender } from '../../../../commands/input/senders.ts';
+import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
+import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import {
   firstPodOf,
   HOST_FOLDERS,
@@ -18,29 +22,25 @@ import {
   isPathId,
   portOf,
 } from '../../../../projections/alerting/alerts/machines.ts';
+import { SEVERITY_WORDS } from '../../../../projections/alerting/alerts/severity-ranks.ts';
+import { SCHEDULE_GAP } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
 import {
   isPartial,
   type CaptureInPart,
 } from '../../../../projections/sources/conditions/input-patterns.ts';
-import { SCHEDULE_GAP } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
-import {
-  receiverOfSubscription,
-  subscriptionOfReceiver,
-} from '../../../../commands/config/subscriptions.ts';
-import {
-  PAGE_RECEIVER,
-  REASSIGNED_RECEIVER,
-} from '../../../../projections/state/match/page-routes.ts';
 import {
   SHARD_DOWN,
   SHARD_DOWN_SEVERITY,
 } from '../../../../projections/sources/senders/senders.ts';
 import {
+  PAGE_RECEIVER,
+  REASSIGNED_RECEIVER,
+} from '../../../../projections/state/match/page-routes.ts';
+import {
   FAILURES_ALERT_NAME,
   FAILURES_SERIES,
 } from '../../../../projections/state/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
-import { SEVERITY_WORDS } from '../../../../projections/alerting/alerts/severity-ranks.ts';
 
 /** The start of the name of each series of failed deliveries. The key of an integration follows. */
 export const FAILURES = `${FAILURES_SERIES};integration=`;

@@ -14,22 +14,23 @@ import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
 import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
 import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
+import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
 import { shardOf, shardText } from '../../../../projections/state/match/ownership.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
 import { rowsOf } from '../../../../projections/state/store/paged-table.ts';
-import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
+import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
-import { Fold, type Folded } from '../../recording/fold.ts';
-import { COMMANDS } from '../../recording/fold.ts';
 import {
   allChecks,
   isPlain,
   levelsOf,
 } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { Fold, type Folded } from '../../recording/fold.ts';
+import { COMMANDS } from '../../recording/fold.ts';
 import { NotExported } from '../not-exported.ts';
 import { isLeftOut, redactCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';
+import type { ConfigCommand, Context, ReadFile } from './context.ts';
 import { isExported } from './definitions.ts';
 import { redactedFormerKeys } from './former-groups.ts';
 import { Imports } from './imports.ts';
@@ -38,7 +39,6 @@ import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 import { withoutForeignNames } from './shards.ts';
 import { groupNames, redactState } from './state.ts';
-import type { ConfigCommand, Context, ReadFile } from './context.ts';
 
 export class Redaction {
   readonly #context: Context;

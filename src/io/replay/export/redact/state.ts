@@ -3,26 +3,29 @@
  * a program wrote is replaced with a pseudonym or left out.
  */
 
-import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
+import type { Config } from '../../../../commands/config/config.ts';
 import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
+import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
 import { withoutMachine } from '../../../../projections/alerting/alerts/machines.ts';
 import { MANY_GROUPS_TEXT } from '../../../../projections/alerting/notifications/ack-notices.ts';
-import type { Config } from '../../../../commands/config/config.ts';
-import { expressionCheckKey } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { checkKey } from '../../../../projections/state/match/checks.ts';
+import { importedKey } from '../../../../projections/alerting/notifications/imported.ts';
 import {
   digestTimer,
   integrationOfTimer,
 } from '../../../../projections/alerting/on-call/digest-windows.ts';
-import { groupOfTimer, offTickTimer } from '../../../../projections/state/off-ticks.ts';
-import type { PagedTable } from '../../../../projections/state/store/paged-table.ts';
+import { sizeOf } from '../../../../projections/alerting/on-call/work/notes.ts';
+import { expressionCheckKey } from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
 import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
+import { checkKey } from '../../../../projections/state/match/checks.ts';
+import { formerGroupKey } from '../../../../projections/state/match/group-identity.ts';
 import {
   groupOf,
   routeAt,
   routingOf,
   type GroupIdentity,
 } from '../../../../projections/state/match/routing.ts';
+import { groupOfTimer, offTickTimer } from '../../../../projections/state/off-ticks.ts';
 import type {
   Alert,
   AuditEvent,
@@ -30,6 +33,13 @@ import type {
   Notification,
   State,
 } from '../../../../projections/state/state.ts';
+import type { PagedTable } from '../../../../projections/state/store/paged-table.ts';
+import {
+  EMPTY_LIST,
+  itemsOf,
+  withItem,
+  type SortedList,
+} from '../../../../projections/state/store/sorted-list.ts';
 import {
   changedTable,
   emptyTable,
@@ -43,18 +53,10 @@ import {
   type Timers,
 } from '../../../../projections/state/store/timers.ts';
 import type { Origin } from '../../../../projections/state/tables/alerts.ts';
-import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
-import {
-  EMPTY_LIST,
-  itemsOf,
-  withItem,
-  type SortedList,
-} from '../../../../projections/state/store/sorted-list.ts';
 import type { Track } from '../../../../projections/state/tables/conditions.ts';
-import { formerGroupKey } from '../../../../projections/state/match/group-identity.ts';
-import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import { importedKey } from '../../../../projections/alerting/notifications/imported.ts';
+import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
+import type { Context, RedactConfig } from './context.ts';
 import { redactObstacles } from './credentials.ts';
 import { redactDefinitions } from './definitions.ts';
 import * as field from './fields.ts';
@@ -71,8 +73,6 @@ import {
   type Redactors,
 } from './redactors.ts';
 import { redactResult } from './results.ts';
-import { sizeOf } from '../../../../projections/alerting/on-call/work/notes.ts';
-import type { Context, RedactConfig } from './context.ts';
 
 interface StateContext extends Context {
   /** The original state. */

@@ -1,9 +1,10 @@
 /** The timeline events for an alert that fires, resolves, or is dropped from its group. */
 
 import { z } from 'zod';
+import type { ForgottenBy } from '../../../../commands/input/series.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
 import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
+import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
 import type { Alert as AlertRow } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { ClosedBy } from '../../../../projections/state/tables/alerts.ts';
@@ -17,7 +18,6 @@ import { alertName } from '../../../service/queries/wording/names.ts';
 import { actionSentence, authorName } from '../../../service/queries/wording/sentences.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
-import type { ForgottenBy } from '../../../../commands/input/series.ts';
 
 const ALERT_FIELDS = { fingerprint: z.string(), labels: labelsField };
 

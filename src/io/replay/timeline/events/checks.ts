@@ -3,13 +3,13 @@
 import { z } from 'zod';
 import type { Check } from '../../../../commands/config/config.ts';
 import { labelValue } from '../../../../commands/labels.ts';
-import type { PendingChanged } from '../../../../projections/state/transitions.ts';
 import { alertLabels } from '../../../../projections/state/match/checks.ts';
-import { waitsForSchema } from '../../../service/api/stories.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { breachWords, readingText } from '../../checks/breach-words.ts';
+import type { PendingChanged } from '../../../../projections/state/transitions.ts';
 import { checkOfAlert } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import { waitsForSchema } from '../../../service/api/stories.ts';
 import { deferredText } from '../../../service/queries/wording/waiting.ts';
+import { breachWords, readingText } from '../../checks/breach-words.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 

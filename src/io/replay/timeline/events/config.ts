@@ -18,11 +18,11 @@ import {
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
 import { routeCount } from '../../../../projections/state/tables/config.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
 import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { counted } from '../../../base/lib/text/counted.ts';
+import { actorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
 import { definitionIn } from '../../recording/definitions.ts';
 import { changesInterruptibly, definitionChanges } from '../configuration-changes.ts';
-import { actorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 

@@ -1,6 +1,7 @@
 /** The timeline events of on-call: acknowledgements, requests for the next step, notes, reassignments, and pages by hand. */
 
 import { z } from 'zod';
+import { channelSuffix, type Actor } from '../../../../commands/actor.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/amendments.ts';
 import type {
@@ -21,7 +22,6 @@ import {
 } from '../../../service/queries/wording/sentences.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
-import { channelSuffix, type Actor } from '../../../../commands/actor.ts';
 
 /** If the state is unknown, `labels` is empty. */
 const ACK_FIELDS = {

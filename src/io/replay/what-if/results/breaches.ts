@@ -1,11 +1,11 @@
 /** Tracks the breaches of one fold whose alerts have not fired: when each began, and when it was deferred. */
 
 import { labelsText } from '../../../../commands/labels.ts';
-import { gapsSince } from '../../../../projections/state/time/gaps.ts';
 import type { State } from '../../../../projections/state/state.ts';
+import { gapsSince } from '../../../../projections/state/time/gaps.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
-import { pendingChangeOf } from '../../checks/pending-changes.ts';
 import { waitingAlerts } from '../../../../projections/views/sources/registry.ts';
+import { pendingChangeOf } from '../../checks/pending-changes.ts';
 
 export interface WaitingBreach {
   /** When the breach began, in epoch milliseconds. */

@@ -7,6 +7,13 @@
  * alert counts as one difference and not two.
  */
 
+import { counted } from '../../../base/lib/text/counted.ts';
+import {
+  blockerText,
+  STAGES,
+  waitsUntil,
+  type Blocker,
+} from '../../../service/queries/why-not/blocker.ts';
 import { contentKey, overlaps, type Span } from '../../messages/message.ts';
 import {
   byKey,
@@ -15,16 +22,9 @@ import {
   type Pair,
   type PairingRules,
 } from '../../messages/pairing.ts';
-import {
-  blockerText,
-  STAGES,
-  waitsUntil,
-  type Blocker,
-} from '../../../service/queries/why-not/blocker.ts';
 import type { Episode } from './episodes.ts';
 import { isTo, nameOf, type WhatIfMessage } from './messages.ts';
 import { isPage, type Sides } from './people.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
 
 export type DifferenceKind =
   | 'only A'

@@ -2,12 +2,12 @@
 
 import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
 import { labelsOfLevel } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { instancesOf } from '../../../../projections/views/conditions/views.ts';
 import { checksOf } from '../../../../projections/state/match/checks.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
 import type { Alert, Breach, State } from '../../../../projections/state/state.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
+import { instancesOf } from '../../../../projections/views/conditions/views.ts';
 import type { Span } from '../../messages/message.ts';
 import { Breaches } from './breaches.ts';
 

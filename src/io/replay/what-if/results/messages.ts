@@ -6,15 +6,15 @@
  */
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { isNotice } from '../../../../commands/notifications/decisions.ts';
 import { labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { isNotice } from '../../../../commands/notifications/decisions.ts';
 import type { Notification, NotifiedAlert, State } from '../../../../projections/state/state.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
 import { withCommas } from '../../../base/lib/text/counted.ts';
-import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
 import type { BlockedAlert } from '../../../service/queries/why-not/first-blocker.ts';
 import { unrecoveredAmong } from '../../../service/queries/wording/endings.ts';
+import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
 import type { Episode, Episodes } from './episodes.ts';
 
 export interface WhatIfMessage extends Delivery {

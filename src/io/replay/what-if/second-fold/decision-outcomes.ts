@@ -13,8 +13,8 @@ import type {
   Flush,
   Verdict,
 } from '../../../../commands/notifications/decisions.ts';
-import { decideGroups, type DecideOptions } from '../../../../projections/decisions/decide.ts';
 import { integrationOfTimer } from '../../../../projections/alerting/on-call/digest-windows.ts';
+import { decideGroups, type DecideOptions } from '../../../../projections/decisions/decide.ts';
 import { groupOfTimer, offTickAt, offTickTimer } from '../../../../projections/state/off-ticks.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { Digest } from '../../../../commands/notifications/decisions.ts';
-import { decideDigests } from '../../../../projections/decisions/on-call/digest-decisions.ts';
 import { digestTimer } from '../../../../projections/alerting/on-call/digest-windows.ts';
+import { decideDigests } from '../../../../projections/decisions/on-call/digest-decisions.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';

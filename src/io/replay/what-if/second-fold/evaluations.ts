@@ -15,12 +15,12 @@ import {
   type ConfiguredRule,
 } from '../../../../projections/sources/prometheus/definitions.ts';
 import { withLacking } from '../../../../projections/sources/prometheus/replicas.ts';
+import type { State } from '../../../../projections/state/state.ts';
 import {
   groupStatus,
   presentSets,
   ruleStatus,
 } from '../../../../projections/views/prometheus/views.ts';
-import type { State } from '../../../../projections/state/state.ts';
 
 interface Sides {
   /** `a` and `after` are the states of A before and after the entry. `b` is the state of B before it. */

@@ -8,28 +8,28 @@
  */
 
 import type { Batch, Command } from '../../../../commands/command.ts';
+import { isSameCron } from '../../../../commands/input/heartbeats.ts';
 import type { Digest, Flush } from '../../../../commands/notifications/decisions.ts';
 import type { Attempt, Outcome } from '../../../../commands/notifications/delivery.ts';
-import { isSameCron } from '../../../../commands/input/heartbeats.ts';
 import { messageOfAttempt } from '../../../../projections/alerting/bundles/bundles.ts';
-import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
 import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
 import { Projection } from '../../../../projections/projection.ts';
+import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
 import type { Notification, State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { nextTimer } from '../../../../projections/state/store/timers.ts';
 import type { Transition } from '../../../../projections/state/transitions.ts';
 import type { Folded } from '../../recording/fold.ts';
+import type { Addition, Change, LogPosition } from '../change.ts';
 import type { Outcomes } from '../outcome-models.ts';
 import { VirtualLeader, type Due } from '../virtual-leader.ts';
-import type { Addition, Change, LogPosition } from '../change.ts';
 import { ackInB, escalateInB } from './acks.ts';
 import { decisionOutcomesOf, sameTimerIn, type DecisionOutcome } from './decision-outcomes.ts';
 import { digestOutcomeOf } from './digests.ts';
 import { evaluationInB } from './evaluations.ts';
 import { alertInB, requestInB, withAlertsInB } from './intakes.ts';
-import { reviewInB } from './reviews.ts';
 import { NotificationIds } from './notification-ids.ts';
+import { reviewInB } from './reviews.ts';
 import { SeriesNames } from './series-names.ts';
 import { withTicksOf } from './ticks.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';

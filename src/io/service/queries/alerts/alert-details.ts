@@ -2,21 +2,15 @@
 
 import { labelValue } from '../../../../commands/labels.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
+import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
+import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
 import { notifiedAlert } from '../../../../projections/alerting/notifications/contents.ts';
 import {
   isUnansweredCall,
   type DeliveryView,
 } from '../../../../projections/alerting/notifications/deliveries.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import {
-  configOf,
-  integrationsOf,
-  ownRoutesOf,
-  routeOfGroup,
-  routingOf,
-} from '../../../../projections/state/match/routing.ts';
-import { keepsReturning } from '../../../../projections/alerting/on-call/dips.ts';
 import { isOccurrenceBefore } from '../../../../projections/alerting/on-call/acks.ts';
+import { keepsReturning } from '../../../../projections/alerting/on-call/dips.ts';
 import {
   escalatesIn,
   policyOf,
@@ -33,26 +27,32 @@ import {
 import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import { notesOf } from '../../../../projections/alerting/on-call/work/notes.ts';
 import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import {
+  configOf,
+  integrationsOf,
+  ownRoutesOf,
+  routeOfGroup,
+  routingOf,
+} from '../../../../projections/state/match/routing.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import type { Escalation } from '../../../../projections/state/tables/groups.ts';
+import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 import { isFiring, textsOf } from '../../../../projections/views/views.ts';
-import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
 import { describeBreach } from '../../../base/lib/text/breach-text.ts';
 import { failureReason } from '../../../base/lib/text/failure-text.ts';
 import { problemOf, type Problem } from '../../../base/lib/text/problem-text.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
 import { ackInForce } from '../on-call/acks.ts';
-import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 import { policiesOf, teamsOfAlert } from './alert-teams.ts';
 import { canClose } from './closing.ts';
 import { findingJson, ReachFinder } from './reach.ts';
-import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
 
 type EscalationDetails = NonNullable<AlertDetails['escalation']>;
 

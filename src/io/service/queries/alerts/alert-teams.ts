@@ -1,12 +1,12 @@
 /** Finds the policies of a firing alert, and the teams that own them. An alert belongs to these teams. */
 
 import { teamOf, teamsOfPerson } from '../../../../projections/admin/definitions/teams.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
 import {
   directoryOf,
   escalatesIn,
   policyOfGroup,
 } from '../../../../projections/alerting/on-call/directory.ts';
+import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import { get } from '../../../../projections/state/store/table.ts';

@@ -4,10 +4,10 @@ import { fingerprint, labelsFrom, type Labels } from '../../../../commands/label
 import type { State } from '../../../../projections/state/state.ts';
 import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { pendingAlerts, type PendingView } from '../../../../projections/views/views.ts';
-import type { PendingAlert } from '../../api/notifications.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { waitingText } from '../wording/waiting.ts';
+import type { PendingAlert } from '../../api/notifications.ts';
 import { TopN } from '../top-n.ts';
+import { waitingText } from '../wording/waiting.ts';
 
 export function labelsOfPending({ labels }: Pick<PendingView, 'labels'>): Labels {
   return labelsFrom(Object.entries(labels));

@@ -10,6 +10,14 @@ import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
 import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
 import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
+import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
+import { directoryOf, policyOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { hasAnybody } from '../../../../projections/alerting/on-call/step-targets.ts';
+import { serves } from '../../../../projections/alerting/on-call/urgency.ts';
+import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { matchersTo } from '../../../../projections/state/match/example-alerts.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import { sourceOfRoute } from '../../../../projections/state/match/own-routes.ts';
@@ -21,17 +29,10 @@ import {
   type RouteNode,
   type Routing,
 } from '../../../../projections/state/match/routing.ts';
-import { directoryOf, policyOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { hasAnybody } from '../../../../projections/alerting/on-call/step-targets.ts';
-import { serves } from '../../../../projections/alerting/on-call/urgency.ts';
-import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import type { Alert, AlertingState } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { causesOf, isFiring } from '../../../../projections/views/views.ts';
 import type { AlertDetails } from '../../api/alert-details.ts';
 import { SEVERITY_RANKS, type Severity } from '../../api/severity.ts';
@@ -39,7 +40,6 @@ import type { ReachingNobody } from '../../api/status.ts';
 import { ackInForce } from '../on-call/acks.ts';
 import { TopN } from '../top-n.ts';
 import { droppedSeverities, isMereSignal, severityOfLabels } from './intended-drops.ts';
-import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
 
 /** A route on which nobody is notified. */
 interface DeadEnd {

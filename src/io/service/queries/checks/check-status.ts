@@ -13,6 +13,13 @@ import {
   type AnyCheck,
   type SeriesCounts,
 } from '../../../../projections/sources/conditions/check-census.ts';
+import type { CompiledExpressionCheck } from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
+import { withoutExclusions } from '../../../../projections/state/match/exclusions.ts';
+import type { Glob } from '../../../../projections/state/match/glob.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
 import type { Note } from '../../../../projections/views/census/notes.ts';
 import {
   instanceCountOf,
@@ -21,13 +28,6 @@ import {
   type UnknownInstances,
   type UnknownTally,
 } from '../../../../projections/views/census/unknown.ts';
-import type { CompiledExpressionCheck } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { withoutExclusions } from '../../../../projections/state/match/exclusions.ts';
-import type { Glob } from '../../../../projections/state/match/glob.ts';
-import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { CheckStatus, UnmatchedInput } from '../../api/definitions.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { Evaluator, instanceName } from './evaluations.ts';

@@ -6,7 +6,33 @@
  */
 
 import { fingerprint, labelValue, sameLabels, type Labels } from '../../../../commands/labels.ts';
+import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
 import { checksByName } from '../../../../projections/sources/conditions/check-census.ts';
+import {
+  labelsOfLevel,
+  type CompiledExpressionCheck,
+} from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { engineOf } from '../../../../projections/sources/conditions/engines.ts';
+import type { Evaluation } from '../../../../projections/sources/conditions/evaluation.ts';
+import { instanceKey } from '../../../../projections/sources/conditions/instance-rows.ts';
+import {
+  rowsOfState,
+  seriesOfInputs,
+  type ConditionRows,
+  type SharedResults,
+} from '../../../../projections/sources/conditions/instance-series.ts';
+import { firesAtOf } from '../../../../projections/sources/conditions/levels.ts';
+import {
+  NEVER,
+  READ_AT,
+  READ_AT_LOG_TIME,
+  READING,
+  type Samples,
+} from '../../../../projections/sources/windows/samples.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { endOfWait, listeningTime } from '../../../../projections/state/time/gaps.ts';
 import { waitsForPoint } from '../../../../projections/views/census/notes.ts';
 import {
   isNamedEvaluated,
@@ -16,36 +42,10 @@ import {
   mostUrgent,
   type InstanceStatus,
 } from '../../../../projections/views/census/statuses.ts';
-import {
-  labelsOfLevel,
-  type CompiledExpressionCheck,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { firesAtOf } from '../../../../projections/sources/conditions/levels.ts';
-import { engineOf } from '../../../../projections/sources/conditions/engines.ts';
-import { instanceKey } from '../../../../projections/sources/conditions/instance-rows.ts';
-import {
-  rowsOfState,
-  seriesOfInputs,
-  type ConditionRows,
-  type SharedResults,
-} from '../../../../projections/sources/conditions/instance-series.ts';
 import { evaluationAt, type InstanceView } from '../../../../projections/views/conditions/views.ts';
-import type { Evaluation } from '../../../../projections/sources/conditions/evaluation.ts';
-import {
-  NEVER,
-  READ_AT,
-  READ_AT_LOG_TIME,
-  READING,
-  type Samples,
-} from '../../../../projections/sources/windows/samples.ts';
-import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
-import { endOfWait, listeningTime } from '../../../../projections/state/time/gaps.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
-import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
-import type { EvaluationAnswer, InstanceState } from '../../api/evaluations.ts';
 import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
+import type { EvaluationAnswer, InstanceState } from '../../api/evaluations.ts';
 import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';
 import { levelReason, reasonsOf, type LevelContext } from './level-reasons.ts';
 import { seriesIdIn } from './series-search.ts';

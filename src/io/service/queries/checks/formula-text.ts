@@ -4,9 +4,9 @@ import type { Condition } from '../../../../commands/config/config.ts';
 import type { Operator } from '../../../../projections/sources/conditions/expression.ts';
 import type { Formula, Term } from '../../../../projections/sources/conditions/formula.ts';
 import type { Window } from '../../../../projections/sources/windows/samples.ts';
-import type { Limits } from '../../api/evaluations.ts';
 import { numberText } from '../../../base/lib/text/evaluation-text.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
+import type { Limits } from '../../api/evaluations.ts';
 
 const BINDING: Readonly<Record<Operator, number>> = {
   '||': 1,

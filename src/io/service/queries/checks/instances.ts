@@ -1,44 +1,44 @@
 /** Lists the series or instances of a check, most urgent first, with an offset and a limit. */
 
 import { fingerprint, type Labels } from '../../../../commands/labels.ts';
+import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
+import { valueOfBreach } from '../../../../projections/alerting/alerts/values.ts';
 import type { AnyCheck } from '../../../../projections/sources/conditions/check-census.ts';
 import {
-  namedInstancesOf,
-  InstanceStatuses,
-} from '../../../../projections/views/census/unknown.ts';
+  labelsOfLevel,
+  type CompiledExpressionCheck,
+} from '../../../../projections/sources/conditions/compiled-checks.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import {
+  alertLabels,
+  inBreach,
+  type CompiledCheck,
+} from '../../../../projections/state/match/checks.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { idAt, pagesIn, rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { breachOf } from '../../../../projections/state/tables/series.ts';
+import { firesAt } from '../../../../projections/state/time/gaps.ts';
 import {
   isUnknown,
   INSTANCE_STATUSES,
   type InstanceStatus,
 } from '../../../../projections/views/census/statuses.ts';
 import {
-  labelsOfLevel,
-  type CompiledExpressionCheck,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
+  namedInstancesOf,
+  InstanceStatuses,
+} from '../../../../projections/views/census/unknown.ts';
 import type { InstanceView } from '../../../../projections/views/conditions/views.ts';
-import {
-  alertLabels,
-  inBreach,
-  type CompiledCheck,
-} from '../../../../projections/state/match/checks.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { firesAt } from '../../../../projections/state/time/gaps.ts';
-import { valueOfBreach } from '../../../../projections/alerting/alerts/values.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { idAt, pagesIn, rowAt } from '../../../../projections/state/store/paged-table.ts';
-import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { breachOf } from '../../../../projections/state/tables/series.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
-import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import type { EvaluationAnswer } from '../../api/evaluations.ts';
+import { TopN } from '../top-n.ts';
 import { waitingText } from '../wording/waiting.ts';
 import { Evaluator, instanceName, stateOf } from './evaluations.ts';
 import { comparedValueText, limitsOf, thresholdText } from './formula-text.ts';
-import { TopN } from '../top-n.ts';
-import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
 import { recoverText } from './note-texts.ts';
+import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
 import { noReadingSinceEditText, plainUnknownText } from './unknown-reasons.ts';
 
 export interface InstanceQuery {

@@ -6,8 +6,8 @@ import { resultOfLevel } from '../../../../projections/sources/conditions/levels
 import { inBreach } from '../../../../projections/state/match/checks.ts';
 import type { LevelAlert } from '../../../../projections/state/tables/conditions.ts';
 import type { AlertLimit } from '../../../../projections/state/transitions.ts';
-import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { waitingText } from '../wording/waiting.ts';
 import { comparedValueText, thresholdText } from './formula-text.ts';
 import { estimateText, recoverText, waitsForPointText } from './note-texts.ts';

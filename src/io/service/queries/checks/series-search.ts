@@ -8,8 +8,8 @@
 import { globMatches, type Glob } from '../../../../projections/state/match/glob.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { idAt, pagesIn, type StorePage } from '../../../../projections/state/store/paged-table.ts';
 import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { idAt, pagesIn, type StorePage } from '../../../../projections/state/store/paged-table.ts';
 import { TopN } from '../top-n.ts';
 import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 

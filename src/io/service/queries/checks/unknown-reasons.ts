@@ -1,14 +1,14 @@
 /** Explains in words why the state of an instance of a check is unknown. */
 
-import { editOf, type UnknownCause } from '../../../../projections/views/census/statuses.ts';
-import type { CompiledCheck } from '../../../../projections/state/match/checks.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import {
   NOT_READ,
   readTimeOf,
   staleAfterOf,
 } from '../../../../projections/sources/series/read-times.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import type { CompiledCheck } from '../../../../projections/state/match/checks.ts';
 import type { State } from '../../../../projections/state/state.ts';
+import { editOf, type UnknownCause } from '../../../../projections/views/census/statuses.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 

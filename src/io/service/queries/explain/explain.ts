@@ -7,40 +7,55 @@
  */
 
 import { integrationKey } from '../../../../commands/config/config.ts';
+import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { causesByField, causeText } from '../../../../commands/notifications/causes.ts';
-import { isShortOfRecover } from '../../../../projections/state/match/checks.ts';
-import { addToList } from '../../../../projections/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import {
+  hasReached,
+  isUnconfirmedAlert,
+} from '../../../../projections/alerting/notifications/followed.ts';
+import { recordedKeys } from '../../../../projections/alerting/on-call/announced.ts';
+import { receiverOfKey } from '../../../../projections/alerting/on-call/directory.ts';
 import { repeatsAt } from '../../../../projections/decisions/decide.ts';
+import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { isShortOfRecover } from '../../../../projections/state/match/checks.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import {
   configOf,
   integrationsOf,
   routeOfGroup,
   routingOf,
 } from '../../../../projections/state/match/routing.ts';
-import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
-import { recordedKeys } from '../../../../projections/alerting/on-call/announced.ts';
-import { receiverOfKey } from '../../../../projections/alerting/on-call/directory.ts';
-import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import {
-  hasReached,
-  isUnconfirmedAlert,
-} from '../../../../projections/alerting/notifications/followed.ts';
-import { limitsOf } from '../checks/formula-text.ts';
-import { notifiedAndTried } from '../on-call/acks.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state/state.ts';
+import { addToList } from '../../../../projections/state/store/collections.ts';
+import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import {
   firstOf,
   type First,
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
+import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 import { alertView, isFiring, labelsObject } from '../../../../projections/views/views.ts';
+import { numberText } from '../../../base/lib/text/evaluation-text.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { alertTexts } from '../../../base/template/alert-texts.ts';
+import type {
+  ExplainedAlert,
+  ExplainedGroup,
+  ExplanationAnswer,
+  PendingAlert,
+} from '../../api/notifications.ts';
+import { firstPending, labelsOfPending } from '../alerts/pending-rows.ts';
+import { Evaluator } from '../checks/evaluations.ts';
+import { limitsOf } from '../checks/formula-text.ts';
+import { recoverText } from '../checks/note-texts.ts';
+import { byDecision, notificationJson } from '../notifications/notification-rows.ts';
+import { notifiedAndTried } from '../on-call/acks.ts';
+import { heldText } from '../shards/senders.ts';
 import {
   blockerText,
   shortBlockerText,
@@ -50,25 +65,10 @@ import {
 } from '../why-not/blocker.ts';
 import { groupBlocker } from '../why-not/first-blocker.ts';
 import { replacementOf } from '../why-not/replacement.ts';
-import { alertTexts } from '../../../base/template/alert-texts.ts';
-import type {
-  ExplainedAlert,
-  ExplainedGroup,
-  ExplanationAnswer,
-  PendingAlert,
-} from '../../api/notifications.ts';
 import type { AlertSelector } from './alert-selector.ts';
-import { Evaluator } from '../checks/evaluations.ts';
-import { recoverText } from '../checks/note-texts.ts';
 import { explainedChecks } from './explained-checks.ts';
 import { originOf, plainCondition } from './origins.ts';
-import { heldText } from '../shards/senders.ts';
-import { firstPending, labelsOfPending } from '../alerts/pending-rows.ts';
 import { retainedHistory } from './retained-history.ts';
-import { byDecision, notificationJson } from '../notifications/notification-rows.ts';
-import { numberText } from '../../../base/lib/text/evaluation-text.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 
 /** The most alerts in one explanation. If more are selected, the answer has `truncated: true`. */
 const EXPLAINED_ALERTS_MAX = 100;

@@ -10,13 +10,12 @@ import {
   type AnyCheck,
 } from '../../../../projections/sources/conditions/check-census.ts';
 import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
+import { ruleIndexOf } from '../../../../projections/sources/prometheus/definitions.ts';
 import { intakesOf } from '../../../../projections/state/config/intakes.ts';
 import { exclusionOf } from '../../../../projections/state/match/exclusions.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import { ruleIndexOf } from '../../../../projections/sources/prometheus/definitions.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { nearestName } from '../../../base/lib/text/edit-distance.ts';
 import {
@@ -24,6 +23,7 @@ import {
   unknownInstancesText,
   unmatchedText,
 } from '../../../base/lib/text/evaluation-text.ts';
+import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { checkStatuses } from '../checks/check-status.ts';
 import { instancesOfCheck } from '../checks/instances.ts';
 import { intakeText, queriedIntakesTexts } from './intakes.ts';

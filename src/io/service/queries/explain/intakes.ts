@@ -2,8 +2,8 @@
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
 import { expiryOf } from '../../../../projections/sources/intakes/open-alerts.ts';
+import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';

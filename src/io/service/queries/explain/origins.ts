@@ -2,25 +2,25 @@
 
 import type { Condition } from '../../../../commands/config/config.ts';
 import { labelValue, sameLabels, type Labels } from '../../../../commands/labels.ts';
+import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
+import { gapSummary } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
 import { checksByName } from '../../../../projections/sources/conditions/check-census.ts';
-import { alertLabels } from '../../../../projections/state/match/checks.ts';
 import {
   ruleIndexOf,
   type ConfiguredRule,
 } from '../../../../projections/sources/prometheus/definitions.ts';
-import { awaitsEvaluation, ruleStatus } from '../../../../projections/views/prometheus/views.ts';
-import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
+import { alertLabels } from '../../../../projections/state/match/checks.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import type { EvaluationAnswer } from '../../api/evaluations.ts';
-import type { ExplainedAlert } from '../../api/notifications.ts';
+import { awaitsEvaluation, ruleStatus } from '../../../../projections/views/prometheus/views.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { EvaluationAnswer } from '../../api/evaluations.ts';
+import type { ExplainedAlert } from '../../api/notifications.ts';
 import { limitsOf } from '../checks/formula-text.ts';
-import { heartbeatStatus } from '../sources/heartbeats.ts';
-import { gapSummary } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
-import { intakeAlertText } from './intakes.ts';
 import { senderText } from '../shards/senders.ts';
+import { heartbeatStatus } from '../sources/heartbeats.ts';
+import { intakeAlertText } from './intakes.ts';
 
 /**
  * Returns the source of an alert, or null if the alert was pushed. `evaluation` is the evaluation of the alert's

@@ -9,9 +9,9 @@ import {
   notificationsKnownSince,
 } from '../../../../projections/alerting/notifications/notifications.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { selectorText, type AlertSelector } from './alert-selector.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { shellQuoted } from '../../../base/lib/text/text.ts';
+import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { selectorText, type AlertSelector } from './alert-selector.ts';
 
 export interface RetainedHistory {
   /** The state has every alert that resolved at or after this time, and no alert that resolved earlier. */

@@ -4,8 +4,8 @@ import { deliveriesInterruptibly } from '../../../../projections/alerting/notifi
 import type { Notification, State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
-import type { IntegrationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import type { IntegrationAnswer } from '../../api/notifications.ts';
 
 /** Yields a row for each integration of the applied configuration. Failing integrations come first. */
 export function* integrationRows(state: State): Generator<IntegrationAnswer | void> {

@@ -1,6 +1,10 @@
 /** Finds the firing alerts for which saving a subscription would begin an escalation. */
 
 import { labelValue } from '../../../../commands/labels.ts';
+import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import {
   configOf,
@@ -9,14 +13,10 @@ import {
   type RouteNode,
   type Routing,
 } from '../../../../projections/state/match/routing.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import type { Alert } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 
 /** The search ends when it has found this many names. */

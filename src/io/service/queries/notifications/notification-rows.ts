@@ -13,8 +13,8 @@ import {
 } from '../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../projections/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
-import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
 import { endingsOf } from '../wording/endings.ts';
 
 export function isStatus(text: string): text is NotificationStatus {

@@ -3,8 +3,14 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
 import { fingerprint, type Labels } from '../../../../commands/labels.ts';
-import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
 import { teamOf } from '../../../../projections/admin/definitions/teams.ts';
+import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
+import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { targetsOf } from '../../../../projections/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
 import { nodesOfOwner } from '../../../../projections/state/match/defined-nodes.ts';
 import { sourceOfRoute } from '../../../../projections/state/match/own-routes.ts';
 import {
@@ -16,14 +22,8 @@ import {
   type Routing,
 } from '../../../../projections/state/match/routing.ts';
 import { yieldsOf } from '../../../../projections/state/match/subscriptions.ts';
-import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { targetsOf } from '../../../../projections/alerting/on-call/step-targets.ts';
-import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import type { FailingIntegration } from '../../api/alert-details.ts';
 import {

@@ -7,9 +7,9 @@ import type { Roster } from '../../../../projections/alerting/on-call/schedules/
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import type { Unreachable } from '../../api/unreachable.ts';
 import { obstacleWords } from '../../../base/lib/text/obstacle-text.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import type { Unreachable } from '../../api/unreachable.ts';
 import { scheduleDetails } from '../on-call/schedules.ts';
 
 /** Returns the list without schedules. Entries that have no other channel come first, and people before receivers. */

@@ -20,9 +20,9 @@ import {
 } from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
-import type { ListedAbsence } from '../../api/schedules.ts';
 import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
+import type { ListedAbsence } from '../../api/schedules.ts';
 
 /** The most warnings about absences that one change gets. */
 const WARNINGS_MAX = 8;

@@ -1,8 +1,7 @@
 /** Queries of acknowledgements and of running escalations. */
 
-import type { Reach } from '../../../../commands/notifications/decisions.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import type { Reach } from '../../../../commands/notifications/decisions.ts';
 import { hasReached } from '../../../../projections/alerting/notifications/followed.ts';
 import { isOccurrenceBefore } from '../../../../projections/alerting/on-call/acks.ts';
 import { isInDip, suspendedAck } from '../../../../projections/alerting/on-call/dips.ts';
@@ -10,6 +9,9 @@ import {
   policyOfGroup,
   receiverOfKey,
 } from '../../../../projections/alerting/on-call/directory.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import type { Alert, AlertingState, Group, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import {
@@ -17,13 +19,11 @@ import {
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
 import type { Escalation } from '../../../../projections/state/tables/groups.ts';
+import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
-import type { AckAnswer, EscalationAnswer } from '../../api/acks.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import type { AckAnswer, EscalationAnswer } from '../../api/acks.ts';
 
 /**
  * Returns the acknowledgement of a firing alert, unless it has expired. The row of an expired acknowledgement stays in

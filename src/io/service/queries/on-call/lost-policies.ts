@@ -4,11 +4,11 @@
  */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { allRoutes, configOf, routingOf } from '../../../../projections/state/match/routing.ts';
 import {
   directoryOf,
   policiesOfCriticalAlert,
 } from '../../../../projections/alerting/on-call/directory.ts';
+import { allRoutes, configOf, routingOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';

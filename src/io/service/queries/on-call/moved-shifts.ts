@@ -24,8 +24,8 @@ import {
 } from '../../../../projections/alerting/reload/pairing.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { MovedShift } from '../../api/forms.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
+import type { MovedShift } from '../../api/forms.ts';
 
 /** The most moved shifts, or moved steps, that get a separate warning. One further warning counts the rest. */
 export const NAMED_MAX = 100;

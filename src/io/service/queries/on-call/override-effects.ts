@@ -10,8 +10,8 @@ import {
   type Roster,
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { AddedOverride } from '../../api/schedules.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
+import type { AddedOverride } from '../../api/schedules.ts';
 import { absencesDuring, awayText, comingAbsences } from './absences.ts';
 import { unusedScheduleWarnings } from './lost-policies.ts';
 import { backupOffersField, ownBackupsIn, ownBackupWarnings } from './own-backups.ts';

@@ -11,13 +11,13 @@ import {
   RANGE_DAYS_MAX,
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { newName, pairingOf } from '../../../../projections/alerting/reload/pairing.ts';
+import { isSameData } from '../../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { BackupOffer } from '../../api/schedules.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { timeTextIn } from '../../../base/lib/time/time-text.ts';
+import type { BackupOffer } from '../../api/schedules.ts';
 import type { Period } from './replacement.ts';
 import { rostersIn, type RosterOf } from './resulting-shifts.ts';
-import { isSameData } from '../../../../projections/state/store/collections.ts';
 
 /** The most warnings about one change. More would hide the other warnings. */
 const WARNINGS_MAX = 8;

@@ -2,9 +2,10 @@
 
 import { labelValue } from '../../../../commands/labels.ts';
 import { teamOf, teamsOfPerson } from '../../../../projections/admin/definitions/teams.ts';
-import { routingOf } from '../../../../projections/state/match/routing.ts';
 import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
 import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { routingOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import {
@@ -12,7 +13,6 @@ import {
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import type { PageAnswer, PageList } from '../../api/pages.ts';
 import { nextSteps } from './next-steps.ts';

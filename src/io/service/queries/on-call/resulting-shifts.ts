@@ -11,8 +11,8 @@ import {
 } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
-import type { ResultingCalendar } from '../../api/people/absences.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
+import type { ResultingCalendar } from '../../api/people/absences.ts';
 import { shiftJson } from './schedules.ts';
 
 /** The most schedules whose calendars one answer has. */

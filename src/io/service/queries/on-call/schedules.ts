@@ -19,14 +19,14 @@ import { absentPerson } from '../../../../projections/alerting/on-call/schedules
 import { isSameList } from '../../../../projections/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
+import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type {
   ListedOverride,
   ListedShift,
   OnCallNow,
   ScheduleDetails,
 } from '../../api/schedules.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
 
 const RANGE_MS_MAX = RANGE_DAYS_MAX * DAY_MS;
 const RANGE_MS_DEFAULT = 28 * DAY_MS;

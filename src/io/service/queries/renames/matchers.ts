@@ -8,21 +8,21 @@ import { definitionKey, type WrittenRoute } from '../../../../commands/config/de
 import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
+import { titleOf } from '../../../../projections/admin/definitions/references.ts';
+import { gapLabels } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
+import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
+import { matches } from '../../../../projections/state/match/matching.ts';
+import { configOf, ownerOf } from '../../../../projections/state/match/routing.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { entries } from '../../../../projections/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import {
   allChecks,
   capturesOf,
   levelsOf,
   type AnyCheck,
 } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { titleOf } from '../../../../projections/admin/definitions/references.ts';
-import { matches } from '../../../../projections/state/match/matching.ts';
-import { configOf, ownerOf } from '../../../../projections/state/match/routing.ts';
-import { gapLabels } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
-import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import type { Findings } from './findings.ts';
 

@@ -2,19 +2,19 @@
 
 import type { Config, Monitor } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { titleOf } from '../../../../projections/admin/definitions/references.ts';
 import {
   namedPattern,
   singlePattern,
 } from '../../../../projections/sources/conditions/input-patterns.ts';
-import { titleOf } from '../../../../projections/admin/definitions/references.ts';
 import { globMatches, type Glob } from '../../../../projections/state/match/glob.ts';
 import { configOf } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
-import { rowsOf } from '../../../../projections/state/store/paged-table.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { rowsOf } from '../../../../projections/state/store/paged-table.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
 import type { Findings } from './findings.ts';
 import type { LabelChange } from './matchers.ts';
 

@@ -3,16 +3,16 @@
  * these alerts any more.
  */
 
-import { fingerprint } from '../../../../commands/labels.ts';
 import {
   marksOf,
   senderOf,
   HAND_OVER_MAX,
   type MovedSeries,
 } from '../../../../commands/input/senders.ts';
-import { owns } from '../../../../projections/state/match/ownership.ts';
+import { fingerprint } from '../../../../commands/labels.ts';
 import { isHeld } from '../../../../projections/alerting/alerts/forward-holds.ts';
 import { settledMs } from '../../../../projections/alerting/alerts/shard-moves.ts';
+import { owns } from '../../../../projections/state/match/ownership.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';

@@ -1,13 +1,13 @@
 /** Lists the senders that announce themselves to this cluster, and explains why an alert is held for a sender. */
 
-import { byCodePoint } from '../../../../commands/labels.ts';
 import { senderOf } from '../../../../commands/input/senders.ts';
+import { byCodePoint } from '../../../../commands/labels.ts';
 import { isHeld } from '../../../../projections/alerting/alerts/forward-holds.ts';
 import { isMoving } from '../../../../projections/alerting/alerts/shard-moves.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { SendersAnswer } from '../../api/senders.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import type { SendersAnswer } from '../../api/senders.ts';
 
 export function senderRows({ senders }: State): SendersAnswer {
   // oxlint-disable-next-line walks/interruptible -- at most SENDERS_MAX rows

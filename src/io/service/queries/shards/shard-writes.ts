@@ -8,13 +8,13 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import type { DefinitionKind } from '../../../../commands/config/definitions.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { matches } from '../../../../projections/state/match/matching.ts';
-import { allRoutes, routeOfGroup, routingOf } from '../../../../projections/state/match/routing.ts';
-import type { RouteNode } from '../../../../projections/state/match/routing.ts';
 import {
   forwardsOf,
   onlyForwards,
 } from '../../../../projections/alerting/notifications/forwards.ts';
+import { matches } from '../../../../projections/state/match/matching.ts';
+import { allRoutes, routeOfGroup, routingOf } from '../../../../projections/state/match/routing.ts';
+import type { RouteNode } from '../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/state/store/table.ts';

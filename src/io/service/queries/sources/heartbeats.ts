@@ -8,8 +8,8 @@ import {
   heartbeatState,
   type DownReason,
 } from '../../../../projections/state/tables/heartbeats.ts';
-import type { PingAnswer } from '../../api/definitions.ts';
 import { nextCronTime } from '../../../base/lib/time/cron.ts';
+import type { PingAnswer } from '../../api/definitions.ts';
 
 /** Times are RFC 3339. */
 export interface HeartbeatStatus {

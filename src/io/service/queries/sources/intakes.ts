@@ -4,9 +4,9 @@ import { intakesOf } from '../../../../projections/state/config/intakes.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
 import { get } from '../../../../projections/state/store/table.ts';
-import type { IntakeStatus } from '../../api/definitions.ts';
 import { HOUR_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { IntakeStatus } from '../../api/definitions.ts';
 import { withWarning } from '../explain/intakes.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** The status of a monitor, which is the same on every member. */
 
 import type { Monitor } from '../../../../commands/config/config.ts';
-import { membersOf } from '../../../../projections/state/config/placement.ts';
 import { lacksRules } from '../../../../projections/sources/prometheus/definitions.ts';
+import { membersOf } from '../../../../projections/state/config/placement.ts';
 import { hasRule } from '../../../../projections/state/fold-rules.ts';
 import type { State } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';

@@ -6,6 +6,9 @@
  */
 
 import type { AlertingRule, RuleGroup } from '../../../../commands/config/rule-groups.ts';
+import { isRuleStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { RuleRow } from '../../../../projections/state/tables/prometheus.ts';
 import {
   activeSets,
   awaitsEvaluation,
@@ -13,12 +16,9 @@ import {
   ruleStatus,
   type ActiveSet,
 } from '../../../../projections/views/prometheus/views.ts';
-import { isRuleStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { RuleRow } from '../../../../projections/state/tables/prometheus.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
-import type { RuleAlertAnswer, RuleAnswer, RuleGroupAnswer } from '../../api/rules.ts';
 import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
+import type { RuleAlertAnswer, RuleAnswer, RuleGroupAnswer } from '../../api/rules.ts';
 
 /** Filters for the rules. An empty set selects all. */
 export interface RulesQuery {

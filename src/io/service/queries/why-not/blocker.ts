@@ -5,23 +5,23 @@
  * For each new kind of blocker, the compiler requires a row in {@link STAGES} and a text.
  */
 
-import { REASSIGNED_RECEIVER } from '../../../../projections/state/match/page-routes.ts';
 import { subscriptionOfReceiver } from '../../../../commands/config/subscriptions.ts';
+import { matcherText } from '../../../../commands/matchers.ts';
 import { causeFrom } from '../../../../commands/notifications/causes.ts';
 import type { Reason } from '../../../../commands/notifications/decisions.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
+import { UNDELIVERED_DETAIL } from '../../../../commands/notifications/delivery.ts';
 import { isWaitingForBundle } from '../../../../projections/alerting/bundles/bundles.ts';
+import { REASSIGNED_RECEIVER } from '../../../../projections/state/match/page-routes.ts';
 import type {
   AlertingState,
   LastNotified,
   Notification,
 } from '../../../../projections/state/state.ts';
-import { UNDELIVERED_DETAIL } from '../../../../commands/notifications/delivery.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import type { AlertLimit } from '../../../../projections/state/transitions.ts';
-import type { WaitsFor } from '../../api/stories.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { WaitsFor } from '../../api/stories.ts';
 import { causeName, mutedPhrase, readableReason } from '../wording/names.ts';
 import { waitingText } from '../wording/waiting.ts';
 

@@ -4,6 +4,7 @@
  * The functions are pure, and need only a few look-ups for each alert, however large the state is.
  */
 
+import { integrationKey } from '../../../../commands/config/config.ts';
 import {
   fingerprint,
   labelPairs,
@@ -11,22 +12,21 @@ import {
   sameLabels,
   type Labels,
 } from '../../../../commands/labels.ts';
-import { integrationKey } from '../../../../commands/config/config.ts';
+import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
+import { isUnconfirmedAlert } from '../../../../projections/alerting/notifications/followed.ts';
+import { isQuiet } from '../../../../projections/alerting/on-call/urgency.ts';
 import {
   configOf,
   integrationsOf,
   routeOfGroup,
   routingOf,
 } from '../../../../projections/state/match/routing.ts';
-import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
 import type {
   Alert,
   AlertingState,
   Group,
   NotifiedAlert,
 } from '../../../../projections/state/state.ts';
-import { isUnconfirmedAlert } from '../../../../projections/alerting/notifications/followed.ts';
-import { isQuiet } from '../../../../projections/alerting/on-call/urgency.ts';
 import { get } from '../../../../projections/state/store/table.ts';
 import { namesakesOf } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { waitingAlertOf } from '../../../../projections/views/sources/registry.ts';

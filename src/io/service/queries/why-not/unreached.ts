@@ -11,14 +11,6 @@ import {
 } from '../../../../commands/config/config.ts';
 import type { Reach } from '../../../../commands/notifications/decisions.ts';
 import {
-  integrationsOf,
-  routesOfAlert,
-  routingOf,
-  type RouteNode,
-} from '../../../../projections/state/match/routing.ts';
-import { REASSIGNED_RECEIVER } from '../../../../projections/state/match/page-routes.ts';
-import { yieldsOf } from '../../../../projections/state/match/subscriptions.ts';
-import {
   directoryOf,
   isPersonIn,
   policyOf,
@@ -26,6 +18,14 @@ import {
   recipientOf,
 } from '../../../../projections/alerting/on-call/directory.ts';
 import { serves } from '../../../../projections/alerting/on-call/urgency.ts';
+import { REASSIGNED_RECEIVER } from '../../../../projections/state/match/page-routes.ts';
+import {
+  integrationsOf,
+  routesOfAlert,
+  routingOf,
+  type RouteNode,
+} from '../../../../projections/state/match/routing.ts';
+import { yieldsOf } from '../../../../projections/state/match/subscriptions.ts';
 import type { Alert } from '../../../../projections/state/state.ts';
 import type { Reassignment } from '../../../../projections/state/tables/alerts.ts';
 import type { Escalation } from '../../../../projections/state/tables/groups.ts';

@@ -2,9 +2,9 @@
 
 import type { Notification, AlertingState } from '../../../../projections/state/state.ts';
 import { get } from '../../../../projections/state/store/table.ts';
+import { ENDING_WORDS, endingOf } from '../../../base/lib/text/endings.ts';
 import type { NotificationAnswer } from '../../api/notifications.ts';
 import type { Unrecovered } from '../../api/stories.ts';
-import { ENDING_WORDS, endingOf } from '../../../base/lib/text/endings.ts';
 
 /** Says how an alert has ended without a recovery. Returns undefined if it fires, has recovered, or is not in `state`. */
 export function unrecoveredIn(

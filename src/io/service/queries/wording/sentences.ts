@@ -8,10 +8,10 @@
 import { actorText, channelSuffix, type Actor } from '../../../../commands/actor.ts';
 import { channelTraits } from '../../../../commands/config/channel-traits.ts';
 import { integrationKey, type Integration } from '../../../../commands/config/config.ts';
-import { integrationsOf, routingOf } from '../../../../projections/state/match/routing.ts';
 import { DIP_MS_MAX } from '../../../../projections/alerting/on-call/dips.ts';
 import { isPersonIn } from '../../../../projections/alerting/on-call/directory.ts';
 import { isCall } from '../../../../projections/alerting/on-call/urgency.ts';
+import { integrationsOf, routingOf } from '../../../../projections/state/match/routing.ts';
 import type { AlertingState } from '../../../../projections/state/state.ts';
 import type { AckEndCause } from '../../../../projections/state/transitions.ts';
 import { authorText } from '../../../base/lib/text/author-text.ts';

@@ -3,8 +3,8 @@
 import { DEFINITION_TEXT_MAX } from '../../../../commands/config/definitions.ts';
 import { partsOf } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { isSameList } from '../../../../projections/state/store/collections.ts';
-import { readConfig } from '../../../config/read.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
+import { readConfig } from '../../../config/read.ts';
 import type { Period } from '../account.ts';
 import type { Difference } from '../conversion.ts';
 import { definitionOf, Intervals, wholeSeconds, type Draft } from './draft.ts';

@@ -16,7 +16,6 @@ import {
 import path from 'node:path';
 import { z } from 'zod';
 import { ImportFailure, type Vendor } from '../vendor.ts';
-import { ANSWER_FOLDERS, indexFile } from './response-folders.ts';
 import {
   makePrivateFolder,
   readIfThere,
@@ -27,6 +26,7 @@ import {
 } from './files.ts';
 import { KEYS_FILE } from './keys.ts';
 import { NAMES_FILE } from './names.ts';
+import { ANSWER_FOLDERS, indexFile } from './response-folders.ts';
 import { OVERRIDES_FILE } from './saved-overrides.ts';
 
 export const DEFINITIONS_FILE = 'definitions.yml';

@@ -5,6 +5,7 @@ import { isHttpsOrLoopback } from '../../../base/lib/net/loopback.ts';
 import { HOUR_MS } from '../../../base/lib/time/durations.ts';
 import { spanText, timeText } from '../../../base/lib/time/time-text.ts';
 import { ImportFailure } from '../vendor.ts';
+import { makePrivateFolder, readJsonIfIntact, sha256, writeJsonFile } from './files.ts';
 import {
   answerFile,
   FORMAT,
@@ -16,7 +17,6 @@ import {
   type Index,
 } from './response-folders.ts';
 import { responseSchema, isSuccess, parseBody, type VendorResponse } from './response.ts';
-import { makePrivateFolder, readJsonIfIntact, sha256, writeJsonFile } from './files.ts';
 import { sourceOver, type VendorResponses } from './source.ts';
 import {
   ServerFailure,

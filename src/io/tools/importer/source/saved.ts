@@ -5,6 +5,8 @@ import { shellQuoted } from '../../../base/lib/text/text.ts';
 import type { Account } from '../account.ts';
 import { distinctNotes } from '../notes.ts';
 import { ImportFailure, type Vendor } from '../vendor.ts';
+import { readJsonFile } from './files.ts';
+import { Gaps } from './gaps.ts';
 import {
   answerFile,
   completeResponses,
@@ -13,8 +15,6 @@ import {
   indexSchema,
 } from './response-folders.ts';
 import { ABSENT, responseSchema, isSuccess, NOT_ALLOWED, parseBody } from './response.ts';
-import { readJsonFile } from './files.ts';
-import { Gaps } from './gaps.ts';
 import { sourceOver } from './source.ts';
 import { statusText } from './vendor-client.ts';
 

@@ -21,8 +21,8 @@ import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { spanText } from '../../../base/lib/time/time-text.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import { ImportFailure, type Vendor } from '../vendor.ts';
-import { isSuccess, type VendorResponse } from './response.ts';
 import { Pace, type Timer } from './pace.ts';
+import { isSuccess, type VendorResponse } from './response.ts';
 import { CONCURRENT_MAX, type Progress } from './source.ts';
 import { TokenFilter } from './token.ts';
 

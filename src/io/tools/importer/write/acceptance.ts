@@ -4,13 +4,13 @@
  */
 
 import type { DefinitionKind } from '../../../../commands/config/definitions.ts';
+import { SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
 import {
   readDefinition,
   type DefinitionContext,
   type DefinitionProblem,
 } from '../../../config/definitions/read.ts';
 import { readConfig } from '../../../config/read.ts';
-import { SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
 import type { Definition } from '../conversion.ts';
 
 type Surroundings = Pick<DefinitionContext, 'coming' | 'global'>;

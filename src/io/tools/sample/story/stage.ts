@@ -5,15 +5,15 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import { labelPairs, labelValue } from '../../../../commands/labels.ts';
+import { isQuiet } from '../../../../projections/alerting/on-call/urgency.ts';
+import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import type { State } from '../../../../projections/state/state.ts';
+import type { Transition } from '../../../../projections/state/transitions.ts';
 import { SeededRandom } from '../../../base/lib/seeded-random.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
 import type { ModelledAttempt, ModelledOutcome } from '../../../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../../../replay/what-if/virtual-leader.ts';
-import { isQuiet } from '../../../../projections/alerting/on-call/urgency.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Transition } from '../../../../projections/state/transitions.ts';
 import { foundingTeams, type Job, type Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
 

@@ -8,10 +8,10 @@ import { numberText } from '../../core/numbers.ts';
 import { linkTo } from '../../core/router.ts';
 import { inPageZone, now } from '../../core/time.ts';
 import './evaluation.css';
-import { Fires } from './fires.tsx';
-import { InstanceMark, type InstanceMarkProps } from './instance-state.tsx';
 import { Sparkline } from '../plots/sparkline.tsx';
 import { Time } from '../time/time.tsx';
+import { Fires } from './fires.tsx';
+import { InstanceMark, type InstanceMarkProps } from './instance-state.tsx';
 
 /** Renders a rounded value, with all digits in the tooltip. */
 export function Value({ of }: { readonly of: number | null }) {

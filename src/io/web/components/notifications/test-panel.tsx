@@ -15,9 +15,9 @@ import { now } from '../../core/time.ts';
 import { Button } from '../button.tsx';
 import { Mark } from '../mark.tsx';
 import { Problem } from '../notices.tsx';
-import { failureText } from './failure-text.ts';
-import './test-panel.css';
 import { Time } from '../time/time.tsx';
+import './test-panel.css';
+import { failureText } from './failure-text.ts';
 
 /** The server gives each channel 30 seconds for the test alert, and 30 more for its resolution. */
 export const TEST_TIMEOUT_MS = 70_000;

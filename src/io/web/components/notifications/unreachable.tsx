@@ -1,6 +1,5 @@
 /** Shows that a person or receiver has a channel that no message can get through: why, and what to do. */
 
-import type { Unreachable } from '../../../service/api/unreachable.ts';
 import {
   affectedText,
   byOtherChannels,
@@ -8,6 +7,7 @@ import {
   isOnCall,
   type SharedCause,
 } from '../../../base/lib/text/shared-causes.ts';
+import type { Unreachable } from '../../../service/api/unreachable.ts';
 import { downConnections, unreachable, watchedLink } from '../../core/attention.ts';
 import { channelName } from '../../core/integrations.ts';
 import { Icon } from '../icon.tsx';

@@ -17,21 +17,12 @@ import {
   needsServer,
   type Filter,
 } from '../../core/filters.ts';
-import { useDeferredResult } from '../../core/use-deferred-result.ts';
-import { setup, showsFirstSteps } from '../../core/setup.ts';
 import { applied } from '../../core/live.ts';
 import { pastPoint } from '../../core/past.ts';
 import { go, linkTo, type Route } from '../../core/router.ts';
 import { persistedSignal } from '../../core/settings.ts';
-import { AlertList } from './list/alert-list.tsx';
-import './alerts.css';
-import { useAlerts } from './list/data.ts';
-import { useOnCallNames } from './list/details.ts';
-import { Counting, Headline } from './list/headline.tsx';
-import { rankingOf, rankRows } from './list/needs.ts';
-import { usePhone } from './list/use-phone.ts';
-import { useSettled } from './list/use-settled.ts';
-import { Facets, facetTitle, type Facet } from './list/facets.ts';
+import { setup, showsFirstSteps } from '../../core/setup.ts';
+import { useDeferredResult } from '../../core/use-deferred-result.ts';
 import {
   LazySelection,
   LazyBreakdown,
@@ -43,8 +34,17 @@ import {
   LazyWarnings,
   QuickSilence,
 } from './lazy.tsx';
-import type { Hidden } from './my-teams.tsx';
+import './alerts.css';
+import { AlertList } from './list/alert-list.tsx';
+import { useAlerts } from './list/data.ts';
+import { useOnCallNames } from './list/details.ts';
+import { Facets, facetTitle, type Facet } from './list/facets.ts';
+import { Counting, Headline } from './list/headline.tsx';
+import { rankingOf, rankRows } from './list/needs.ts';
 import { sortRows, prepareSearch, filterRows, type Row, type Sorted } from './list/rows.ts';
+import { usePhone } from './list/use-phone.ts';
+import { useSettled } from './list/use-settled.ts';
+import type { Hidden } from './my-teams.tsx';
 
 /** The names of the labels that get a separate column, separated by commas. */
 const columns = persistedSignal('columns', '');

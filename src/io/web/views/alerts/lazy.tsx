@@ -6,8 +6,8 @@
 import { lazy } from '../../components/lazy.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import type { ROW_ACTIONS } from './actions/row-actions.ts';
-import type { Row } from './list/rows.ts';
 import { useSilenced } from './actions/silence-button.tsx';
+import type { Row } from './list/rows.ts';
 
 export const loadRowActions = () => import('./actions/row-actions.ts');
 

@@ -18,9 +18,9 @@ import {
   watchedLink,
 } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
+import { channelName, integrationName } from '../../core/integrations.ts';
 import { applied } from '../../core/live.ts';
 import { pastPoint } from '../../core/past.ts';
-import { channelName, integrationName } from '../../core/integrations.ts';
 import { linkTo } from '../../core/router.ts';
 import { failedText } from '../../core/time.ts';
 import './warnings.css';

@@ -6,6 +6,10 @@ import { SEVERITY_RANKS, severityOf } from '../../../service/api/severity.ts';
 import { Icon } from '../../components/icon.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
+import { editLink } from '../definitions/kinds.ts';
+import { Owner } from '../definitions/list/definition.tsx';
+import { Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
+import { conditionText, patternsOf } from '../definitions/words.ts';
 import {
   CheckMark,
   Counts,
@@ -16,10 +20,6 @@ import {
   Unmatched,
 } from './check-state.tsx';
 import { usePolledData } from './data.ts';
-import { Owner } from '../definitions/list/definition.tsx';
-import { editLink } from '../definitions/kinds.ts';
-import { Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
-import { conditionText, patternsOf } from '../definitions/words.ts';
 
 interface Check extends DefinitionItem<'checks'> {
   /** The index of this check among the checks that have the same name. */

@@ -11,14 +11,14 @@ import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { go, linkTo, setQuery } from '../../core/router.ts';
 import { useDebounced } from '../../core/use-debounced.ts';
+import { editLink } from '../definitions/kinds.ts';
+import { alertsLink, DefinitionText } from '../definitions/list/definition.tsx';
+import { NoneFound, offsetOf, Pager, Search, type TabProps } from '../definitions/list/listing.tsx';
+import { maySave } from '../definitions/ownership.ts';
+import { conditionText, patternsOf } from '../definitions/words.ts';
 import { CheckMark, Counts, Notes, Unknown, Unmatched } from './check-state.tsx';
 import { usePolledData } from './data.ts';
-import { alertsLink, DefinitionText } from '../definitions/list/definition.tsx';
 import { Instance } from './instance.tsx';
-import { editLink } from '../definitions/kinds.ts';
-import { NoneFound, offsetOf, Pager, Search, type TabProps } from '../definitions/list/listing.tsx';
-import { conditionText, patternsOf } from '../definitions/words.ts';
-import { maySave } from '../definitions/ownership.ts';
 
 interface CheckPageProps extends TabProps {
   readonly name: string;

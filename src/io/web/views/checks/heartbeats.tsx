@@ -8,12 +8,12 @@ import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { now } from '../../core/time.ts';
-import { usePolledData } from './data.ts';
 import { alertsLink, DefinitionText, Owner } from '../definitions/list/definition.tsx';
 import { Entry, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
 import { PingCommand } from '../definitions/ping-command.tsx';
-import { RecentPings } from './recent-pings.tsx';
 import { scheduleText } from '../definitions/words.ts';
+import { usePolledData } from './data.ts';
+import { RecentPings } from './recent-pings.tsx';
 
 type Heartbeat = DefinitionItem<'heartbeats'>;
 

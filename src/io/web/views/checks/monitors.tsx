@@ -6,11 +6,11 @@ import { Mark } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
-import { seriesLink } from './check-state.tsx';
-import { usePolledData } from './data.ts';
 import { DefinitionText, Owner } from '../definitions/list/definition.tsx';
 import { Entry, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
 import { targetOf } from '../definitions/words.ts';
+import { seriesLink } from './check-state.tsx';
+import { usePolledData } from './data.ts';
 
 type Monitor = DefinitionItem<'monitors'>;
 

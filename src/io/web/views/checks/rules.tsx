@@ -18,9 +18,9 @@ import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
 import { spanText } from '../../core/time.ts';
-import { usePolledData } from './data.ts';
 import { alertsLink } from '../definitions/list/definition.tsx';
 import { Entry, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
+import { usePolledData } from './data.ts';
 
 interface Row {
   /** A unique id: the name of the rule, followed by a number if an earlier rule has the same name. */

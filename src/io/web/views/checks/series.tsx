@@ -7,10 +7,10 @@ import { counted } from '../../core/counted.ts';
 import { pastPoint } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 import { useDebounced } from '../../core/use-debounced.ts';
-import { Nearest } from './check-state.tsx';
-import { usePolledData } from './data.ts';
 import { editLink } from '../definitions/kinds.ts';
 import { Search, type TabProps } from '../definitions/list/listing.tsx';
+import { Nearest } from './check-state.tsx';
+import { usePolledData } from './data.ts';
 
 export const LIKE_PATTERN = /[*?[{<]/;
 

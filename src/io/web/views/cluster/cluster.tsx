@@ -3,15 +3,15 @@
  * active configuration.
  */
 
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
 import { toleranceSentence, votersOf } from '../../../base/lib/text/failure-tolerance.ts';
+import type { NodeStatusAnswer } from '../../../service/api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Fact } from '../../components/fact.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
-import { safeUrl } from '../../core/address.ts';
 import { access } from '../../core/access.ts';
+import { safeUrl } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { signOut } from '../../core/credentials.ts';
 import { useData, usePolling } from '../../core/data.ts';

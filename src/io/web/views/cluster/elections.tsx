@@ -8,8 +8,8 @@ import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { messageOf } from '../../core/data.ts';
-import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { now, spanText } from '../../core/time.ts';
+import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 
 const RANGES = [
   { title: '1 hour', from: '-1h' },

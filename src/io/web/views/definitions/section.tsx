@@ -7,14 +7,14 @@ import { ButtonLink } from '../../components/button.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Empty } from '../../components/notices.tsx';
 import { TroubleCount } from '../../components/trouble-count.tsx';
+import { access } from '../../core/access.ts';
 import { combineTroubles, troubles, watchedLink } from '../../core/attention.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastUrl } from '../../core/past.ts';
 import { go, linkTo } from '../../core/router.ts';
-import { editLink, isKind, KINDS } from './kinds.ts';
 import './list/list.css';
+import { editLink, isKind, KINDS } from './kinds.ts';
 import { TABS } from './tabs.ts';
-import { access } from '../../core/access.ts';
 
 const Editor = lazy(async () => (await import('./editor/editor.tsx')).Editor);
 

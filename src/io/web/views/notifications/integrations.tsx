@@ -4,14 +4,14 @@
  */
 
 import { useState } from 'preact/hooks';
+import { answerText } from '../../../base/lib/text/failure-text.ts';
 import type { IntegrationAnswer } from '../../../service/api/notifications.ts';
 import type { ReceiverTestAnswer } from '../../../service/api/receivers.ts';
-import { answerText } from '../../../base/lib/text/failure-text.ts';
-import { AnswersMark } from '../../components/notifications/answers-mark.tsx';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
+import { AnswersMark } from '../../components/notifications/answers-mark.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { messageOf, useData } from '../../core/data.ts';

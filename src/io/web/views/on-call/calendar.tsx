@@ -9,10 +9,6 @@ import { downloadWithToken } from '../../components/download.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { serverUrl, withQuery } from '../../core/address.ts';
-import { useKeys } from '../../core/keys.ts';
-import { pastPoint } from '../../core/past.ts';
-import { route, setQuery } from '../../core/router.ts';
-import { now, zoneName } from '../../core/time.ts';
 import {
   dayOf,
   daysAfter,
@@ -22,6 +18,10 @@ import {
   mondayOf,
   startOf,
 } from '../../core/days.ts';
+import { useKeys } from '../../core/keys.ts';
+import { pastPoint } from '../../core/past.ts';
+import { route, setQuery } from '../../core/router.ts';
+import { now, zoneName } from '../../core/time.ts';
 import { useShifts } from './calendar-shifts.ts';
 import { Names } from './names.tsx';
 import { OverrideDialog, type Draft } from './override-dialog.tsx';

@@ -1,14 +1,14 @@
 /** Lists the running escalations, ordered by when their next step is due. */
 
 import type { EscalationAnswer } from '../../../service/api/acks.ts';
+import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
+import { Button } from '../../components/button.tsx';
+import { Labels } from '../../components/labels.tsx';
 import { equalTo } from '../../components/matchers/equal-to.ts';
 import { NameLink } from '../../components/name-link.tsx';
 import { acknowledge } from '../../components/notifications/acknowledge.ts';
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
-import { Button } from '../../components/button.tsx';
-import { escalate } from '../../components/notifications/escalate.ts';
-import { Labels } from '../../components/labels.tsx';
 import { alertName, isPageByHand } from '../../components/notifications/alert-names.ts';
+import { escalate } from '../../components/notifications/escalate.ts';
 import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';

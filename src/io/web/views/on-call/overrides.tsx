@@ -1,17 +1,17 @@
 /** Creates and cancels the overrides of a schedule, and lists the current and future overrides. */
 
+import { authorText } from '../../../base/lib/text/author-text.ts';
 import type {
   AddedOverride,
   ListedOverride,
   ScheduleDetails,
 } from '../../../service/api/schedules.ts';
-import { authorText } from '../../../base/lib/text/author-text.ts';
 import { Button } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { showError } from '../../components/show-error.ts';
-import { send } from '../../core/request.ts';
 import { momentText } from '../../core/days.ts';
+import { send } from '../../core/request.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';

@@ -15,8 +15,8 @@ import { Problem } from '../../components/notices.tsx';
 import { Options } from '../../components/options.tsx';
 import { withQuery } from '../../core/address.ts';
 import { messageOf, useData } from '../../core/data.ts';
-import { send } from '../../core/request.ts';
 import { momentText } from '../../core/days.ts';
+import { send } from '../../core/request.ts';
 import { useShowMore } from './show-more.tsx';
 
 const PATH = 'tocsin/v1/calendar-links';

@@ -2,9 +2,9 @@
 
 import type { ListedRoute, RoutingAnswer } from '../../../service/api/routing.ts';
 import { Mark } from '../../components/mark.tsx';
+import { filterText } from '../../core/filters.ts';
 import { receiverText } from '../../core/integrations.ts';
 import { failureText, recipientsOf } from '../../core/recipients.ts';
-import { filterText } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
 
 export function Matchers({ route: { matchers, parent } }: { readonly route: ListedRoute }) {

@@ -1,11 +1,11 @@
 /** The fourth step: which alerts page, and where they come from. */
 
-import { editLink } from '../definitions/kinds.ts';
+import { Note } from '../../components/signs.tsx';
 import { linkTo, route, setQuery } from '../../core/router.ts';
 import { useKeysOnce } from '../definitions/intakes/new-keys.ts';
+import { editLink } from '../definitions/kinds.ts';
 import { hasOnlyOtherPolicies, isPaging, type Cluster } from './cluster.ts';
 import { Paging } from './paging.tsx';
-import { Note } from '../../components/signs.tsx';
 import { Onward, stepLink } from './parts.tsx';
 import { SOURCES } from './sources/sources.tsx';
 

@@ -2,9 +2,8 @@
 
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { Cluster } from './cluster.ts';
-import { selectorFor } from './selector.ts';
-import { nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
 import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';
+import { nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
 import {
   exclusionsOf,
   exclusionsOfWarnings,
@@ -13,6 +12,7 @@ import {
   stepsOf,
   type Item,
 } from './own.ts';
+import { selectorFor } from './selector.ts';
 
 export interface Choice {
   readonly title: string;

@@ -7,12 +7,12 @@ import type {
   SubscriptionPreview,
   TakenRoute,
 } from '../../../service/api/routing.ts';
+import { Note } from '../../components/signs.tsx';
 import { messageOf, useData, usePolling } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
 import { request } from '../definitions/editor/requests.ts';
 import { useAnswer } from '../definitions/editor/use-answer.ts';
 import { spelled } from './own.ts';
-import { Note } from '../../components/signs.tsx';
 
 export interface Drops {
   /** For each list of matchers, the further matchers that leave out what the file drops on purpose. */

@@ -4,10 +4,10 @@ import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
 import { Help } from '../../components/help.tsx';
+import { Note } from '../../components/signs.tsx';
 import { isSample } from '../../core/setup.ts';
 import { openingFlags } from './addresses.ts';
 import { channelsOf } from './cluster.ts';
-import { Note } from '../../components/signs.tsx';
 import { SelectField } from './parts.tsx';
 import { Restart } from './restart.tsx';
 

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
+import { Note, Sign } from '../../components/signs.tsx';
 import {
   CHOICES,
   matcherLists,
@@ -18,9 +19,8 @@ import { AlreadyNotified, useDrops, useRouting } from './file-routes.tsx';
 import { FiringNow } from './firing-now.tsx';
 import { useTakeOver } from './new-team/take-over.tsx';
 import { matchersOf } from './own.ts';
-import { useSelector } from './selector-fields.tsx';
-import { Note, Sign } from '../../components/signs.tsx';
 import { formLink, ServerWarnings, useAction } from './parts.tsx';
+import { useSelector } from './selector-fields.tsx';
 
 export function Paging({
   cluster,

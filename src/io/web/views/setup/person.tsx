@@ -9,13 +9,13 @@ import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
+import { Note } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { useData } from '../../core/data.ts';
 import { isLocalUrl } from '../definitions/node-url.ts';
 import type { Cluster } from './cluster.ts';
 import { named } from './names.ts';
 import { androidLink, PUBLIC_SERVER, randomTopic, serverOf, webLink, type Topic } from './ntfy.ts';
-import { Note } from '../../components/signs.tsx';
 import { formLink, InputError, TextField, useAction, type StepName } from './parts.tsx';
 import {
   newPerson,

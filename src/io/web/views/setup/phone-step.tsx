@@ -4,13 +4,13 @@ import { useState } from 'preact/hooks';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading } from '../../components/notices.tsx';
+import { Sign } from '../../components/signs.tsx';
 import { access } from '../../core/access.ts';
 import { author } from '../../core/settings.ts';
 import { ownLogin } from '../definitions/forms/own-login.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { channelKindsOf, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
-import { Sign } from '../../components/signs.tsx';
 import { formLink, Onward, SelectField, stepLink } from './parts.tsx';
 import { hasPhoneCode, PersonForm, PersonPhone } from './person.tsx';
 

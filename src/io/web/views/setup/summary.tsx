@@ -1,9 +1,11 @@
 /** The end of the setup: what works now, and what is still missing. */
 
 import { ButtonLink } from '../../components/button.tsx';
+import { Sign } from '../../components/signs.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { ownTroubles } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';
+import { pagingText } from './choices.ts';
 import {
   hasOnlyOtherPolicies,
   isPaging,
@@ -15,12 +17,10 @@ import {
 } from './cluster.ts';
 import { needsAddress } from './link-problem.tsx';
 import { CatchAllSign } from './new-team/catch-all-step.tsx';
-import { pagingText } from './choices.ts';
-import { Sign } from '../../components/signs.tsx';
-import { stepLink } from './parts.tsx';
 import { stepsOf } from './own.ts';
-import { storedTeam } from './team.ts';
+import { stepLink } from './parts.tsx';
 import { UnwatchedSign } from './sources/watch-prometheus.tsx';
+import { storedTeam } from './team.ts';
 
 export function Summary({ cluster }: { readonly cluster: Cluster }) {
   const { people, policy, progress, subscription } = cluster;

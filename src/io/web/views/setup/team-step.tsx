@@ -7,18 +7,19 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
+import { Note, Sign } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { hasOnlyOtherPolicies, onCallText, untestedText, type Cluster } from './cluster.ts';
+import { ComingShifts } from './coming-shifts.tsx';
 import { named } from './names.ts';
 import { useAbsenceWarnings, useComingShifts } from './on-call-now.ts';
-import { ComingShifts } from './coming-shifts.tsx';
 import { stepsOf } from './own.ts';
-import { Note, Sign } from '../../components/signs.tsx';
 import { formLink, SelectField, ServerWarnings, stepLink, TextField, useAction } from './parts.tsx';
 import { PersonForm, PersonPhone } from './person.tsx';
 import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
+import { Outcome, peopleOf, waitText } from './team-outcome.tsx';
 import {
   membersText,
   newTeam,
@@ -29,7 +30,6 @@ import {
   type StoredTeam,
   type Team,
 } from './team.ts';
-import { Outcome, peopleOf, waitText } from './team-outcome.tsx';
 import { PhoneTest } from './test-step.tsx';
 
 const SHIFTS = [

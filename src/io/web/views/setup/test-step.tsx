@@ -1,23 +1,23 @@
 /** The second step: a real page by hand, which the step follows until it is acknowledged, and then closes. */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { answerText } from '../../../base/lib/text/failure-text.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { ExplanationAnswer, NotificationAnswer } from '../../../service/api/notifications.ts';
 import type { OpenedPage, PageList } from '../../../service/api/pages.ts';
-import { answerText } from '../../../base/lib/text/failure-text.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
+import { Note, Sign } from '../../components/signs.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
 import { RequestError, send } from '../../core/request.ts';
 import { isPhoneTested, isTestCurrent, type Cluster } from './cluster.ts';
-import { named } from './names.ts';
 import { LinkProblem } from './link-problem.tsx';
-import { Ringing } from './ringing.tsx';
-import { Note, Sign } from '../../components/signs.tsx';
+import { named } from './names.ts';
 import { Onward, SelectField, stepLink, useAction } from './parts.tsx';
+import { Ringing } from './ringing.tsx';
 
 /** The text of the test page. The step recognizes its page by it, also after a reload. */
 const SUMMARY = 'Test page from the setup. Acknowledge it.';

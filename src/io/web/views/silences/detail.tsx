@@ -3,8 +3,8 @@
  * it.
  */
 
-import type { SilenceDetails } from '../../../service/api/silences.ts';
 import { authorText } from '../../../base/lib/text/author-text.ts';
+import type { SilenceDetails } from '../../../service/api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
@@ -13,8 +13,8 @@ import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
 import { now, spanText } from '../../core/time.ts';
-import { AlertRows } from './alert-rows.tsx';
 import { againLink, alertsLink, extend } from './actions.ts';
+import { AlertRows } from './alert-rows.tsx';
 import { ExpireButton } from './expire.tsx';
 import { Matchers, StateMark } from './parts.tsx';
 import { MatchedAlerts } from './preview.tsx';

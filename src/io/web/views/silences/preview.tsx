@@ -1,12 +1,12 @@
 /** Shows the alerts that a silence would match, according to the server. */
 
 import type { MatchedAlert, SilencePreview } from '../../../service/api/silences.ts';
-import { receiverText } from '../../core/integrations.ts';
 import { Problem } from '../../components/notices.tsx';
 import { OtherTeams } from '../../components/teams/other-teams.tsx';
 import { Time } from '../../components/time/time.tsx';
 import type { Data } from '../../core/data.ts';
 import type { Filter } from '../../core/filters.ts';
+import { receiverText } from '../../core/integrations.ts';
 import { AlertRows } from './alert-rows.tsx';
 import { LastDay } from './last-day.tsx';
 import { alertsText } from './parts.tsx';

@@ -2,11 +2,11 @@
 
 import type { Config } from '../../../../commands/config/config.ts';
 import { renamedTurn, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { newName, type Pairing } from '../../reload/pairing.ts';
+import { isSameData } from '../../../state/store/collections.ts';
 import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { FormerSchedule } from '../../../state/tables/on-call/schedule-watches.ts';
+import { newName, type Pairing } from '../../reload/pairing.ts';
 import { directoryOf } from '../directory.ts';
-import { isSameData } from '../../../state/store/collections.ts';
 
 /** Returns the former version of each schedule that an edit has changed. Schedules and people have their new names. */
 export function* formerSchedules(

@@ -7,6 +7,8 @@ import {
   type Labels,
 } from '../../../../commands/labels.ts';
 import type { Period } from '../../../../commands/on-call/schedules.ts';
+import type { NearGap } from '../../../state/tables/on-call/schedule-watches.ts';
+import type { Transaction } from '../../../state/transaction.ts';
 import {
   endAlert,
   fireAlert,
@@ -14,10 +16,8 @@ import {
   type AlertContent,
   type SourceAlert,
 } from '../../life-cycle/life-cycle.ts';
-import type { NearGap } from '../../../state/tables/on-call/schedule-watches.ts';
-import type { Transaction } from '../../../state/transaction.ts';
-import { periodText } from './period-text.ts';
 import { asTemplate } from '../../life-cycle/raised-alerts.ts';
+import { periodText } from './period-text.ts';
 
 export const SCHEDULE_GAP = 'TocsinScheduleGap';
 

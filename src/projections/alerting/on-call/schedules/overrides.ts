@@ -18,14 +18,14 @@ import {
   type SetOverride,
 } from '../../../../commands/on-call/overrides.ts';
 import { audit, verifiedUser } from '../../../state/audit.ts';
-import { configOf } from '../../../state/match/routing.ts';
-import { newName, type Renames } from '../../reload/pairing.ts';
 import { hasRule } from '../../../state/fold-rules.ts';
+import { configOf } from '../../../state/match/routing.ts';
 import type { State } from '../../../state/state.ts';
 import type { Interruptible } from '../../../state/store/interruptible.ts';
 import { get } from '../../../state/store/table.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
 import type { Transaction } from '../../../state/transaction.ts';
+import { newName, type Renames } from '../../reload/pairing.ts';
 import { namesText } from './names-text.ts';
 import { absencesOfPerson, absentPerson, type Span } from './stand-ins.ts';
 import { noteIndirectChanges, noteOverrideChange } from './watches.ts';

@@ -12,10 +12,8 @@ import {
   UPCOMING_SHIFTS_MAX,
   type ScheduleReview,
 } from '../../../../commands/on-call/schedules.ts';
-import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
-import { configOf, routingOf } from '../../../state/match/routing.ts';
-import { oweNotice, quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
 import { hasRule } from '../../../state/fold-rules.ts';
+import { configOf, routingOf } from '../../../state/match/routing.ts';
 import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { ShiftNotice } from '../../../state/tables/notifications.ts';
 import type {
@@ -23,6 +21,8 @@ import type {
   ScheduleWatch,
 } from '../../../state/tables/on-call/schedule-watches.ts';
 import type { Transaction } from '../../../state/transaction.ts';
+import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
+import { oweNotice, quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
 import { directoryOf, escalatesTo, hasPerson } from '../directory.ts';
 import { endGapAlert, raiseGapAlert } from './gap-alert.ts';
 import { storeWatch } from './watches.ts';

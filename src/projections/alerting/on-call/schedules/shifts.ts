@@ -12,8 +12,8 @@ import { ABSENCES } from '../../../../commands/on-call/overrides.ts';
 import type { OnCallSchedule, Rotation } from '../../../../commands/on-call/schedules.ts';
 import { isSameList } from '../../../state/store/collections.ts';
 import type { Interruptible } from '../../../state/store/interruptible.ts';
-import type { LocalTimeIn } from '../../suppressors/muting.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
+import type { LocalTimeIn } from '../../suppressors/muting.ts';
 import { directoryOf } from '../directory.ts';
 import type { StoredOverrides } from './overrides.ts';
 import {

@@ -14,14 +14,14 @@ import {
   withRenamedOverridePeople,
 } from '../../../../commands/on-call/overrides.ts';
 import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../state/match/routing.ts';
-import { withdrawNotice } from '../../notifications/notices.ts';
-import { newName, type Pairing } from '../../reload/pairing.ts';
 import { hasRule } from '../../../state/fold-rules.ts';
+import { configOf } from '../../../state/match/routing.ts';
 import type { Interruptible } from '../../../state/store/interruptible.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
 import type { ScheduleWatch } from '../../../state/tables/on-call/schedule-watches.ts';
 import type { Transaction } from '../../../state/transaction.ts';
+import { withdrawNotice } from '../../notifications/notices.ts';
+import { newName, type Pairing } from '../../reload/pairing.ts';
 import { hasPerson } from '../directory.ts';
 import { formerSchedules, withRenamedPeople } from './former-schedule.ts';
 import { continueGapAlert, endGapAlert, replaceGapAlert } from './gap-alert.ts';

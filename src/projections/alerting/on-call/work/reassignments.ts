@@ -9,9 +9,8 @@ import type { Config } from '../../../../commands/config/config.ts';
 import type { Flush } from '../../../../commands/notifications/decisions.ts';
 import type { Reassign } from '../../../../commands/on-call/acks.ts';
 import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import { joinGroup } from '../../alerts/groups.ts';
-import { markEscalatedSirens } from '../../answers/messages.ts';
 import { audit } from '../../../state/audit.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
 import {
   configOf,
   groupOf,
@@ -19,20 +18,21 @@ import {
   routingOf,
   type RouteNode,
 } from '../../../state/match/routing.ts';
-import { hasRule } from '../../../state/fold-rules.ts';
 import type { Alert, State } from '../../../state/state.ts';
 import { addToList } from '../../../state/store/collections.ts';
 import { compareStrings } from '../../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
 import type { Transaction } from '../../../state/transaction.ts';
 import type { ReassignmentEndCause } from '../../../state/transitions.ts';
+import { joinGroup } from '../../alerts/groups.ts';
+import { markEscalatedSirens } from '../../answers/messages.ts';
+import { leave } from '../../reload/leave-group.ts';
 import { endHoldsBegunBy } from '../ack-holds.ts';
 import { endAck, isOccurrenceBefore, subjectOf } from '../acks.ts';
 import { directoryOf, escalatingRoutesOf, policyOf } from '../directory.ts';
 import { withoutOwedSteps } from '../escalation-ends.ts';
 import { withoutEscalation } from '../escalations.ts';
 import { scheduleExtraTick } from '../pauses.ts';
-import { leave } from '../../reload/leave-group.ts';
 
 /** Whether the alert pages somebody now, and would only cause quiet messages under `policy`. */
 export function wouldLowerUrgency(

@@ -1,9 +1,9 @@
 /** Runs Debian's Alertmanager with one receiver, which is an intake of a node. */
 
 import { expect } from 'vitest';
+import { hasTool } from '../../../../support/tools.ts';
 import { until, type Daemon } from '../../../../system/blackbox/program.ts';
 import { startAlertmanager } from '../../../daemon/http/alertmanager/oracle.ts';
-import { hasTool } from '../../../../support/tools.ts';
 
 export const hasAlertmanager = hasTool('prometheus-alertmanager');
 

@@ -2,9 +2,9 @@
 
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { hasTool } from '../../../../support/tools.ts';
 import { Page } from '../../../../system/blackbox/manual-page.ts';
 import { Receiver, until, type Daemon } from '../../../../system/blackbox/program.ts';
-import { hasTool } from '../../../../support/tools.ts';
 import { blocksOf } from './manual-blocks.ts';
 import { firingAlerts } from './team.ts';
 

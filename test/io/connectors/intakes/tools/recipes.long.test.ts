@@ -6,6 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { hasTool } from '../../../../support/tools.ts';
 import {
   command,
   configFile,
@@ -14,7 +15,6 @@ import {
   start,
   until,
 } from '../../../../system/blackbox/program.ts';
-import { hasTool } from '../../../../support/tools.ts';
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
 import { blocksOf, intakeOf } from './manual-blocks.ts';
 import { firingAlerts } from './team.ts';

@@ -1,9 +1,9 @@
 /** The real senders use a cluster of three real processes, whose members are killed with SIGKILL. */
 
 import { expect, it } from 'vitest';
+import { lasting } from '../../../../support/ports.ts';
 import { PATIENCE_MS } from '../../../../system/blackbox/cluster/site.ts';
 import { leaderOf, together, until, type Daemon } from '../../../../system/blackbox/program.ts';
-import { lasting } from '../../../../support/ports.ts';
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
 import { opsgenieClient } from './opsgenie-sdk.ts';
 import { acknowledgers, firingAlerts, KEYS, Team } from './team.ts';

@@ -9,8 +9,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { command, scratch, type Daemon } from '../../../../system/blackbox/program.ts';
 import { hasTool } from '../../../../support/tools.ts';
+import { command, scratch, type Daemon } from '../../../../system/blackbox/program.ts';
 
 const DATA = path.resolve(
   import.meta.dirname,

@@ -1,9 +1,7 @@
 /** Runs the Slack or Telegram integration of a configuration on its own, with a stand-in for the node. */
 
 import { onTestFinished } from 'vitest';
-import { readConfig } from '../../../../../src/io/config/read.ts';
 import { timeZones } from '../../../../../src/io/base/lib/time/template-zones.ts';
-import { createNotifiers } from '../../../../../src/io/connectors/notify/notifiers.ts';
 import type {
   Interaction,
   Interactive,
@@ -15,8 +13,10 @@ import type {
   DeliveryResult,
   Notifier,
 } from '../../../../../src/io/base/ports/notifier.ts';
-import { notification } from '../../../connectors/notify/notifications.ts';
+import { readConfig } from '../../../../../src/io/config/read.ts';
+import { createNotifiers } from '../../../../../src/io/connectors/notify/notifiers.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
+import { notification } from '../../../connectors/notify/notifications.ts';
 import type { MockService } from './mock-service.ts';
 
 export const FIRING: Interaction = {

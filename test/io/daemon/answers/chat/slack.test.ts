@@ -5,9 +5,9 @@ import http from 'node:http';
 import net from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import { listenOnNewPort } from '../../../../support/listen.ts';
 import { CERTIFICATE, KEY } from '../../../connectors/notify/certificate.ts';
 import { alert, notification } from '../../../connectors/notify/notifications.ts';
-import { listenOnNewPort } from '../../../../support/listen.ts';
 import { Adapter, configOf, DONE, FIRING, started, UNAVAILABLE } from './adapter.ts';
 import { BOT_TOKEN, SlackMock, SOCKET_TOKEN, type SlackMessage } from './slack-mock.ts';
 

@@ -6,6 +6,10 @@
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { expect, it, onTestFinished } from 'vitest';
+import { listenOnNewPort } from '../../../../support/listen.ts';
+import { freePort } from '../../../../support/ports.ts';
+import { startNtfy, startPrometheus } from '../../../../support/servers.ts';
+import { hasTool } from '../../../../support/tools.ts';
 import {
   configFile,
   leaderOf,
@@ -17,10 +21,6 @@ import {
 } from '../../../../system/blackbox/program.ts';
 import { started } from '../chat/adapter.ts';
 import { SlackMock } from '../chat/slack-mock.ts';
-import { listenOnNewPort } from '../../../../support/listen.ts';
-import { freePort } from '../../../../support/ports.ts';
-import { startNtfy, startPrometheus } from '../../../../support/servers.ts';
-import { hasTool } from '../../../../support/tools.ts';
 import { TwilioMock } from './twilio-mock.ts';
 
 const [ANA, BEN] = ['+15005550009', '+15005550010'];

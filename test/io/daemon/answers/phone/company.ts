@@ -2,8 +2,8 @@
 
 import { createServer } from 'node:http';
 import { onTestFinished } from 'vitest';
-import { configFile, scratch, start, until } from '../../../../system/blackbox/program.ts';
 import { listenOnNewPort } from '../../../../support/listen.ts';
+import { configFile, scratch, start, until } from '../../../../system/blackbox/program.ts';
 import { ACCOUNT, OUR_NUMBER, TwilioMock } from './twilio-mock.ts';
 
 export const REVOKED = 'a-planted-revoked-token';

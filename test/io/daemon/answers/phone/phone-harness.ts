@@ -2,16 +2,16 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import { takeSms } from '../../../../../src/io/daemon/answers/sms.ts';
-import { readConfig } from '../../../../../src/io/config/read.ts';
 import { ackUrlOf } from '../../../../../src/io/base/lib/ack-links.ts';
 import { interactionOf } from '../../../../../src/io/base/lib/buttons.ts';
 import { timeZones } from '../../../../../src/io/base/lib/time/template-zones.ts';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
-import { integrationAt } from '../../../../../src/io/daemon/node/delivery/integrations.ts';
-import { createNotifiers } from '../../../../../src/io/connectors/notify/notifiers.ts';
 import type { Interactive } from '../../../../../src/io/base/ports/answers.ts';
 import type { DeliveryResult, Notifier } from '../../../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../../../src/io/config/read.ts';
+import { createNotifiers } from '../../../../../src/io/connectors/notify/notifiers.ts';
+import { takeSms } from '../../../../../src/io/daemon/answers/sms.ts';
+import { integrationAt } from '../../../../../src/io/daemon/node/delivery/integrations.ts';
 import { messageOfAttempt } from '../../../../../src/projections/alerting/bundles/bundles.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import { entries, get } from '../../../../../src/projections/state/store/table.ts';

@@ -1,12 +1,12 @@
 /** A provider is entered once, in `global`, and a channel then needs only its destination. */
 
 import { describe, expect, test } from 'vitest';
+import type { FormField } from '../../../../../src/io/base/ports/forms.ts';
 import { alertmanagerConfig } from '../../../../../src/io/config/alertmanager-text.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../../../src/io/config/redact.ts';
 import { otherServerWarningsOfApi } from '../../../../../src/io/daemon/app/config/other-servers.ts';
 import { heldBackBy } from '../../../../../src/io/daemon/app/config/versioned-settings.ts';
-import type { FormField } from '../../../../../src/io/base/ports/forms.ts';
 import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../../config/reading.ts';
 import { openHarness } from '../../http/harness.ts';

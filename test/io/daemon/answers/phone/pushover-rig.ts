@@ -3,20 +3,20 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
-import { runAnswers } from '../../../../../src/io/daemon/answers/run-answers.ts';
-import { readConfig } from '../../../../../src/io/config/read.ts';
 import { interactionOf } from '../../../../../src/io/base/lib/buttons.ts';
 import { timeZones } from '../../../../../src/io/base/lib/time/template-zones.ts';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
-import { integrationAt } from '../../../../../src/io/daemon/node/delivery/integrations.ts';
-import { createNotifiers } from '../../../../../src/io/connectors/notify/notifiers.ts';
 import type { Notifier } from '../../../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../../../src/io/config/read.ts';
+import { createNotifiers } from '../../../../../src/io/connectors/notify/notifiers.ts';
+import { runAnswers } from '../../../../../src/io/daemon/answers/run-answers.ts';
+import { integrationAt } from '../../../../../src/io/daemon/node/delivery/integrations.ts';
 import { messageOfAttempt } from '../../../../../src/projections/alerting/bundles/bundles.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import { entries, existing } from '../../../../../src/projections/state/store/table.ts';
-import { openHarness, type ApiHarness } from '../../http/harness.ts';
 import { checkTimers } from '../../../../support/invariants/state.ts';
+import { openHarness, type ApiHarness } from '../../http/harness.ts';
 import { PushoverMock } from './pushover-mock.ts';
 
 export class PushoverRig {

@@ -1,8 +1,8 @@
 /** A person acknowledges by replying to an SMS with its code. */
 
 import { describe, expect, test } from 'vitest';
-import { readConfig } from '../../../../../src/io/config/read.ts';
 import { smsCodeOf } from '../../../../../src/io/base/lib/ack-links.ts';
+import { readConfig } from '../../../../../src/io/config/read.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { NOON } from '../../http/harness.ts';
 import { ANA, BEN, PhoneHarness, settled, STRANGER } from './phone-harness.ts';

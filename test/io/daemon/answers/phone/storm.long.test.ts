@@ -6,6 +6,9 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import type { NotificationAnswer } from '../../../../../src/io/service/api/notifications.ts';
+import { freePort } from '../../../../support/ports.ts';
+import { startNtfy, startPrometheus } from '../../../../support/servers.ts';
+import { hasTool } from '../../../../support/tools.ts';
 import {
   configFile,
   leaderOf,
@@ -16,9 +19,6 @@ import {
   until,
   type Daemon,
 } from '../../../../system/blackbox/program.ts';
-import { freePort } from '../../../../support/ports.ts';
-import { startNtfy, startPrometheus } from '../../../../support/servers.ts';
-import { hasTool } from '../../../../support/tools.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock, type Call } from './twilio-mock.ts';
 
 const NUMBERS = { ana: '+15005550009', ben: '+15005550010' };

@@ -1,17 +1,17 @@
 /** A person who cannot be reached is known before the next page: after STOP, a blocked bot or a revoked token. */
 
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
+import { sendTest } from '../../../../../src/io/connectors/notify/test-notification.ts';
 import { reportTest } from '../../../../../src/io/daemon/answers/obstacle-reports.ts';
 import { runAnswers } from '../../../../../src/io/daemon/answers/run-answers.ts';
 import type { Unreachable } from '../../../../../src/io/service/api/unreachable.ts';
-import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
-import { sendTest } from '../../../../../src/io/connectors/notify/test-notification.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { sendThrough } from '../../../connectors/notify/send-through.ts';
+import { NOON } from '../../http/harness.ts';
 import { started } from '../chat/adapter.ts';
 import { SlackMock } from '../chat/slack-mock.ts';
 import { TelegramMock } from '../chat/telegram-mock.ts';
-import { NOON } from '../../http/harness.ts';
-import { sendThrough } from '../../../connectors/notify/send-through.ts';
 import { ANA, BEN, EXTERNAL, PhoneHarness, settled, STRANGER } from './phone-harness.ts';
 import { AUTH_TOKEN, OUR_NUMBER } from './twilio-mock.ts';
 

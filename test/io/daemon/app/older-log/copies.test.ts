@@ -3,12 +3,12 @@
 import { cp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { logWarnings, removalWarnings } from '../../../../../src/io/cli/client/member-history.ts';
 import { HOUR_MS } from '../../../../../src/io/base/lib/time/durations.ts';
 import { timeText } from '../../../../../src/io/base/lib/time/time-text.ts';
+import { logWarnings, removalWarnings } from '../../../../../src/io/cli/client/member-history.ts';
+import { filesBelow } from '../../../../support/file-damage.ts';
 import { until } from '../../../../system/blackbox/program.ts';
 import { flipped } from '../../../replay/journal/copies/days.ts';
-import { filesBelow } from '../../../../support/file-damage.ts';
 import { founder, Member, newcomer, timeOf } from './members.ts';
 
 const NO_JOURNAL = { journal: null, journalBytes: 0, holeCount: 0, holes: [], isRepairing: false };

@@ -4,21 +4,21 @@
  */
 
 import { onTestFinished } from 'vitest';
-import type { OlderLogReach } from '../../../../../src/io/service/api/status.ts';
-import { OlderLog } from '../../../../../src/io/daemon/app/older-log/older-log.ts';
-import { storeSegment } from '../../../../../src/io/daemon/app/older-log/segment.ts';
-import { brotliCompressor } from '../../../../../src/io/storage/disk/compressor.ts';
-import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
-import { createRealDisk } from '../../../../../src/io/storage/disk/real-disk.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../../src/io/base/lib/time/durations.ts';
-import { hex } from '../../../../../src/io/daemon/node/storage/restore.ts';
-import { Retention } from '../../../../../src/io/daemon/node/storage/retention.ts';
 import type { OlderLogPeers } from '../../../../../src/io/base/ports/older-log.ts';
 import type { SnapshotStore } from '../../../../../src/io/base/ports/snapshots.ts';
 import type { Clock } from '../../../../../src/io/base/ports/system.ts';
+import { OlderLog } from '../../../../../src/io/daemon/app/older-log/older-log.ts';
+import { storeSegment } from '../../../../../src/io/daemon/app/older-log/segment.ts';
+import { hex } from '../../../../../src/io/daemon/node/storage/restore.ts';
+import { Retention } from '../../../../../src/io/daemon/node/storage/retention.ts';
 import { COMMANDS } from '../../../../../src/io/replay/recording/fold.ts';
 import { copiesIn } from '../../../../../src/io/replay/recording/older-log.ts';
 import { openRecording, recordedState } from '../../../../../src/io/replay/recording/recording.ts';
+import type { OlderLogReach } from '../../../../../src/io/service/api/status.ts';
+import { brotliCompressor } from '../../../../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
+import { createRealDisk } from '../../../../../src/io/storage/disk/real-disk.ts';
 import { openSnapshotStore } from '../../../../../src/io/storage/snapshots/open.ts';
 import { PageHashes } from '../../../../../src/io/storage/snapshots/root.ts';
 import { encodeBatch } from '../../../../../src/log/codec.ts';
@@ -27,9 +27,9 @@ import type { Log } from '../../../../../src/log/log.ts';
 import { openLog } from '../../../../../src/log/open-log.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
+import { NEW_CLUSTER } from '../../../../support/scenario-fold.ts';
 import { scratch, until } from '../../../../system/blackbox/program.ts';
 import { KeepingLogger } from '../../../connectors/monitors/world.ts';
-import { NEW_CLUSTER } from '../../../../support/scenario-fold.ts';
 
 const BEGINS_AT = Date.parse('2026-03-02T00:00:00Z');
 /** Timers run this many times as fast as they ask for. */

@@ -9,8 +9,8 @@
 import { readFile } from 'node:fs/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { configFile, isReady, scratch, start, until } from '../../../../system/blackbox/program.ts';
 import { thorough } from '../../../../support/thorough.ts';
+import { configFile, isReady, scratch, start, until } from '../../../../system/blackbox/program.ts';
 import { CONTENT_DIFFERENCES, STATUS_DIFFERENCES, type Case } from './differences.ts';
 import { send, startAlertmanager, type Answered, type Sent } from './oracle.ts';
 import { drafts, type Draft } from './requests.ts';

@@ -8,6 +8,9 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { freePort } from '../../../../support/ports.ts';
+import { thorough } from '../../../../support/thorough.ts';
+import { hasTool } from '../../../../support/tools.ts';
 import {
   command,
   configFile,
@@ -17,9 +20,6 @@ import {
   until,
   type Finished,
 } from '../../../../system/blackbox/program.ts';
-import { hasTool } from '../../../../support/tools.ts';
-import { freePort } from '../../../../support/ports.ts';
-import { thorough } from '../../../../support/thorough.ts';
 import { startAlertmanager } from './oracle.ts';
 
 /** Nothing listens here. Every request goes to it, or to it as a proxy. */

@@ -4,8 +4,8 @@
  */
 
 import { expect, it } from 'vitest';
-import { runAlertmanager, send } from './oracle.ts';
 import { openHarness } from '../harness.ts';
+import { runAlertmanager, send } from './oracle.ts';
 
 const silence = (changes: object): object => ({
   matchers: [{ name: 'a', value: 'b', isRegex: false, isEqual: true }],

@@ -7,9 +7,9 @@ import { writeFile } from 'node:fs/promises';
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { scratch, until } from '../../../../system/blackbox/program.ts';
 import { freePort } from '../../../../support/ports.ts';
 import { hasTool } from '../../../../support/tools.ts';
+import { scratch, until } from '../../../../system/blackbox/program.ts';
 
 /** The one of the stable Debian, 0.25, and the one of the newest. */
 export type AlertmanagerProgram = 'prometheus-alertmanager' | 'alertmanager-later';

@@ -4,10 +4,10 @@
  */
 
 import { expect, it } from 'vitest';
-import type { AlertAnswer } from '../../../../../src/io/service/api/alertmanager.ts';
-import { urgentList } from '../../../../../src/io/daemon/http/alertmanager/alert-rows.ts';
-import { explain } from '../../../../../src/io/service/queries/explain/explain.ts';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
+import { urgentList } from '../../../../../src/io/daemon/http/alertmanager/alert-rows.ts';
+import type { AlertAnswer } from '../../../../../src/io/service/api/alertmanager.ts';
+import { explain } from '../../../../../src/io/service/queries/explain/explain.ts';
 import { check, config, matcher } from '../../../../support/scenario-config.ts';
 import { Scenario } from '../../../../support/scenario.ts';
 import { NOON, openHarness } from '../harness.ts';

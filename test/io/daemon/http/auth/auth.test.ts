@@ -6,16 +6,16 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { schemeAndCredentials } from '../../../../../src/io/daemon/http/auth/auth.ts';
-import { INTAKE_ROUTES, ROUTES } from '../../../../../src/io/daemon/http/route-table.ts';
-import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import {
   OPEN,
   type Scope,
   type WebSettings,
 } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
-import { openHarness, type ApiResponse, type ApiHarness, WITH_BACKUP_KEY } from '../harness.ts';
+import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
+import { INTAKE_ROUTES, ROUTES } from '../../../../../src/io/daemon/http/route-table.ts';
 import { EventReader } from '../../../../support/event-reader.ts';
 import { thorough } from '../../../../support/thorough.ts';
+import { openHarness, type ApiResponse, type ApiHarness, WITH_BACKUP_KEY } from '../harness.ts';
 
 /** bcrypt of `ann-pass` and `bob-pass`, at the lowest possible cost. */
 const ANN = '$2b$04$B1y7L2qTVnZ7mXgrwfn77OMd2sLWoZNL21UkJwEMm43GGDc6uVQVy';

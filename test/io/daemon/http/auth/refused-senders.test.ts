@@ -2,11 +2,11 @@
 
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import type { TroubleAnswer } from '../../../../../src/io/service/api/status.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { RefusedSenders } from '../../../../../src/io/daemon/http/auth/refused-senders.ts';
 import { OPEN, type Scope } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { ROUTES } from '../../../../../src/io/daemon/http/route-table.ts';
+import type { TroubleAnswer } from '../../../../../src/io/service/api/status.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import { openHarness, type ApiHarness } from '../harness.ts';
 

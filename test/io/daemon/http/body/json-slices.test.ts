@@ -9,8 +9,8 @@ import {
   jsonSlices,
   Oversized,
 } from '../../../../../src/io/daemon/http/body/json-slices.ts';
-import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import { smallList } from '../../../../../src/io/daemon/http/body/small-list.ts';
+import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import { thorough } from '../../../../support/thorough.ts';
 
 interface Found {

@@ -10,8 +10,8 @@ import {
   textJson,
   textsJson,
 } from '../../../../../src/io/daemon/http/body/json-text.ts';
-import { World } from '../../node/world.ts';
 import { collectGarbage } from '../../../../support/garbage.ts';
+import { World } from '../../node/world.ts';
 
 /** Any UTF-16 units, including lone surrogates, often with characters that must be escaped. */
 const text = fc.oneof(

@@ -3,9 +3,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { Hono } from 'hono';
 import { expect, it } from 'vitest';
-import { explanationSchema } from '../../../../../src/io/service/api/notifications.ts';
 import type { HttpEnv } from '../../../../../src/io/daemon/http/env.ts';
 import { messageRoute } from '../../../../../src/io/daemon/http/tocsin/routes.ts';
+import { explanationSchema } from '../../../../../src/io/service/api/notifications.ts';
 import { openHarness } from '../harness.ts';
 
 it('streams an explanation, which repeats the notifications for each alert', async () => {

@@ -3,8 +3,8 @@
 import { Hono } from 'hono';
 import { expect, it } from 'vitest';
 import { jsonList } from '../../../../../src/io/daemon/http/body/responses.ts';
-import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import type { HttpEnv } from '../../../../../src/io/daemon/http/env.ts';
+import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import { RequestWork } from '../../../../../src/io/daemon/http/server/request-work.ts';
 
 it('a list of long rows is made and written in small parts, and is complete in the end', async () => {

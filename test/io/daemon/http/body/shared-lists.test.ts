@@ -2,10 +2,10 @@
 
 import { Hono } from 'hono';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { SharedLists } from '../../../../../src/io/daemon/http/body/shared-lists.ts';
 import type { HttpEnv } from '../../../../../src/io/daemon/http/env.ts';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import { RequestWork } from '../../../../../src/io/daemon/http/server/request-work.ts';
-import { SharedLists } from '../../../../../src/io/daemon/http/body/shared-lists.ts';
 
 const PART = 'x'.repeat(HTTP_LIMITS.writeBytes);
 

@@ -3,8 +3,8 @@
 import type { Intake } from '../../../../../src/commands/input/intakes.ts';
 import type { HttpOptions } from '../../../../../src/io/daemon/http/modules.ts';
 import { entries, get } from '../../../../../src/projections/state/store/table.ts';
-import { intake, KEY, objectOf } from '../../../connectors/intakes/fixtures.ts';
 import { heartbeat } from '../../../../support/scenario-config.ts';
+import { intake, KEY, objectOf } from '../../../connectors/intakes/fixtures.ts';
 import { openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 export const WEBHOOK = `/in/webhook/${KEY}`;

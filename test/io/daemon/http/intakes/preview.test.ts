@@ -1,11 +1,11 @@
 /** The last body of an intake, and the preview of what an intake reads from a body. */
 
 import { describe, expect, it } from 'vitest';
-import type { IntakePreview, LastBodyAnswer } from '../../../../../src/io/service/api/intakes.ts';
 import {
   LAST_BODY_LIMITS,
   LastBodies,
 } from '../../../../../src/io/daemon/http/intakes/last-bodies.ts';
+import type { IntakePreview, LastBodyAnswer } from '../../../../../src/io/service/api/intakes.ts';
 import { KEY } from '../../../connectors/intakes/fixtures.ts';
 import type { ApiHarness } from '../harness.ts';
 import { ENQUEUE, open, openIds, pagerDutyEvent, WEBHOOK } from './harness.ts';

@@ -4,13 +4,13 @@ import { createHash } from 'node:crypto';
 import { request } from 'node:http';
 import { describe, expect, it, vi } from 'vitest';
 import type { Intake } from '../../../../../src/commands/input/intakes.ts';
+import { keyHashOf } from '../../../../../src/io/base/lib/key-hash.ts';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { REFUSAL_INTERVAL_MS } from '../../../../../src/io/daemon/http/intakes/refusals.ts';
 import { urgentUnder } from '../../../../../src/io/daemon/http/server/urgent.ts';
-import { keyHashOf } from '../../../../../src/io/base/lib/key-hash.ts';
 import { heartbeatStatus } from '../../../../../src/io/service/queries/sources/heartbeats.ts';
-import { intake, KEY, mapping } from '../../../connectors/intakes/fixtures.ts';
 import { config } from '../../../../support/scenario-config.ts';
+import { intake, KEY, mapping } from '../../../connectors/intakes/fixtures.ts';
 import { openHarness, type ApiHarness } from '../harness.ts';
 import {
   ALERTS,

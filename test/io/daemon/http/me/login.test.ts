@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { hashSync } from 'bcryptjs';
 import { expect, it } from 'vitest';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
-import { PEOPLE, rotation } from '../../../../support/schedules.ts';
 import { receiver } from '../../../../support/scenario-config.ts';
+import { PEOPLE, rotation } from '../../../../support/schedules.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const HASH = hashSync('secret', 4);

@@ -1,8 +1,8 @@
 /** A company whose people, schedules and policy the API owns, behind the HTTP routes of one node. */
 
 import { expect } from 'vitest';
-import type { ListedShift } from '../../../../../src/io/service/api/schedules.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import type { ListedShift } from '../../../../../src/io/service/api/schedules.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const FILE = `

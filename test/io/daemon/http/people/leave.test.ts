@@ -2,8 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
+import type { LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
 import { pairingSince } from '../../../../../src/projections/alerting/reload/renames.ts';
 import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';

@@ -2,29 +2,29 @@
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { TrustedProxies } from '../../../../../src/io/daemon/http/server/client-address.ts';
-import { Connections } from '../../../../../src/io/daemon/http/server/connections.ts';
+import { OPEN, type WebSettings } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import type { HttpOptions } from '../../../../../src/io/daemon/http/modules.ts';
+import { TrustedProxies } from '../../../../../src/io/daemon/http/server/client-address.ts';
+import { Connections } from '../../../../../src/io/daemon/http/server/connections.ts';
 import { readsOfOneClient } from '../../../../../src/io/daemon/http/server/read-limit.ts';
-import { OPEN, type WebSettings } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import { destroyClients, RawClient, type RawFrom } from '../../../../support/raw-http.ts';
+import { socketEvents } from '../../../../support/socket-events.ts';
+import { thorough } from '../../../../support/thorough.ts';
+import { NEEDS_LINUX } from '../../../../support/tools.ts';
 import {
   hasOpenssl,
   webCertificate,
   type WebCertificate,
 } from '../../../../support/web-certificates.ts';
 import { openHarness, type ApiHarness } from '../harness.ts';
-import { socketEvents } from '../../../../support/socket-events.ts';
-import { thorough } from '../../../../support/thorough.ts';
-import { NEEDS_LINUX } from '../../../../support/tools.ts';
 
 const sessions = new Set<ClientHttp2Session>();
 

@@ -1,12 +1,12 @@
 /** Clients that are broken, slow or hostile: none affects the server or other clients. */
 
-import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
-import { openHarness, type ApiHarness } from '../harness.ts';
 import { thorough } from '../../../../support/thorough.ts';
+import { openHarness, type ApiHarness } from '../harness.ts';
 
 const sockets: Socket[] = [];
 

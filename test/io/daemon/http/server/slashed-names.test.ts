@@ -1,8 +1,8 @@
 /** Names and aliases with slashes work behind a proxy that decodes and merges the slashes of a path, as nginx does. */
 
 import { expect, it } from 'vitest';
-import { ALERTS, genie, open, openIds } from '../intakes/harness.ts';
 import { openHarness } from '../harness.ts';
+import { ALERTS, genie, open, openIds } from '../intakes/harness.ts';
 
 /** Returns the path with the name in place of `NAME`, as it leaves the proxy. */
 const proxied = (path: string, name: string): string =>

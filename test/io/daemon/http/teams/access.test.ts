@@ -5,12 +5,12 @@
 
 import { expect, it } from 'vitest';
 import { isOwnable, type DefinitionKind } from '../../../../../src/commands/config/kinds.ts';
+import { keyHashOf } from '../../../../../src/io/base/lib/key-hash.ts';
+import { ROUTES } from '../../../../../src/io/daemon/http/route-table.ts';
 import {
   KIND_OPERATIONS,
   REFERENCE_OPERATIONS,
 } from '../../../../../src/io/service/api/definitions.ts';
-import { ROUTES } from '../../../../../src/io/daemon/http/route-table.ts';
-import { keyHashOf } from '../../../../../src/io/base/lib/key-hash.ts';
 import { NOON } from '../harness.ts';
 import { HOOK, openCompany, type Client, type Company } from './company.ts';
 

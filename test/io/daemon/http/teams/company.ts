@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
+import type { Scope } from '../../../../../src/io/base/ports/sign-in.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { OPEN, type WebSettings } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { SESSION_COOKIE, sessionId } from '../../../../../src/io/daemon/http/sign-in/sessions.ts';
-import type { Scope } from '../../../../../src/io/base/ports/sign-in.ts';
 import { NOON, openHarness, type ApiResponse } from '../harness.ts';
 
 const ISSUER = 'https://login.example.com';

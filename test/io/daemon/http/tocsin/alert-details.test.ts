@@ -2,15 +2,15 @@
 
 import { expect, it } from 'vitest';
 import type { Config } from '../../../../../src/commands/config/config.ts';
-import type { Outcome } from '../../../../../src/commands/notifications/delivery.ts';
 import { fingerprint } from '../../../../../src/commands/labels.ts';
-import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
+import type { Outcome } from '../../../../../src/commands/notifications/delivery.ts';
+import { failureReason } from '../../../../../src/io/base/lib/text/failure-text.ts';
 import { status } from '../../../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { failureReason } from '../../../../../src/io/base/lib/text/failure-text.ts';
+import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
-import { Captured } from '../../../cli/recording.ts';
 import { override } from '../../../../support/schedules.ts';
+import { Captured } from '../../../cli/recording.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const MINUTE = 60_000;

@@ -5,12 +5,12 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import {
   OPEN,
   type Scope,
   type WebSettings,
 } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
+import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
 import { NOON, openHarness, type ApiHarness, WITH_BACKUP_KEY } from '../harness.ts';
 
 /** bcrypt of `ann-pass`, at the lowest possible cost. */

@@ -2,14 +2,14 @@
 
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
+import type { HttpEnv } from '../../../../../src/io/daemon/http/env.ts';
+import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
+import type { HttpModules } from '../../../../../src/io/daemon/http/modules.ts';
+import { backupRoute } from '../../../../../src/io/daemon/http/tocsin/backup.ts';
 import {
   BACKUP_KEY_FILE_HEADER,
   BACKUP_KEY_HEADER,
 } from '../../../../../src/io/service/api/backup-key.ts';
-import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
-import type { HttpEnv } from '../../../../../src/io/daemon/http/env.ts';
-import type { HttpModules } from '../../../../../src/io/daemon/http/modules.ts';
-import { backupRoute } from '../../../../../src/io/daemon/http/tocsin/backup.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 
 const KEY = { file: '/data/backup.key', value: 'a'.repeat(64) };

@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it, vi } from 'vitest';
 import { CALENDAR_LINKS_MAX } from '../../../../../src/commands/on-call/schedules.ts';
-import type { CreatedCalendarLink } from '../../../../../src/io/service/api/calendar-links.ts';
-import { OPEN, type Scope } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { calendarLinkId } from '../../../../../src/io/base/lib/calendar-tokens.ts';
+import { OPEN, type Scope } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
+import type { CreatedCalendarLink } from '../../../../../src/io/service/api/calendar-links.ts';
 import { config } from '../../../../support/scenario-config.ts';
 import { calendarLink, PEOPLE, rotation } from '../../../../support/schedules.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { fingerprint } from '../../../../../src/commands/labels.ts';
+import { CLOSED_MAX } from '../../../../../src/io/service/actions/close.ts';
 import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
 import type { CloseAnswer } from '../../../../../src/io/service/api/pages.ts';
-import { CLOSED_MAX } from '../../../../../src/io/service/actions/close.ts';
 import type { ApiHarness } from '../harness.ts';
 import { harnessWithIntakes, event, KEY } from './intake-harness.ts';
 

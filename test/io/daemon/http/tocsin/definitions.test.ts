@@ -1,6 +1,11 @@
 /** What is watched, over HTTP and on the command line: definitions, instances, series, pending alerts and their metrics. */
 
 import { describe, expect, it } from 'vitest';
+import { evaluationLines } from '../../../../../src/io/base/lib/text/evaluation-text.ts';
+import { definitionCommand } from '../../../../../src/io/cli/client/definition.ts';
+import { status } from '../../../../../src/io/cli/client/status.ts';
+import { readConfig } from '../../../../../src/io/config/read.ts';
+import { stateChanges } from '../../../../../src/io/daemon/http/tocsin/state-changes.ts';
 import type { DefinitionItem } from '../../../../../src/io/service/api/definitions.ts';
 import { explanationSchema } from '../../../../../src/io/service/api/notifications.ts';
 import {
@@ -8,14 +13,9 @@ import {
   pendingListSchema,
   seriesSearchSchema,
 } from '../../../../../src/io/service/api/watched.ts';
-import { definitionCommand } from '../../../../../src/io/cli/client/definition.ts';
-import { status } from '../../../../../src/io/cli/client/status.ts';
-import { readConfig } from '../../../../../src/io/config/read.ts';
-import { stateChanges } from '../../../../../src/io/daemon/http/tocsin/state-changes.ts';
-import { evaluationLines } from '../../../../../src/io/base/lib/text/evaluation-text.ts';
+import { inProcess } from '../../../../system/blackbox/in-process.ts';
 import { Captured } from '../../../cli/recording.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
-import { inProcess } from '../../../../system/blackbox/in-process.ts';
 
 const BASE = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 

@@ -1,8 +1,8 @@
 /** The event stream, for web pages that follow a cluster and that reconnect. */
 
 import { describe, expect, it } from 'vitest';
-import { reloadEventSchema } from '../../../../../src/io/service/api/events.ts';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
+import { reloadEventSchema } from '../../../../../src/io/service/api/events.ts';
 import { EventReader } from '../../../../support/event-reader.ts';
 import { inhibit, interval, route } from '../../../../support/scenario-config.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';

@@ -3,12 +3,12 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { LIMITS } from '../../../../../src/commands/limits.ts';
-import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
-import { forgottenSchema } from '../../../../../src/io/service/api/forgetting.ts';
 import { alertCommand } from '../../../../../src/io/cli/client/alert.ts';
 import { seriesCommand } from '../../../../../src/io/cli/client/series.ts';
 import { urgentAlertLines } from '../../../../../src/io/cli/client/urgent-alerts.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
+import { forgottenSchema } from '../../../../../src/io/service/api/forgetting.ts';
 import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
 import { Captured } from '../../../cli/recording.ts';
 import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';

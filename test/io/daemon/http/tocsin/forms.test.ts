@@ -1,12 +1,12 @@
 /** The routes behind the forms of the web interface: their fields, the shifts of a draft, and the guided setup. */
 
 import { describe, expect, test } from 'vitest';
+import { FORM_KINDS, type FormField, type Hint } from '../../../../../src/io/base/ports/forms.ts';
 import { formsOf } from '../../../../../src/io/config/definitions/tree.ts';
 import { formOf } from '../../../../../src/io/config/forms/form.ts';
 import { HINTS } from '../../../../../src/io/config/forms/hints.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { INTEGRATIONS } from '../../../../../src/io/connectors/notify/registry.ts';
-import { FORM_KINDS, type FormField, type Hint } from '../../../../../src/io/base/ports/forms.ts';
 import { problemsOf } from '../../../../../src/io/web/views/definitions/editor/problems.ts';
 import { faultOf } from '../../../../../src/io/web/views/definitions/forms/faults.ts';
 import { proposalOf, withValue } from '../../../../../src/io/web/views/definitions/forms/values.ts';

@@ -1,8 +1,8 @@
 /** `POST /tocsin/v1/import` accepts the parts that the command line sends. */
 
 import { describe, expect, it } from 'vitest';
-import type { ImportRequest } from '../../../../../src/io/service/api/import.ts';
 import { partsOf } from '../../../../../src/io/cli/client/import-parts.ts';
+import type { ImportRequest } from '../../../../../src/io/service/api/import.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const PATH = '/tocsin/v1/import';

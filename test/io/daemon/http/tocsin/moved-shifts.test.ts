@@ -1,8 +1,8 @@
 /** An edit that moves a running shift says so, and its dry run offers a version that leaves the shift alone. */
 
 import { describe, expect, test } from 'vitest';
-import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import { movedShiftWarnings } from '../../../../../src/io/service/queries/on-call/moved-shifts.ts';
 import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { NOON, openHarness } from '../harness.ts';

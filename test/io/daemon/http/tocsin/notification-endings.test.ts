@@ -1,8 +1,8 @@
 /** How the list of notifications says that alerts have ended without a recovery. */
 
 import { expect, it } from 'vitest';
-import type { NotificationAnswer } from '../../../../../src/io/service/api/notifications.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import type { NotificationAnswer } from '../../../../../src/io/service/api/notifications.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { openHarness } from '../harness.ts';
 

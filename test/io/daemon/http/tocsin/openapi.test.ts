@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { fingerprint } from '../../../../../src/commands/labels.ts';
+import { ABSENCES } from '../../../../../src/commands/on-call/overrides.ts';
 import {
   alertGroupSchema,
   alertSchema,
@@ -12,7 +13,6 @@ import {
 } from '../../../../../src/io/service/api/alertmanager.ts';
 import { HISTORY_PATHS } from '../../../../../src/io/service/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../../../src/io/service/api/operation.ts';
-import { ABSENCES } from '../../../../../src/commands/on-call/overrides.ts';
 import { API, OPERATIONS } from '../../../../../src/io/service/api/operations.ts';
 import { PREVIEW_PATH } from '../../../../../src/io/service/api/preview.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';

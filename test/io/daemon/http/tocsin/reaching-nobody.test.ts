@@ -1,12 +1,12 @@
 /** Alerts that reach nobody: in their details, in `tocsin status` and in the metrics. */
 
 import { describe, expect, it } from 'vitest';
-import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
-import type { ReachingNobody } from '../../../../../src/io/service/api/status.ts';
 import { status } from '../../../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { Captured } from '../../../cli/recording.ts';
+import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
+import type { ReachingNobody } from '../../../../../src/io/service/api/status.ts';
 import { override } from '../../../../support/schedules.ts';
+import { Captured } from '../../../cli/recording.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:9/'}]";

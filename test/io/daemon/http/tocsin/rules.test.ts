@@ -1,11 +1,11 @@
 /** `GET /tocsin/v1/rules` answers as `/api/v1/rules` of Prometheus does. */
 
 import { expect, it } from 'vitest';
-import type { RulesAnswer } from '../../../../../src/io/service/api/rules.ts';
 import { alertCommand } from '../../../../../src/io/cli/client/alert.ts';
-import { Captured } from '../../../cli/recording.ts';
+import type { RulesAnswer } from '../../../../../src/io/service/api/rules.ts';
 import { evaluationOf, ruleMonitors } from '../../../../support/rule-groups.ts';
 import { config } from '../../../../support/scenario-config.ts';
+import { Captured } from '../../../cli/recording.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const time = (ms: number): string => new Date(NOON + ms).toISOString();

@@ -1,12 +1,12 @@
 /** The key of a heartbeat or an intake of the API is stored only as a hash, once the upgrade is finalized. */
 
 import { describe, expect, test } from 'vitest';
+import { keyHashOf, storedKeyOf } from '../../../../../src/io/base/lib/key-hash.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import {
   carriedDefinition,
   definitionsToCarry,
 } from '../../../../../src/io/daemon/app/merge/carried-changes.ts';
-import { keyHashOf, storedKeyOf } from '../../../../../src/io/base/lib/key-hash.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { NOON, openHarness } from '../harness.ts';
 

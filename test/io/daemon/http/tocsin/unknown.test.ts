@@ -1,12 +1,12 @@
 /** Unknown is not healthy: an instance without a value, or that was not evaluated since an edit, is `ok` in no view. */
 
 import { describe, expect, it } from 'vitest';
-import { ITEM_SCHEMAS } from '../../../../../src/io/service/api/definitions.ts';
-import { explanationSchema } from '../../../../../src/io/service/api/notifications.ts';
-import { instancesSchema } from '../../../../../src/io/service/api/watched.ts';
 import { definitionCommand } from '../../../../../src/io/cli/client/definition.ts';
 import { status } from '../../../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import { ITEM_SCHEMAS } from '../../../../../src/io/service/api/definitions.ts';
+import { explanationSchema } from '../../../../../src/io/service/api/notifications.ts';
+import { instancesSchema } from '../../../../../src/io/service/api/watched.ts';
 import { Captured } from '../../../cli/recording.ts';
 import { openHarness, type ApiHarness } from '../harness.ts';
 

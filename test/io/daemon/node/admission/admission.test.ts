@@ -7,14 +7,14 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import type { StateLimits } from '../../../../../src/commands/config/config.ts';
-import type { Imported } from '../../../../../src/commands/notifications/imported.ts';
-import { labelsFrom } from '../../../../../src/commands/labels.ts';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
-import type { MemoryPressure } from '../../../../../src/io/daemon/node/admission/memory-pressure.ts';
-import { Admission } from '../../../../../src/io/daemon/node/admission/admission.ts';
+import { labelsFrom } from '../../../../../src/commands/labels.ts';
+import type { Imported } from '../../../../../src/commands/notifications/imported.ts';
 import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
-import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
+import { Admission } from '../../../../../src/io/daemon/node/admission/admission.ts';
+import type { MemoryPressure } from '../../../../../src/io/daemon/node/admission/memory-pressure.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import {
   evaluationOf,

@@ -5,10 +5,10 @@ import type { IntakeEvent, IntakeRequest } from '../../../../../src/commands/inp
 import { Admission } from '../../../../../src/io/daemon/node/admission/admission.ts';
 import type { MemoryPressure } from '../../../../../src/io/daemon/node/admission/memory-pressure.ts';
 import { get } from '../../../../../src/projections/state/store/table.ts';
-import { intake } from '../../../connectors/intakes/fixtures.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import { InstantNode } from '../../../../support/instant-node.ts';
 import { config } from '../../../../support/scenario-config.ts';
+import { intake } from '../../../connectors/intakes/fixtures.ts';
 
 /** `+a` triggers the id `a`, and `-a` closes it. */
 function request(text: string): IntakeRequest {

@@ -2,26 +2,26 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
-import type { Define, DefinitionChange } from '../../../../../src/commands/config/definitions.ts';
 import type {
   ApplyConfig,
   Config,
   StateLimits,
 } from '../../../../../src/commands/config/config.ts';
+import type { Define, DefinitionChange } from '../../../../../src/commands/config/definitions.ts';
+import type { Proposed } from '../../../../../src/io/base/ports/ingest.ts';
 import {
   Admission,
   type AdmissionModules,
 } from '../../../../../src/io/daemon/node/admission/admission.ts';
 import type { MemoryBudget } from '../../../../../src/io/daemon/node/admission/memory-budget.ts';
 import { requireFoldable } from '../../../../../src/io/daemon/node/proposals/foldable.ts';
-import type { Proposed } from '../../../../../src/io/base/ports/ingest.ts';
-import { NO_BREACHES } from '../../../../../src/projections/views/memory/breach-bytes.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import { Projection } from '../../../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../../../src/projections/state/state-limits.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { NO_BREACHES } from '../../../../../src/projections/views/memory/breach-bytes.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import {
   check,

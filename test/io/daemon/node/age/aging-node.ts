@@ -5,25 +5,26 @@
 
 import path from 'node:path';
 import type { Command } from '../../../../../src/commands/command.ts';
+import { SeededRandom } from '../../../../../src/io/base/lib/seeded-random.ts';
+import type { SnapshotStore } from '../../../../../src/io/base/ports/snapshots.ts';
+import type { Clock, Logger } from '../../../../../src/io/base/ports/system.ts';
 import { dayBytesOf, journalBytesOf } from '../../../../../src/io/daemon/app/journal/limits.ts';
 import { applyRetention, bytesOf } from '../../../../../src/io/daemon/app/journal/retention.ts';
-import { brotliCompressor } from '../../../../../src/io/storage/disk/compressor.ts';
-import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
-import { createRealDisk } from '../../../../../src/io/storage/disk/real-disk.ts';
-import { SeededRandom } from '../../../../../src/io/base/lib/seeded-random.ts';
+import { DEFAULT_RETENTION } from '../../../../../src/io/daemon/app/options.ts';
 import { SeriesExpiry } from '../../../../../src/io/daemon/node/admission/series-expiry.ts';
 import { hex } from '../../../../../src/io/daemon/node/storage/restore.ts';
 import { Retention } from '../../../../../src/io/daemon/node/storage/retention.ts';
 import { droppedFrom, keptOf } from '../../../../../src/io/daemon/node/storage/thinning.ts';
-import type { SnapshotStore } from '../../../../../src/io/base/ports/snapshots.ts';
-import type { Clock, Logger } from '../../../../../src/io/base/ports/system.ts';
 import { listJournal } from '../../../../../src/io/replay/journal/files.ts';
 import { pendingEntryOf } from '../../../../../src/io/replay/journal/recorder.ts';
 import { JournalWriter } from '../../../../../src/io/replay/journal/writer.ts';
 import { COMMANDS, Fold } from '../../../../../src/io/replay/recording/fold.ts';
-import type { StoryLog } from '../../../../../src/io/tools/sample/story/stage.ts';
+import { brotliCompressor } from '../../../../../src/io/storage/disk/compressor.ts';
+import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
+import { createRealDisk } from '../../../../../src/io/storage/disk/real-disk.ts';
 import { readLevel } from '../../../../../src/io/storage/snapshots/leveldb/reader.ts';
 import { openSnapshotStore } from '../../../../../src/io/storage/snapshots/open.ts';
+import type { StoryLog } from '../../../../../src/io/tools/sample/story/stage.ts';
 import { encodeBatch } from '../../../../../src/log/codec.ts';
 import type { LogEntry } from '../../../../../src/log/entry.ts';
 import type { Log } from '../../../../../src/log/log.ts';
@@ -33,7 +34,6 @@ import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import type { Transition } from '../../../../../src/projections/state/transitions.ts';
 import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
-import { DEFAULT_RETENTION } from '../../../../../src/io/daemon/app/options.ts';
 
 const TERM = 1;
 /** The log is dropped in whole segments. A node's segment would hold months of this load. */

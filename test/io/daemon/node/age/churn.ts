@@ -8,8 +8,8 @@ import { hasIntegrations, type Define } from '../../../../../src/commands/config
 import { timesField } from '../../../../../src/commands/input/observe.ts';
 import { fingerprint, labelsFrom } from '../../../../../src/commands/labels.ts';
 import { OVERRIDE_KEEP_MS } from '../../../../../src/commands/on-call/overrides.ts';
-import { readDefinition } from '../../../../../src/io/config/definitions/read.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../../src/io/base/lib/time/durations.ts';
+import { readDefinition } from '../../../../../src/io/config/definitions/read.ts';
 import { requestOfEvent } from '../../../../../src/io/tools/pipeline-test/intake-requests.ts';
 import { setUp, startChanges } from '../../../../../src/io/tools/sample/story/changes.ts';
 import { personDraft, type Draft } from '../../../../../src/io/tools/sample/story/company.ts';
@@ -17,8 +17,8 @@ import { missedIncident } from '../../../../../src/io/tools/sample/story/inciden
 import { ping, PushedAlerts } from '../../../../../src/io/tools/sample/story/senders.ts';
 import type { Script, Stage } from '../../../../../src/io/tools/sample/story/stage.ts';
 import { wasDefined } from '../../../../../src/projections/admin/definitions/define.ts';
-import { configOf } from '../../../../../src/projections/state/match/routing.ts';
 import { seriesGenerationOf } from '../../../../../src/projections/sources/series/series-ids.ts';
+import { configOf } from '../../../../../src/projections/state/match/routing.ts';
 
 /** The value of `before` with which an answer covers every firing so far. */
 const ANY_INDEX = 2 ** 48 - 1;

@@ -6,13 +6,13 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import { timesField } from '../../../../../src/commands/input/observe.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../../src/io/base/lib/time/durations.ts';
+import { timeText } from '../../../../../src/io/base/lib/time/time-text.ts';
 import {
   applyRetention,
   bytesOf,
   expiredAtOf,
 } from '../../../../../src/io/daemon/app/journal/retention.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../../src/io/base/lib/time/durations.ts';
-import { timeText } from '../../../../../src/io/base/lib/time/time-text.ts';
 import { readIncidents } from '../../../../../src/io/replay/incidents/read.ts';
 import { listJournal } from '../../../../../src/io/replay/journal/files.ts';
 import {
@@ -37,9 +37,9 @@ import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
 import type { Transition } from '../../../../../src/projections/state/transitions.ts';
+import { thorough } from '../../../../support/thorough.ts';
 import { temporaryFolder } from '../../../cli/recording.ts';
 import { recordingOf, storiesIn } from '../../../replay/journal/journals.ts';
-import { thorough } from '../../../../support/thorough.ts';
 
 const DAYS = thorough(400, 6);
 const BEGINS_AT = Date.parse('2026-01-05T00:00:00Z');

@@ -3,11 +3,11 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import { Announcement } from '../../../../../src/io/daemon/node/cluster/announcement.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import { Projection } from '../../../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
-import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 import { config } from '../../../../support/scenario-config.ts';
+import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 
 const fileWith = (source: string) =>
   ({ kind: 'config', origin: 'a.yml', source, externalUrl: null, config: config() }) as const;

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { Fitness } from '../../../../../src/io/base/ports/status.ts';
 import {
   FAILED_TRANSFER_PAUSE_MS,
   TRANSFER_PAUSE_MS,
@@ -12,7 +13,6 @@ import {
   type Candidate,
   type TransferDecision,
 } from '../../../../../src/io/daemon/node/cluster/fitness.ts';
-import type { Fitness } from '../../../../../src/io/base/ports/status.ts';
 
 const FIT: Fitness = {
   syncMs: 2,

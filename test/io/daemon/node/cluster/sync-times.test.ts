@@ -1,14 +1,14 @@
 /** Measured sync times of slow disks, hanging disks and single delays. */
 
 import { expect, test } from 'vitest';
+import { SyncTimes, timedDisk } from '../../../../../src/io/daemon/node/cluster/sync-times.ts';
+import type { DiskFile } from '../../../../../src/log/disk.ts';
 import {
   createSimulatedDisk,
   type SimulatedDisk,
 } from '../../../../support/simulator/simulated-disk.ts';
-import { SyncTimes, timedDisk } from '../../../../../src/io/daemon/node/cluster/sync-times.ts';
 import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
 import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
-import type { DiskFile } from '../../../../../src/log/disk.ts';
 
 class Machine {
   readonly time = new VirtualTime();

@@ -6,12 +6,12 @@ import { nextCronTime } from '../../../../../src/io/base/lib/time/cron.ts';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
 import { Decider } from '../../../../../src/io/daemon/node/delivery/decider.ts';
 import { Dispatcher } from '../../../../../src/io/daemon/node/delivery/dispatcher.ts';
-import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
-import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
 import { sendLimits } from '../../../../../src/projections/decisions/next-commands.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
 import { nextTimer } from '../../../../../src/projections/state/store/timers.ts';
 import { config, inhibit, route } from '../../../../support/scenario-config.ts';
+import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
+import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
 import { pushed, START, World } from '../world.ts';
 
 test('an alert is notified while other alerts expire faster than entries are committed', async () => {

@@ -1,21 +1,21 @@
 /** Which outcomes a node records for attempts of processes that are gone, and for its own. */
 
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
-import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
-import { Dispatcher } from '../../../../../src/io/daemon/node/delivery/dispatcher.ts';
-import type { DeliveryResult, Notifier } from '../../../../../src/io/base/ports/notifier.ts';
+import type { ApplyConfig } from '../../../../../src/commands/config/config.ts';
+import { LIMITS } from '../../../../../src/commands/limits.ts';
 import {
   OWN_FAULT_STATUS,
   type Outcome,
 } from '../../../../../src/commands/notifications/delivery.ts';
-import { LIMITS } from '../../../../../src/commands/limits.ts';
-import type { ApplyConfig } from '../../../../../src/commands/config/config.ts';
+import type { DeliveryResult, Notifier } from '../../../../../src/io/base/ports/notifier.ts';
+import { Dispatcher } from '../../../../../src/io/daemon/node/delivery/dispatcher.ts';
 import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import type { Group, Notification, State } from '../../../../../src/projections/state/state.ts';
-import { config } from '../../../../support/scenario-config.ts';
 import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { changedTable, emptyTable } from '../../../../../src/projections/state/store/table.ts';
+import { config } from '../../../../support/scenario-config.ts';
+import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
+import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
 
 const TRYING: Notification = {
   group: 'g',

@@ -1,12 +1,12 @@
 /** What a leader forwards and when, on virtual time. */
 
 import { expect, test } from 'vitest';
-import { readConfig } from '../../../../../src/io/config/read.ts';
 import type {
   DeliveryResult,
   ForwardedAlert,
   Notifier,
 } from '../../../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../../../src/io/config/read.ts';
 import { World } from '../world.ts';
 
 const CPU = "{name: Cpu, series: 'servers.*.cpu', above: 90}";

@@ -5,8 +5,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { check, config, receiver, route } from '../../../../support/scenario-config.ts';
-import { World } from '../world.ts';
 import { thorough } from '../../../../support/thorough.ts';
+import { World } from '../world.ts';
 
 const WATCHED = config({
   checks: [check({ series: 'servers.*.cpu', above: 90, recover: 80, for: '1m' })],

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { owns } from '../../../../../src/projections/state/match/ownership.ts';
-import { configOf } from '../../../config/reading.ts';
 import { thorough } from '../../../../support/thorough.ts';
+import { configOf } from '../../../config/reading.ts';
 import { configCommand, type World } from '../world.ts';
 import { FORWARDING, Tier } from './tier.ts';
 

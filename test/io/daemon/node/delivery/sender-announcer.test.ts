@@ -2,17 +2,17 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
-import { withMark, withSender, withVia } from '../../../../../src/commands/input/senders.ts';
-import { owns } from '../../../../../src/projections/state/match/ownership.ts';
 import type { Config } from '../../../../../src/commands/config/config.ts';
+import { withMark, withSender, withVia } from '../../../../../src/commands/input/senders.ts';
 import { announcementText, SENDER_HEADER } from '../../../../../src/io/base/ports/announcement.ts';
-import { SenderAnnouncer } from '../../../../../src/io/daemon/node/delivery/sender-announcer.ts';
 import type { Notifier } from '../../../../../src/io/base/ports/notifier.ts';
+import { SenderAnnouncer } from '../../../../../src/io/daemon/node/delivery/sender-announcer.ts';
+import { owns } from '../../../../../src/projections/state/match/ownership.ts';
 import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import { openHarness } from '../../http/harness.ts';
+import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { check, config, receiver, route } from '../../../../support/scenario-config.ts';
 import { Scenario } from '../../../../support/scenario.ts';
+import { openHarness } from '../../http/harness.ts';
 
 function model(settings: string | null, of: readonly string[] = ['ä&', 'b']): Config {
   const team = receiver('team', true);

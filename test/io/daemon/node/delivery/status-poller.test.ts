@@ -4,11 +4,11 @@ import { describe, expect, test } from 'vitest';
 import type { Config, Receiver } from '../../../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../../../src/commands/labels.ts';
 import type { MessageStatus } from '../../../../../src/io/base/ports/notifier.ts';
-import { FOLLOWED_TYPE } from '../../../../support/simulator/receivers.ts';
 import { notifiedAndTried } from '../../../../../src/io/service/queries/on-call/acks.ts';
-import { checkState } from '../../../../support/invariants/state.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { checkState } from '../../../../support/invariants/state.ts';
 import { config, receiver, route, span } from '../../../../support/scenario-config.ts';
+import { FOLLOWED_TYPE } from '../../../../support/simulator/receivers.ts';
 import { configCommand, World } from '../world.ts';
 
 const [A, B] = [{ alertname: 'A' }, { alertname: 'B' }];

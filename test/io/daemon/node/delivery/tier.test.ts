@@ -13,10 +13,10 @@ import { stateAt } from '../../../../../src/io/replay/recording/state-at.ts';
 import { encodeBatch } from '../../../../../src/log/codec.ts';
 import { configOf as appliedIn } from '../../../../../src/projections/state/match/routing.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { define, remove } from '../../../../support/scenario-definitions.ts';
 import { record, temporaryFolder } from '../../../cli/recording.ts';
 import { configOf } from '../../../config/reading.ts';
 import { ask } from '../../../replay/incident.ts';
-import { define, remove } from '../../../../support/scenario-definitions.ts';
 import { configCommand, observed, silence, type World } from '../world.ts';
 import { FORWARDING, NOTIFYING, Tier } from './tier.ts';
 

@@ -1,10 +1,9 @@
 /** Shards and their notifying cluster as real nodes. Each has its own virtual time, and all advance in step. */
 
-import type { PushedAlert } from '../../../../../src/commands/input/alerts.ts';
 import type { Command } from '../../../../../src/commands/command.ts';
 import type { Config } from '../../../../../src/commands/config/config.ts';
+import type { PushedAlert } from '../../../../../src/commands/input/alerts.ts';
 import { labelsFrom, labelValue } from '../../../../../src/commands/labels.ts';
-import { batchesOf, bodyOf } from '../../../../../src/io/connectors/notify/forward/bodies.ts';
 import {
   announcementSchema,
   SENDER_HEADER,
@@ -14,17 +13,18 @@ import type {
   DeliveryResult,
   Notifier,
 } from '../../../../../src/io/base/ports/notifier.ts';
+import { batchesOf, bodyOf } from '../../../../../src/io/connectors/notify/forward/bodies.ts';
 import {
   movedSeries,
   shouldAsk,
 } from '../../../../../src/io/service/queries/shards/moved-series.ts';
-import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
-import type { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
 import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
-import { configOf } from '../../../config/reading.ts';
-import { threeMembers } from '../../../../system/sim/cluster-by-hand.ts';
 import { span } from '../../../../support/scenario-config.ts';
+import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
+import type { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
+import { threeMembers } from '../../../../system/sim/cluster-by-hand.ts';
+import { configOf } from '../../../config/reading.ts';
 import { World } from '../world.ts';
 
 export const NOTIFYING = `

@@ -2,16 +2,16 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type {
+  BootstrapRequest,
+  BootstrapVote,
+} from '../../../../../src/io/base/ports/membership.ts';
 import {
   bootstrapRound,
   NO_VOTE,
   voteOn,
   type BootstrapRecord,
 } from '../../../../../src/io/daemon/node/peer-list/bootstrap.ts';
-import type {
-  BootstrapRequest,
-  BootstrapVote,
-} from '../../../../../src/io/base/ports/membership.ts';
 
 /** Nodes that keep their votes; `arrives` decides which messages between them are lost. */
 function nodes(ids: readonly string[], arrives: () => boolean) {

@@ -1,12 +1,12 @@
 /** Nodes with a list of peers and without a log, on virtual time. */
 
+import { SeededRandom } from '../../../../../src/io/base/lib/seeded-random.ts';
+import type { PeerListNetwork, Verdict } from '../../../../../src/io/base/ports/peer-list.ts';
 import type {
   PeerListFacts,
   PeerListOptions,
 } from '../../../../../src/io/daemon/node/peer-list/options.ts';
 import { PeerList } from '../../../../../src/io/daemon/node/peer-list/peer-list.ts';
-import type { PeerListNetwork, Verdict } from '../../../../../src/io/base/ports/peer-list.ts';
-import { SeededRandom } from '../../../../../src/io/base/lib/seeded-random.ts';
 import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
 import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
 

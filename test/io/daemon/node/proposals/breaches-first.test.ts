@@ -3,10 +3,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
 import { ProposalQueue } from '../../../../../src/io/daemon/node/proposals/proposals.ts';
-import { namesInBreach } from '../../../../../src/projections/views/conditions/first-readings.ts';
 import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
-import { alert, threeMembers } from '../../../../system/sim/cluster-by-hand.ts';
+import { namesInBreach } from '../../../../../src/projections/views/conditions/first-readings.ts';
 import { check, config, expressionCheck } from '../../../../support/scenario-config.ts';
+import { alert, threeMembers } from '../../../../system/sim/cluster-by-hand.ts';
 import { observed, World } from '../world.ts';
 
 beforeAll(() => freezeStates(false));

@@ -1,9 +1,9 @@
 /** Which inputs share an entry on the leader of three members. */
 
 import { expect, it } from 'vitest';
+import { offerReading } from '../../../../support/simulator/clients.ts';
 import { alert, threeMembers } from '../../../../system/sim/cluster-by-hand.ts';
 import { CONFIG } from '../../../../system/sim/runs.ts';
-import { offerReading } from '../../../../support/simulator/clients.ts';
 import { observed } from '../world.ts';
 
 /** Three members that know the series `a`. `entries` gets the entries that the leader applies from then on. */

@@ -1,8 +1,8 @@
 /** Commands that match their schema and cannot be folded must not reach the log. */
 
 import { describe, expect, test } from 'vitest';
-import type { ApplyConfig } from '../../../../../src/commands/config/config.ts';
 import type { Command } from '../../../../../src/commands/command.ts';
+import type { ApplyConfig } from '../../../../../src/commands/config/config.ts';
 import { check, config, inhibit, route } from '../../../../support/scenario-config.ts';
 import { World } from '../world.ts';
 

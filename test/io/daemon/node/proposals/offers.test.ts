@@ -5,15 +5,15 @@ import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
-import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
 import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
+import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
+import { longDescribe } from '../../../../support/long.ts';
 import { SimulatedCluster } from '../../../../support/simulator/cluster.ts';
 import { type Host } from '../../../../support/simulator/host.ts';
+import { thorough } from '../../../../support/thorough.ts';
 import { witness } from '../../../../system/sim/cluster-by-hand.ts';
 import { CONFIG } from '../../../../system/sim/runs.ts';
 import { pushed, World } from '../world.ts';
-import { thorough } from '../../../../support/thorough.ts';
-import { longDescribe } from '../../../../support/long.ts';
 
 /** Readings by name; a name that is given as a number is an id. */
 function observe(readings: readonly (readonly [string | number, number])[]): Observe {

@@ -2,15 +2,15 @@
 
 import { expect, test } from 'vitest';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
-import { GapDetector } from '../../../../../src/io/daemon/node/time/gap-detector.ts';
-import type { LogClock } from '../../../../../src/io/daemon/node/time/log-clock.ts';
+import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
+import type { Frame } from '../../../../../src/io/daemon/node/consensus/wire.ts';
 import { ProposalQueue } from '../../../../../src/io/daemon/node/proposals/proposals.ts';
 import { Proposer } from '../../../../../src/io/daemon/node/proposals/proposer.ts';
-import type { Frame } from '../../../../../src/io/daemon/node/consensus/wire.ts';
-import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
+import { GapDetector } from '../../../../../src/io/daemon/node/time/gap-detector.ts';
+import type { LogClock } from '../../../../../src/io/daemon/node/time/log-clock.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import { THIS_BUILD } from '../../../../../src/projections/state/reducers.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 
 const READINGS: Observe = {
   kind: 'observe',

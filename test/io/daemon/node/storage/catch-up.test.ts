@@ -2,11 +2,11 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { CatchUp } from '../../../../../src/io/daemon/node/storage/catch-up.ts';
 import type {
   IncomingSnapshot,
   SnapshotStore,
 } from '../../../../../src/io/base/ports/snapshots.ts';
+import { CatchUp } from '../../../../../src/io/daemon/node/storage/catch-up.ts';
 import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import { KeepingLogger } from '../../../connectors/monitors/world.ts';
 

@@ -5,12 +5,12 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { DiskOperation, Loss } from '../../../../support/simulator/simulated-disk.ts';
-import type { ReceivedNotification } from '../../../../support/simulator/receivers.ts';
 import { labelValue } from '../../../../../src/commands/labels.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { openAttempts } from '../../../../../src/projections/views/views.ts';
 import { check, config, route, span } from '../../../../support/scenario-config.ts';
+import type { ReceivedNotification } from '../../../../support/simulator/receivers.ts';
+import type { DiskOperation, Loss } from '../../../../support/simulator/simulated-disk.ts';
 import { thorough } from '../../../../support/thorough.ts';
 import { pushed, World, type WorldOptions } from '../world.ts';
 

@@ -5,8 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
-import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
-import { createSimulatedDisk } from '../../../../support/simulator/simulated-disk.ts';
+import type { SnapshotStore } from '../../../../../src/io/base/ports/snapshots.ts';
 import {
   Housekeeping,
   type Applied,
@@ -15,25 +14,26 @@ import {
   Retention,
   segmentBytesMaxFor,
 } from '../../../../../src/io/daemon/node/storage/retention.ts';
-import { SimulatedCluster } from '../../../../support/simulator/cluster.ts';
-import { type Witness } from '../../../../support/simulator/host.ts';
-import { SimulatedDatabase } from '../../../../support/simulator/simulated-database.ts';
-import type { SnapshotStore } from '../../../../../src/io/base/ports/snapshots.ts';
-import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
-import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
+import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
 import type { Log } from '../../../../../src/log/log.ts';
 import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
 import type { State } from '../../../../../src/projections/state/state.ts';
-import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
 import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
+import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
 import { entries, open } from '../../../../log/world.ts';
+import { collectGarbage } from '../../../../support/garbage.ts';
+import { define } from '../../../../support/scenario-definitions.ts';
+import { SimulatedCluster } from '../../../../support/simulator/cluster.ts';
+import { type Witness } from '../../../../support/simulator/host.ts';
+import { SimulatedDatabase } from '../../../../support/simulator/simulated-database.ts';
+import { createSimulatedDisk } from '../../../../support/simulator/simulated-disk.ts';
+import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
+import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
+import { thorough } from '../../../../support/thorough.ts';
 import { alert, witness } from '../../../../system/sim/cluster-by-hand.ts';
 import { CONFIG } from '../../../../system/sim/runs.ts';
 import { openSimulated, transfer } from '../../../storage/snapshots/machines.ts';
-import { define } from '../../../../support/scenario-definitions.ts';
 import { busyScenario, metaOf } from '../../../storage/snapshots/store.ts';
-import { collectGarbage } from '../../../../support/garbage.ts';
-import { thorough } from '../../../../support/thorough.ts';
 
 const SILENT = {
   debug: () => undefined,

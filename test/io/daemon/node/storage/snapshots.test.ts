@@ -1,21 +1,21 @@
 /** Snapshots: taken during other work, used at a start, damaged, and compared with the log. */
 
+import { describe, expect, test } from 'vitest';
+import { CHUNK_KEYS } from '../../../../../src/io/storage/snapshots/format.ts';
+import { rootOf } from '../../../../../src/io/storage/snapshots/root.ts';
+import { decodeBatch } from '../../../../../src/log/codec.ts';
+import { Projection } from '../../../../../src/projections/projection.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
+import { check, config, route } from '../../../../support/scenario-config.ts';
+import { pageBytes } from '../../../../support/scenario-fold.ts';
 import { openSnapshots } from '../../../../support/simulator/process.ts';
 import {
   chunksOfSnapshot,
   rotChunk,
   snapshotIndexes,
 } from '../../../../support/simulator/stored-snapshots.ts';
-import { describe, expect, test } from 'vitest';
-import { CHUNK_KEYS } from '../../../../../src/io/storage/snapshots/format.ts';
-import { rootOf } from '../../../../../src/io/storage/snapshots/root.ts';
-import { decodeBatch } from '../../../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import { Projection } from '../../../../../src/projections/projection.ts';
-import { pageBytes } from '../../../../support/scenario-fold.ts';
-import { check, config, route } from '../../../../support/scenario-config.ts';
-import { configCommand, World, type WorldOptions } from '../world.ts';
 import { thorough } from '../../../../support/thorough.ts';
+import { configCommand, World, type WorldOptions } from '../world.ts';
 
 const BUSY: WorldOptions = {
   config: config({

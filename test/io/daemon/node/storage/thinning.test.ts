@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { KeptSnapshot } from '../../../../../src/io/base/ports/snapshots.ts';
 import {
   droppedFrom,
   HOURLY_SLOTS,
@@ -10,7 +11,6 @@ import {
   READINGS_BETWEEN_MAX,
   RECENT_MAX,
 } from '../../../../../src/io/daemon/node/storage/thinning.ts';
-import type { KeptSnapshot } from '../../../../../src/io/base/ports/snapshots.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -6,9 +6,9 @@
 import { describe, expect, test } from 'vitest';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
+import { check, config, route } from '../../../../support/scenario-config.ts';
 import { SimulatedCluster } from '../../../../support/simulator/cluster.ts';
 import { type Host } from '../../../../support/simulator/host.ts';
-import { check, config, route } from '../../../../support/scenario-config.ts';
 import { witness } from '../../../../system/sim/cluster-by-hand.ts';
 import { observed, World } from '../world.ts';
 

@@ -1,8 +1,8 @@
 /** The time of entries when the clocks that it follows show wrong times. */
 
 import { expect, test } from 'vitest';
-import { LogClock } from '../../../../../src/io/daemon/node/time/log-clock.ts';
 import { LOG_TIME_LIMIT } from '../../../../../src/io/daemon/node/consensus/wire.ts';
+import { LogClock } from '../../../../../src/io/daemon/node/time/log-clock.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 
 /**

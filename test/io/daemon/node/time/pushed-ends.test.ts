@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import type { PushAlerts } from '../../../../../src/commands/input/alerts.ts';
 import { withPassedEnds } from '../../../../../src/io/daemon/http/alertmanager/posted-alerts.ts';
-import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 import { entries } from '../../../../../src/projections/state/store/table.ts';
 import { config } from '../../../../support/scenario-config.ts';
 import { Scenario } from '../../../../support/scenario.ts';
+import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 import { threeMembers } from '../../../../system/sim/cluster-by-hand.ts';
 
 function push(startsAt: number, endsAt: number): PushAlerts {

@@ -3,10 +3,10 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { Readable } from 'node:stream';
-import { backupFor } from '../../../../../src/io/daemon/app/journal/backups.ts';
+import { buffer } from 'node:stream/consumers';
 import { DAY_MS } from '../../../../../src/io/base/lib/time/durations.ts';
+import { backupFor } from '../../../../../src/io/daemon/app/journal/backups.ts';
 import { FileWriter } from '../../../../../src/io/replay/journal/file-writer.ts';
 import { JOURNAL_FORMAT, listJournal } from '../../../../../src/io/replay/journal/files.ts';
 import type { Section } from '../../../../../src/io/replay/journal/sections.ts';

@@ -2,19 +2,19 @@
 
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { storeCopy } from '../../../../../src/io/daemon/app/journal/copies.ts';
-import { fetchHole } from '../../../../../src/io/daemon/app/journal/fetch.ts';
-import { shareJournal } from '../../../../../src/io/daemon/app/journal/members.ts';
-import { JournalServer } from '../../../../../src/io/daemon/app/journal/serve.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../../src/io/base/lib/time/durations.ts';
 import {
   JOURNAL_PIECE_BYTES,
   type JournalPeers,
 } from '../../../../../src/io/base/ports/journal-copies.ts';
+import { storeCopy } from '../../../../../src/io/daemon/app/journal/copies.ts';
+import { fetchHole } from '../../../../../src/io/daemon/app/journal/fetch.ts';
+import { shareJournal } from '../../../../../src/io/daemon/app/journal/members.ts';
+import { JournalServer } from '../../../../../src/io/daemon/app/journal/serve.ts';
 import { decodeHead, encodeHead } from '../../../../../src/io/replay/journal/files.ts';
+import { HandClock } from '../../../../support/hand-clock.ts';
 import { scratch } from '../../../../system/blackbox/program.ts';
 import { KeepingLogger } from '../../../connectors/monitors/world.ts';
-import { HandClock } from '../../../../support/hand-clock.ts';
 import { CLUSTER, damageDay, fileOfDay, flipped, journalOf, NOW, rangesIn } from './days.ts';
 
 const ALL = { from: 1, fromAt: 0, to: 30 };

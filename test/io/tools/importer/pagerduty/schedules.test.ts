@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { instantsOf } from '../../../../../src/io/base/lib/time/zone.ts';
 import type { Account, Schedule } from '../../../../../src/io/tools/importer/account.ts';
 import {
   writeSchedule,
   type WrittenSchedule,
 } from '../../../../../src/io/tools/importer/schedules/schedules.ts';
-import { instantsOf } from '../../../../../src/io/base/lib/time/zone.ts';
 import { thorough } from '../../../../support/thorough.ts';
 import { EXAMPLE, NOW } from './example.ts';
 import { notesAbout, read, refusing, withId } from './reading.ts';

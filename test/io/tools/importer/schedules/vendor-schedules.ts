@@ -3,6 +3,7 @@
  * asks who is on call in every half hour, with the clocks of `Intl`.
  */
 
+import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type {
   Member,
@@ -14,7 +15,6 @@ import {
   writeSchedule,
   type WrittenSchedule,
 } from '../../../../../src/io/tools/importer/schedules/schedules.ts';
-import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
 import { partsOf } from '../../../../../src/projections/alerting/on-call/schedules/shifts.ts';
 
 export const HOUR = 3_600_000;

@@ -2,8 +2,8 @@
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ONCALL } from '../../../../../src/io/tools/importer/oncall/oncall.ts';
-import { scratch } from '../../../../system/blackbox/program.ts';
 import { hasOpenssl, webCertificate } from '../../../../support/web-certificates.ts';
+import { scratch } from '../../../../system/blackbox/program.ts';
 import { EXAMPLE, NOW } from '../oncall/example.ts';
 import { onCallMock } from '../oncall/mock.ts';
 import { readFrom } from '../support/read-from.ts';

@@ -1,10 +1,10 @@
 /** How intakes and heartbeats get their keys, names, routes and URLs. */
 
 import { expect, it } from 'vitest';
+import { alertTexts } from '../../../../../src/io/base/template/alert-texts.ts';
 import { parseMatchers } from '../../../../../src/io/config/matcher-text.ts';
 import type { Account, Condition } from '../../../../../src/io/tools/importer/account.ts';
 import { convert } from '../../../../../src/io/tools/importer/write/convert.ts';
-import { alertTexts } from '../../../../../src/io/base/template/alert-texts.ts';
 import {
   accountOf,
   converted,

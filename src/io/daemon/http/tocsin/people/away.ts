@@ -11,7 +11,6 @@ import {
   type Absence,
 } from '../../../../../commands/on-call/overrides.ts';
 import { peopleInRotations } from '../../../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../../../projections/state/match/routing.ts';
 import { hasPerson } from '../../../../../projections/alerting/on-call/directory.ts';
 import {
   hasRoomFor,
@@ -30,14 +29,15 @@ import {
   type Span,
 } from '../../../../../projections/alerting/on-call/schedules/stand-ins.ts';
 import { hasRule, ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
+import { configOf } from '../../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
 import type { Override } from '../../../../../projections/state/tables/on-call/overrides.ts';
-import { postedAwaySchema, type AwayAnswer } from '../../../../service/api/people/absences.ts';
 import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
+import { postedAwaySchema, type AwayAnswer } from '../../../../service/api/people/absences.ts';
 import {
   absenceJson,
   absencesDuring,

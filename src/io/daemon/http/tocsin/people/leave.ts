@@ -13,19 +13,19 @@ import {
   isPageTo,
 } from '../../../../../projections/admin/definitions/leavers.ts';
 import { titleOf } from '../../../../../projections/admin/definitions/references.ts';
-import { configOf, routingOf } from '../../../../../projections/state/match/routing.ts';
-import { directoryOf, hasPerson } from '../../../../../projections/alerting/on-call/directory.ts';
 import { suspendedAck } from '../../../../../projections/alerting/on-call/dips.ts';
+import { directoryOf, hasPerson } from '../../../../../projections/alerting/on-call/directory.ts';
 import { storedIn } from '../../../../../projections/alerting/on-call/schedules/overrides.ts';
 import { listShifts } from '../../../../../projections/alerting/on-call/schedules/shifts.ts';
 import { ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
+import { configOf, routingOf } from '../../../../../projections/state/match/routing.ts';
 import type { State } from '../../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
 import { entries, get } from '../../../../../projections/state/store/table.ts';
-import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';
+import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
 import { referrersOf } from '../../../../service/queries/dependents.ts';
 import {
   comingAbsences,

@@ -2,11 +2,11 @@
 
 import { matcherText } from '../../../../../commands/matchers.ts';
 import { isLeaversName } from '../../../../../projections/admin/definitions/leavers.ts';
+import { silenceStatus } from '../../../../../projections/alerting/suppressors/silences.ts';
 import { configOf, routingOf } from '../../../../../projections/state/match/routing.ts';
 import type { Silence, State } from '../../../../../projections/state/state.ts';
 import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
 import { entries } from '../../../../../projections/state/store/table.ts';
-import { silenceStatus } from '../../../../../projections/alerting/suppressors/silences.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import { TopN } from '../../../../service/queries/top-n.ts';

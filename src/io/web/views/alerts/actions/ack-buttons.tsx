@@ -1,18 +1,18 @@
 /** The buttons that acknowledge or take over the open alert or a selection, and the form for a comment and an end. */
 
 import { useState } from 'preact/hooks';
-import type { AckAnswer } from '../../../../service/api/acks.ts';
 import { MORNING } from '../../../../base/lib/text/morning.ts';
+import type { AckAnswer } from '../../../../service/api/acks.ts';
+import { knownAuthor } from '../../../components/account/author.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { Problem } from '../../../components/notices.tsx';
 import {
   acknowledge,
   postAcks,
   unacknowledge,
   type AckAction,
 } from '../../../components/notifications/acknowledge.ts';
-import { knownAuthor } from '../../../components/account/author.tsx';
-import { Button } from '../../../components/button.tsx';
-import { Dialog } from '../../../components/dialog.tsx';
-import { Problem } from '../../../components/notices.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { signedInName } from '../../../core/access.ts';
 import { counted } from '../../../core/counted.ts';
@@ -22,8 +22,8 @@ import { pastPoint } from '../../../core/past.ts';
 import { author } from '../../../core/settings.ts';
 import { now, zoneName } from '../../../core/time.ts';
 import './acks.css';
-import { acksOf, actionFor, unacked } from './acks.tsx';
 import type { Row } from '../list/rows.ts';
+import { acksOf, actionFor, unacked } from './acks.tsx';
 
 interface AckButtonsProps {
   readonly rows: readonly Row[];

@@ -4,10 +4,10 @@
  */
 
 import type { FoundIncidents } from '../../../../service/api/incidents.ts';
-import { Problem } from '../../../components/notices.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
-import { incidentLink } from '../../../components/notifications/incident-link.ts';
+import { Problem } from '../../../components/notices.tsx';
 import { isPageByHand } from '../../../components/notifications/alert-names.ts';
+import { incidentLink } from '../../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { withQuery } from '../../../core/address.ts';

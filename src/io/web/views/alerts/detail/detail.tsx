@@ -1,17 +1,17 @@
 /** The panel with the details of one alert, shown below its row. */
 
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
 import { unreachedSentence } from '../../../../base/lib/text/failure-text.ts';
+import type { AlertDetails } from '../../../../service/api/alert-details.ts';
 import type { ExplanationAnswer } from '../../../../service/api/notifications.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Fact } from '../../../components/fact.tsx';
-import { equalTo } from '../../../components/matchers/equal-to.ts';
-import { closePage, escalate } from '../../../components/notifications/escalate.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { lazy } from '../../../components/lazy.tsx';
-import { Problem } from '../../../components/notices.tsx';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { showMessage } from '../../../components/messages.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { closePage, escalate } from '../../../components/notifications/escalate.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { safeUrl, withQuery } from '../../../core/address.ts';
 import { useData, usePolling } from '../../../core/data.ts';
@@ -19,19 +19,19 @@ import { filtersText } from '../../../core/filters.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
-import { useWallTime } from './wall-time.ts';
+import { editLink } from '../../definitions/kinds.ts';
 import { AckButtons } from '../actions/ack-buttons.tsx';
 import { AckTerms } from '../actions/acks.tsx';
-import { NoteButtons } from '../actions/note-buttons.tsx';
 import { CloseButton } from '../actions/close-button.tsx';
-import { Annotations } from './annotations.tsx';
-import './detail.css';
 import { ForgetButton } from '../actions/forget-button.tsx';
-import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
-import { canClose, type Row } from '../list/rows.ts';
+import { NoteButtons } from '../actions/note-buttons.tsx';
+import './detail.css';
 import { SilenceButton } from '../actions/silence-button.tsx';
-import { editLink } from '../../definitions/kinds.ts';
+import { canClose, type Row } from '../list/rows.ts';
+import { Annotations } from './annotations.tsx';
+import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
 import { PresentTimeline } from './present.tsx';
+import { useWallTime } from './wall-time.ts';
 
 const Before = lazy(async () => (await import('./before.tsx')).Before);
 

@@ -1,12 +1,12 @@
 /** A row of the table of alerts. The row of a group has the same parts as the row of one alert. */
 
 import { useMemo, useRef } from 'preact/hooks';
+import { withoutStatusTag } from '../../../../base/lib/text/status-tag.ts';
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
 import { Button } from '../../../components/button.tsx';
 import { InstanceMark } from '../../../components/checks/instance-state.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
-import { withoutStatusTag } from '../../../../base/lib/text/status-tag.ts';
 import { Mark, SEVERITY_ICONS, type MarkProps, type Tone } from '../../../components/mark.tsx';
 import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { ownerText } from '../../../components/notifications/alert-owners.ts';

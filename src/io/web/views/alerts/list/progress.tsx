@@ -1,7 +1,7 @@
 /** The content of the Status cell of an alert or a group: who has it or is paged for it, and what keeps it from reaching people. */
 
-import type { AckAnswer } from '../../../../service/api/acks.ts';
 import { unreachedSentence } from '../../../../base/lib/text/failure-text.ts';
+import type { AckAnswer } from '../../../../service/api/acks.ts';
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';

@@ -2,9 +2,9 @@
 
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { answerText } from '../../../../base/lib/text/failure-text.ts';
 import type { FormField } from '../../../../service/api/forms.ts';
 import type { IntegrationAnswer } from '../../../../service/api/notifications.ts';
-import { answerText } from '../../../../base/lib/text/failure-text.ts';
 import { Button } from '../../../components/button.tsx';
 import { useData } from '../../../core/data.ts';
 import { storedPosition } from '../editor/masks.ts';

@@ -3,8 +3,8 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { DefinitionKind } from '../../../../service/api/definitions.ts';
-import type { Owned } from '../../../components/teams/by-team.tsx';
 import type { FormField } from '../../../../service/api/forms.ts';
+import type { Owned } from '../../../components/teams/by-team.tsx';
 import type { Editing } from '../editor/editing.ts';
 import type { Definition } from '../words.ts';
 import { isWithin, type Fault } from './faults.ts';

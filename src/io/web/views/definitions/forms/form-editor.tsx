@@ -19,19 +19,19 @@ import { proposedRoutes, setup } from '../../../core/setup.ts';
 import { fieldText, routesOf } from '../editor/draft.ts';
 import { useEditing, type Editing } from '../editor/editing.ts';
 import { Frame, TextPanel } from '../editor/frame.tsx';
+import { isMask, maskIn } from '../editor/masks.ts';
 import { BodyPanel, useBodyPreview } from '../intakes/body-preview.tsx';
 import { rememberKey } from '../intakes/new-keys.ts';
 import { splitQuietRoute } from '../intakes/severities.ts';
 import { mayNeedMapping, type Tool } from '../intakes/tools.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { PingCommand } from '../ping-command.tsx';
-
 import { textsOf } from '../sentences.ts';
 import type { Definition } from '../words.ts';
 import { DraftContext, type Draft } from './draft-context.ts';
 import { faultOf } from './faults.ts';
-import { GroupFields } from './fields.tsx';
 import './forms.css';
+import { GroupFields } from './fields.tsx';
 import { ownLogin } from './own-login.ts';
 import { RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
 import { withSafeDefaults, withUpdatedDefaults } from './safe-defaults.ts';
@@ -43,7 +43,6 @@ import {
   SubscriptionNotices,
   useSubscriptionPreview,
 } from './subscription-preview.tsx';
-import { isMask, maskIn } from '../editor/masks.ts';
 import { proposalOf } from './values.ts';
 
 interface FormEditorProps {

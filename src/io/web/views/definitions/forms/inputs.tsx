@@ -6,11 +6,11 @@ import { Button } from '../../../components/button.tsx';
 import { TeamOptions } from '../../../components/teams/by-team.tsx';
 import { fieldText } from '../editor/draft.ts';
 import { FieldErrors } from '../editor/fields.tsx';
+import { isMask } from '../editor/masks.ts';
 import { editLink, KINDS } from '../kinds.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { durationWords } from '../sentences.ts';
 import { useField, type FieldProps } from './draft-context.ts';
-import { isMask } from '../editor/masks.ts';
 import { randomKey } from './values.ts';
 
 /** The attributes that connect a control to its title, its help and its errors. */

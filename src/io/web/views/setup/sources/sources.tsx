@@ -2,14 +2,15 @@
 
 import type { ComponentType } from 'preact';
 import { useState } from 'preact/hooks';
+import { curlLine } from '../../../../base/lib/text/curl-line.ts';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../../service/api/forms.ts';
 import type { SeriesSearchAnswer } from '../../../../service/api/watched.ts';
-import { curlLine } from '../../../../base/lib/text/curl-line.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Help } from '../../../components/help.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { Note, Sign } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { access } from '../../../core/access.ts';
 import { serverUrl } from '../../../core/address.ts';
@@ -22,7 +23,6 @@ import { isLocalUrl, likelyUrl, shellWord } from '../../definitions/node-url.ts'
 import { openingFlags, prometheusLines, TOKEN_FILE, type Flags } from '../addresses.ts';
 import type { Cluster } from '../cluster.ts';
 import { named } from '../names.ts';
-import { Note, Sign } from '../../../components/signs.tsx';
 import { formLink, InputError, SelectField, TextField, useAction } from '../parts.tsx';
 import { Restart } from '../restart.tsx';
 import { MAIN_TOOLS, OtherToolSource, ToolSource } from './tool-source.tsx';
