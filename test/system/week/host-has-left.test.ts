@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { expect, onTestFinished, test } from 'vitest';
-import { timeZones } from '../../../src/io/base/lib/time/zone.ts';
+import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';

@@ -1,7 +1,7 @@
 /** The channels whose default text is no summary carry the newest note too, and who has reassigned the alert. */
 
 import { expect, onTestFinished, test } from 'vitest';
-import { timeZones } from '../../../../src/io/base/lib/time/zone.ts';
+import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { integrationAt } from '../../../../src/io/daemon/node/delivery/integrations.ts';
 import { entries } from '../../../../src/projections/state/store/table.ts';
