@@ -36,3 +36,15 @@ export function Sign({ children, state }: SignProps) {
     </p>
   );
 }
+
+const NAMES_MAX = 5;
+
+/** Lists names in the sentence of a note. A long list is cut, and ends with "and more". */
+export function NameList({ names }: { readonly names: readonly string[] }) {
+  return (
+    <>
+      <bdi>{names.slice(0, NAMES_MAX).join(', ')}</bdi>
+      {names.length > NAMES_MAX && ' and more'}
+    </>
+  );
+}

@@ -4,9 +4,7 @@
  */
 
 import type { SubscriptionPreview } from '../../../service/api/routing.ts';
-import { Note } from '../../components/signs.tsx';
-
-const SHOWN_MAX = 5;
+import { NameList, Note } from '../../components/signs.tsx';
 
 /** Shows nothing if there is no such alert, or while `preview` is null. */
 export function NewlyPaging({ preview }: { readonly preview: SubscriptionPreview | null }) {
@@ -14,9 +12,7 @@ export function NewlyPaging({ preview }: { readonly preview: SubscriptionPreview
   const names = preview.newlyPaging.map((name) => name || 'no name');
   return (
     <Note tone="warn">
-      These alerts are firing, and will notify people after you save:{' '}
-      <bdi>{names.slice(0, SHOWN_MAX).join(', ')}</bdi>
-      {names.length > SHOWN_MAX && ' and more'}.
+      These alerts are firing, and will notify people after you save: <NameList names={names} />.
     </Note>
   );
 }

@@ -7,7 +7,7 @@ import type {
   SubscriptionPreview,
   TakenRoute,
 } from '../../../service/api/routing.ts';
-import { Note } from '../../components/signs.tsx';
+import { NameList, Note } from '../../components/signs.tsx';
 import { messageOf, useData, usePolling } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
 import { request } from '../definitions/editor/requests.ts';
@@ -83,8 +83,7 @@ export function AlreadyNotified({ routing }: { readonly routing: RoutingAnswer }
   return (
     <Note tone="warn">
       <a href={linkTo(['routing'])}>The routes of your file</a> already send critical alerts to{' '}
-      <bdi>{[...whom].slice(0, 5).join(', ')}</bdi>
-      {whom.size > 5 && ' and more'}. Those routes stay in force. If you turn on paging here, such
+      <NameList names={[...whom]} />. Those routes stay in force. If you turn on paging here, such
       an alert is sent through both the routes and this setup.
     </Note>
   );
