@@ -1,16 +1,11 @@
 /** Tells what the routes of the file already do with the alerts that the setup is about to page for. */
 
 import { useState } from 'preact/hooks';
-import type {
-  ListedRoute,
-  RoutingAnswer,
-  SubscriptionPreview,
-  TakenRoute,
-} from '../../../service/api/routing.ts';
+import type { ListedRoute, RoutingAnswer, TakenRoute } from '../../../service/api/routing.ts';
 import { NameList, Note } from '../../components/signs.tsx';
 import { messageOf, useData, usePolling } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
-import { request } from '../definitions/editor/requests.ts';
+import { previewSubscription } from '../definitions/editor/requests.ts';
 import { useAnswer } from '../definitions/editor/use-answer.ts';
 import { spelled } from './own.ts';
 
@@ -35,12 +30,7 @@ export function useDrops(
   const key = JSON.stringify([lists, tree, attempt]);
   const { error, isBusy, value } = useAnswer(key, 0, async (signal): Promise<Drops> => {
     const previews = await Promise.all(
-      lists.map((matchers) =>
-        request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', {
-          body: { subscription: { matchers }, onlyFiring: true },
-          signal,
-        }),
-      ),
+      lists.map((matchers) => previewSubscription({ matchers }, signal)),
     );
     const all = previews.flatMap(({ dropped }) => dropped);
     return {

@@ -1,9 +1,8 @@
 /** Keeps asking the server which firing alerts will page if the user saves the setup's subscription. */
 
 import { useState } from 'preact/hooks';
-import type { SubscriptionPreview } from '../../../service/api/routing.ts';
 import { usePolling } from '../../core/data.ts';
-import { request } from '../definitions/editor/requests.ts';
+import { previewSubscription } from '../definitions/editor/requests.ts';
 import { useAnswer } from '../definitions/editor/use-answer.ts';
 import { NewlyPaging } from '../definitions/newly-paging.tsx';
 
@@ -13,10 +12,7 @@ const PAUSE_MS = 250;
 export function FiringNow({ subscription }: { readonly subscription: object }) {
   const [round, setRound] = useState(0);
   const { isBusy, value } = useAnswer(`${round}`, PAUSE_MS, (signal) =>
-    request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', {
-      body: { subscription, onlyFiring: true },
-      signal,
-    }),
+    previewSubscription(subscription, signal),
   );
   usePolling(() => setRound((before) => before + 1), !isBusy);
   return <NewlyPaging preview={value} />;

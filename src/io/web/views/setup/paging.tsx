@@ -17,7 +17,7 @@ import {
 import type { Cluster } from './cluster.ts';
 import { AlreadyNotified, useDrops, useRouting } from './file-routes.tsx';
 import { FiringNow } from './firing-now.tsx';
-import { useTakeOver } from './new-team/take-over.tsx';
+import { subscriptionDraft, useTakeOver } from './new-team/take-over.tsx';
 import { matchersOf } from './own.ts';
 import { formLink, ServerWarnings, useAction } from './parts.tsx';
 import { useSelector } from './selector-fields.tsx';
@@ -70,12 +70,7 @@ export function Paging({
     (!isEditable || (choice === stored && isSame && selector.isSaved));
   const isReady = !isSaved && drops !== null && selector.isComplete;
   const takeOver = useTakeOver(cluster, isReady ? lists : null, selector.otherTeams);
-  const draft = {
-    ...subscription?.definition,
-    name: subscription?.name,
-    matchers: lists[0],
-    escalation: policy.name,
-  };
+  const draft = subscriptionDraft(subscription, lists[0], policy.name);
   return (
     <fieldset class="flow">
       <legend>

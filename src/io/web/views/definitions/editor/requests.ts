@@ -1,6 +1,7 @@
 /** The API requests of the editor. They always concern the current definitions, even on a page that shows the past. */
 
 import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
 import { fetchResponse, RequestError } from '../../../core/request.ts';
@@ -100,4 +101,14 @@ export async function writeItem<Written extends Definition | null>(
   const method = definition === null ? 'DELETE' : 'PUT';
   const options = { headers, body: definition ?? undefined };
   return request(method, pathOf(kind, name), options);
+}
+
+/** Asks what an unsaved subscription would do. If `onlyFiring` is false, the preview also covers the last day. */
+export function previewSubscription(
+  subscription: object,
+  signal: AbortSignal,
+  onlyFiring = true,
+): Promise<SubscriptionPreview> {
+  const body = { subscription, onlyFiring };
+  return request('POST', 'tocsin/v1/subscription-preview', { body, signal });
 }

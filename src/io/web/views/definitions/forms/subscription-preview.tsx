@@ -10,7 +10,7 @@ import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
 import type { Editing } from '../editor/editing.ts';
-import { hasStatus, request } from '../editor/requests.ts';
+import { hasStatus, previewSubscription } from '../editor/requests.ts';
 import { useAnswer, type Answer } from '../editor/use-answer.ts';
 import { editLink } from '../kinds.ts';
 import { NewlyPaging } from '../newly-paging.tsx';
@@ -35,9 +35,10 @@ export function useSubscriptionPreview(
 ): Answer<SubscriptionPreview> {
   const filters = filtersIn(definition['matchers'])?.filter(({ name }) => name !== '');
   const draft = filters === undefined ? definition : withFilters(definition, filters);
-  const body = { subscription: { ...draft, name: base?.name }, onlyFiring };
-  return useAnswer(kind === 'subscriptions' ? JSON.stringify(body) : null, PAUSE_MS, (signal) =>
-    request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', { body, signal }),
+  const subscription = { ...draft, name: base?.name };
+  const key = kind === 'subscriptions' ? JSON.stringify({ subscription, onlyFiring }) : null;
+  return useAnswer(key, PAUSE_MS, (signal) =>
+    previewSubscription(subscription, signal, onlyFiring),
   );
 }
 

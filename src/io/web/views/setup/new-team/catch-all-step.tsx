@@ -4,14 +4,13 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note, Sign } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { messageOf } from '../../../core/data.ts';
-import { request } from '../../definitions/editor/requests.ts';
+import { previewSubscription } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import type { Cluster } from '../cluster.ts';
@@ -136,12 +135,7 @@ function StillNotified({ cluster }: Props) {
   const key = JSON.stringify(subscriptions.map(({ version }) => version));
   const { error, value } = useAnswer(key, 0, (signal) =>
     Promise.all(
-      own.map(({ definition, name }) =>
-        request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', {
-          body: { subscription: { ...definition, name }, onlyFiring: true },
-          signal,
-        }),
-      ),
+      own.map(({ definition, name }) => previewSubscription({ ...definition, name }, signal)),
     ),
   );
   const others = (value ?? [])

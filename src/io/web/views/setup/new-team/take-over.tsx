@@ -2,10 +2,9 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { messageOf, usePolling } from '../../../core/data.ts';
-import { request } from '../../definitions/editor/requests.ts';
+import { previewSubscription } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import type { Cluster } from '../cluster.ts';
@@ -34,19 +33,12 @@ export function useTakeOver(
     // A new team has no policy for warnings yet. Its paging policy stands in, and takes at least the same alerts.
     const [stored, to] =
       i === 0 ? [subscription, policy] : [quietSubscription, quietPolicy ?? policy];
-    return { ...stored?.definition, name: stored?.name, matchers, escalation: to?.name };
+    return subscriptionDraft(stored, matchers, to?.name);
   });
   const key = drafts && (run === 'team' || hasCatchAll) ? JSON.stringify(drafts) : null;
   const [attempt, setAttempt] = useState(0);
   const { error, isBusy, value } = useAnswer(key && `${attempt} ${key}`, PAUSE_MS, (signal) =>
-    Promise.all(
-      (drafts ?? []).map((draft) =>
-        request<SubscriptionPreview>('POST', 'tocsin/v1/subscription-preview', {
-          body: { subscription: draft, onlyFiring: true },
-          signal,
-        }),
-      ),
-    ),
+    Promise.all((drafts ?? []).map((draft) => previewSubscription(draft, signal))),
   );
   usePolling(() => setAttempt((before) => before + 1), Boolean(error));
   // A confirmation holds only for the matchers that the user saw.
@@ -91,4 +83,13 @@ export function useTakeOver(
     </>
   );
   return { maySave: !isBusy && value !== null && (!isAsking || confirmedKey === key), notice };
+}
+
+/** Returns the subscription that the setup would save in place of `stored`. */
+export function subscriptionDraft(
+  stored: Cluster['subscription'],
+  matchers: readonly string[] | undefined,
+  escalation: string | undefined,
+): object {
+  return { ...stored?.definition, name: stored?.name, matchers, escalation };
 }
