@@ -5,7 +5,6 @@ import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on
 import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
 import {
   configOf,
   routesOfAlert,
@@ -16,20 +15,21 @@ import {
 import type { Alert } from '../../../../projections/state/state.ts';
 import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import { isFiring } from '../../../../projections/views/views.ts';
+import { get } from '../../../../projections/state/store/table.ts';
 
 /** The search ends when it has found this many names. */
 const NAMES_MAX = 20;
 
 /**
  * Returns the sorted names of these alerts. `after` is the routing with the unsaved subscription, and `draft` is its
- * route. Silenced, inhibited, acknowledged and reassigned alerts are left out.
+ * route. `matching` has the firing alerts that match this route, by fingerprint.
+ * Silenced, inhibited, acknowledged and reassigned alerts are left out.
  */
 export function* newlyPagingNames(
   at: StateAtTime,
   after: Routing,
   draft: RouteNode,
+  matching: ReadonlyMap<string, Alert>,
 ): Interruptible<string[]> {
   const { now, state } = at;
   const before = routingOf(configOf(state).command.config);
@@ -41,10 +41,9 @@ export function* newlyPagingNames(
       .filter(({ route }) => route.escalation === draft.route.escalation).length;
   const suppressions = yield* Suppressions.at(at);
   const names = new Set<string>();
-  for (const [fingerprint, alert] of entries(state.alerts)) {
+  for (const [fingerprint, alert] of matching) {
     yield;
     const { labels } = alert;
-    if (!isFiring(alert, now) || !matchesAll(draft.route.matchers, labels)) continue;
     if (get(state.acks, fingerprint) !== undefined || alert.reassigned !== undefined) continue;
     // An escalation follows its alert to another route with the same policy, so only a further route pages.
     if (countRoutes(after, alert) <= countRoutes(before, alert)) continue;

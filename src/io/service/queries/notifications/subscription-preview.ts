@@ -27,15 +27,14 @@ import {
   sortInterruptibly,
   type Interruptible,
 } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
-import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
+import { labelsObject } from '../../../../projections/views/views.ts';
 import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { OfferedLabel, SubscriptionPreview } from '../../api/routing.ts';
 import { isMereSignal } from '../alerts/intended-drops.ts';
 import { lossesWithoutSubscription } from '../dependents.ts';
 import { newlyPagingNames } from './newly-paging-alerts.ts';
-import { countTakenOverAlerts } from './taken-over-alerts.ts';
+import { countTakenOverAlerts, firingMatches } from './taken-over-alerts.ts';
 
 /** The most alerts that the preview lists. Its counts cover all alerts. */
 const LISTED_MAX = 20;
@@ -81,7 +80,8 @@ export function* previewSubscription(
     const { step } = stepAfter(staff, policy, { round: 1, step: 0 }, false);
     return { isMuted, paged: notifiedBy(staff, policy, step) };
   };
-  const present = yield* firingNow(state, now, route.matchers);
+  const matching = yield* firingMatches(state, now, route.matchers);
+  const present = yield* firingsOf(matching);
   const latest = new Map<string, Firing>();
   const [ownRouted, signals] = [new Set<string>(), new Set<string>()];
   for (const firing of [...past, ...present.values()]) {
@@ -108,12 +108,12 @@ export function* previewSubscription(
     const about = { fingerprint, labels: labelsObject(labels), firedAt: timeText(at) };
     alerts.push({ ...about, isFiring: present.has(fingerprint), ...effect });
   }
-  const takenOver = yield* countTakenOverAlerts(state, draft, now);
+  const takenOver = yield* countTakenOverAlerts(state, draft, now, matching);
   const pagedNow = effectAt(now).paged;
   const newlyPaging =
     pagedNow.length === 0
       ? []
-      : yield* newlyPagingNames({ localTimeIn, now, state }, routing, node);
+      : yield* newlyPagingNames({ localTimeIn, now, state }, routing, node, matching);
   return {
     matching: latest.size,
     firing: [...present.keys()].filter((each) => latest.has(each)).length,
@@ -132,21 +132,17 @@ export function* previewSubscription(
 
 /** Returns the labels that are offered for the first matcher of a subscription. */
 export function* firstOfferedLabels(state: State, now: number): Interruptible<OfferedLabel[]> {
-  return yield* offeredLabels(yield* firingNow(state, now, []), []);
+  return yield* offeredLabels(yield* firingsOf(yield* firingMatches(state, now, [])), []);
 }
 
-/** Returns the alerts that fire now and match, by fingerprint. A page by hand takes no subscription, and is left out. */
-function* firingNow(
-  state: State,
-  now: number,
-  matchers: WrittenRoute['matchers'],
+/** Returns the firing of each alert, by fingerprint. A page by hand takes no subscription, and is left out. */
+function* firingsOf(
+  alerts: ReadonlyMap<string, Alert>,
 ): Interruptible<ReadonlyMap<string, Firing>> {
   const found = new Map<string, Firing>();
-  for (const [fingerprint, alert] of entries(state.alerts)) {
+  for (const [fingerprint, { labels, origin, page, startsAt }] of alerts) {
     yield;
-    const { labels, origin, page, startsAt } = alert;
-    if (isFiring(alert, now) && page === undefined && matchesAll(matchers, labels))
-      found.set(fingerprint, { fingerprint, labels, at: startsAt, origin });
+    if (page === undefined) found.set(fingerprint, { fingerprint, labels, at: startsAt, origin });
   }
   return found;
 }
