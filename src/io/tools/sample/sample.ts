@@ -9,6 +9,7 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { freezeStates } from '../../../projections/state/transaction.ts';
+import { parseAddress, type HostPort } from '../../base/lib/net/addresses.ts';
 import { HOUR_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import { lockDataDirectory } from '../../storage/snapshots/leveldb/lock.ts';
 import { AGED_DEFAULTS, filesOf, writeInstallation, type AgedOptions } from './installation.ts';
@@ -70,7 +71,8 @@ export function sampleFlags(folder: string): readonly string[] {
  * the sample would fire after some hours.
  */
 export function keepSending({ carbon, http }: Readonly<Record<'carbon' | 'http', string>>): void {
-  void repeat(READING_INTERVAL_MS, () => sendReadings(carbon));
+  const address = parseAddress(carbon);
+  if (address !== null) void repeat(READING_INTERVAL_MS, () => sendReadings(address));
   void repeat(PING_INTERVAL_MS, () => sendPings(http));
 }
 
@@ -85,13 +87,12 @@ async function repeat(intervalMs: number, send: () => Promise<void>): Promise<ne
   }
 }
 
-function sendReadings(address: string): Promise<void> {
-  const [host = '', port] = address.split(/:(?=\d+$)/);
+function sendReadings({ host, port }: HostPort): Promise<void> {
   const names = [...foundingTeams().flatMap(queuesOf), ...fleetSeries(SAMPLE.series)];
   // These values are below the thresholds of all checks.
   const lines = names.map((name) => `${name} ${Math.round(30 + 30 * Math.random())}\n`);
   return new Promise((resolve, reject) => {
-    const socket = connect(Number(port), host.replace(/^\[|\]$/g, ''));
+    const socket = connect(port, host);
     socket.unref().on('error', reject).end(lines.join(''), resolve);
   });
 }
