@@ -67,9 +67,8 @@ const UNKNOWN: SchemaNode = { isSecret: false, named: new Map() };
 /** The schema of a section is built on first use, so that a file pays only for the sections that it has. */
 function rootNode(): SchemaNode {
   const named = Object.entries(SECTIONS).map(([key, each]) => {
-    let node: SchemaNode | undefined;
     const forms = (): readonly JsonSchema[] => formsBelow([{ items: jsonSchemaOf(each) }], null);
-    return [key, () => (node ??= nodeOf(forms()))] as const;
+    return [key, lazyNode(forms)] as const;
   });
   return { isSecret: false, named: new Map(named) };
 }
@@ -81,9 +80,11 @@ function rootNode(): SchemaNode {
 function nodeOf(own: readonly JsonSchema[]): SchemaNode {
   const forms = [...own, ...formsBelow(own, null)];
   const keys = forms.flatMap(({ properties = {} }) => Object.keys(properties));
-  const named = keys.map((key) => {
-    let node: SchemaNode | undefined;
-    return [key, () => (node ??= nodeOf(formsBelow(forms, key)))] as const;
-  });
+  const named = keys.map((key) => [key, lazyNode(() => formsBelow(forms, key))] as const);
   return { isSecret: own.some(({ writeOnly }) => writeOnly), named: new Map(named) };
+}
+
+function lazyNode(forms: () => readonly JsonSchema[]): () => SchemaNode {
+  let node: SchemaNode | undefined;
+  return () => (node ??= nodeOf(forms()));
 }
