@@ -23,7 +23,7 @@ import { entryTypeOf } from '../../node/consensus/entries.ts';
 import type { ConfigThread } from '../config/config-thread.ts';
 import { REBUILD_PATH } from '../history/protocol.ts';
 import { oldGenerationLimit } from '../process/heap.ts';
-import { memoryShares } from '../process/memory-shares.ts';
+import { journalQueueBytes } from '../process/memory-shares.ts';
 import { JournalFolder } from './folder.ts';
 import { dayBytesOf, journalBytesOf } from './limits.ts';
 import { LiveRecorder, type LiveOptions } from './live.ts';
@@ -114,8 +114,7 @@ export class NodeJournal {
         recordedIndex: (next?.from ?? 1) - 1,
         queueBytesMax: Math.min(
           QUEUE_BYTES_MAX,
-          oldGenerationLimit() / 16,
-          memoryShares(memoryLimitBytes).journalQueueBytes,
+          journalQueueBytes(oldGenerationLimit(), memoryLimitBytes),
         ),
         dataDirectory,
         clusterId: log.identity.clusterId,

@@ -1,6 +1,6 @@
 /**
  * Divides the memory limit of the process among the parts of a node. Each part also has a fixed limit, and uses the
- * lower of the two. Without a memory limit, every share is infinite.
+ * lower of the two. Without a memory limit, every share in `MemoryShares` is infinite.
  */
 
 import { setFlagsFromString } from 'node:v8';
@@ -25,8 +25,6 @@ export interface MemoryShares {
    * much.
    */
   readonly queueBytes: number;
-  /** The limit on the memory that entries retain while they wait for the journal. */
-  readonly journalQueueBytes: number;
   /** The limit on the total size of the bodies of large notifications. */
   readonly notificationBytes: number;
   /** The most notifications in progress at once. Each holds a connection and a body. */
@@ -44,13 +42,17 @@ export function memoryShares(limitBytes: number | null = null): MemoryShares {
   return {
     heapBytes: Math.floor(0.43 * limit + 2 * MIB),
     queueBytes: Math.floor(limit / 64),
-    journalQueueBytes: Math.floor(limit / 8),
     notificationBytes: Math.floor(limit / 32),
     sends: Math.floor(limit / (2 * MIB)),
     historyHeapBytes: Math.floor(limit / 3),
     historyUntilBytes: Math.floor(0.85 * limit),
     hasConfigThread: limit >= 256 * MIB,
   };
+}
+
+/** Returns the limit on the memory that entries retain while they wait for the journal. */
+export function journalQueueBytes(oldGenerationBytes: number, limitBytes?: number | null): number {
+  return Math.min(oldGenerationBytes / 16, Math.floor((limitBytes ?? Infinity) / 8));
 }
 
 /**
