@@ -34,19 +34,20 @@ export function setsAmong(
 }
 
 /**
- * Returns the alerts in a part of a bundle. Without a part, an answer covers only the sets that the bundle has named. The
- * parts also have the alerts of the channel's earlier pages, so that one press can answer a whole storm.
+ * Returns `all` alerts of a bundle, and the alerts `inPart`. Without a part, an answer covers only the sets that the bundle
+ * has named. The parts also have the alerts of the channel's earlier pages, so that one press can answer a whole storm.
  */
-export function* alertsOfPart(
+export function* alertsOfBundle(
   state: State,
   bundle: Notification,
   { index, part }: Pick<AckLink, 'index' | 'part'>,
-): Interruptible<readonly string[]> {
+): Interruptible<Readonly<Record<'all' | 'inPart', readonly string[]>>> {
   const { firing, unnamed = [] } = bundle;
-  if (part === undefined) return firing;
   const all = [...new Set(firing.concat(unnamed, yield* unansweredBefore(state, bundle, index)))];
-  if (part === ALL_ALERTS) return all;
-  return all.includes(part) ? [part] : ((yield* setsAmong(state, all)).get(part) ?? []);
+  if (part === undefined) return { all, inPart: firing };
+  if (part === ALL_ALERTS) return { all, inPart: all };
+  if (all.includes(part)) return { all, inPart: [part] };
+  return { all, inPart: (yield* setsAmong(state, all)).get(part) ?? [] };
 }
 
 /**

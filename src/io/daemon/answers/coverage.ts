@@ -23,7 +23,7 @@ import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
 import { endedBy, endingOf, type Ending } from '../../base/lib/text/endings.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../../service/queries/on-call/acks.ts';
 import { addresseeOf, notificationOf, type Addressee } from './addressee.ts';
-import { ALL_ALERTS, alertsOfPart } from './bundle-parts.ts';
+import { alertsOfBundle } from './bundle-parts.ts';
 
 export interface Coverage extends Addressee {
   readonly alerts: readonly string[];
@@ -87,7 +87,8 @@ export function stillAnnounced(state: State, id: string): readonly string[] {
 export function* coverageOf(state: State, now: number, link: AckLink): Interruptible<Coverage> {
   const stored = notificationOf(state, link);
   const isBundle = stored?.carries !== undefined;
-  const row = isBundle ? { ...stored, firing: yield* alertsOfPart(state, stored, link) } : stored;
+  const bundled = isBundle ? yield* alertsOfBundle(state, stored, link) : undefined;
+  const row = stored && bundled ? { ...stored, firing: bundled.inPart } : stored;
   const known = row === undefined ? undefined : get(state.groups, row.group);
   const withKey =
     known !== undefined && (known.formerText ?? known.text) === row?.groupText
@@ -153,9 +154,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Interrupt
     yield;
   }
   const uncovered = new Set<string>();
-  const inBundle = new Set(
-    isBundle ? yield* alertsOfPart(state, stored, { ...link, part: ALL_ALERTS }) : [],
-  );
+  const inBundle = new Set(bundled?.all);
   let [newer, othersInBundle] = [0, 0];
   for (const key of yield* firingAmong(state, now, members.concat([...inBundle]))) {
     yield;
