@@ -4,7 +4,7 @@
  * enters the log, so the fold knows no format.
  */
 
-import { annotationsSchema, labelsSchema } from '../labels.ts';
+import { annotationsSchema, labelsSchema, labelValue, type Labels } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
 import { ACK_COMMENT_MAX } from '../on-call/acks.ts';
 import {
@@ -35,6 +35,12 @@ export const SENDER_RANK_MAX = 255;
 export const INTAKE_LABEL = 'intake';
 /** The label that identifies an incident within its intake. Only Tocsin sets it. */
 export const INTAKE_ID_LABEL = 'intake_id';
+
+/** Whether an intake's alert has no name of its own, so that its `alertname` is the name of the intake. */
+export function hasBorrowedName(labels: Labels): boolean {
+  if (labelValue(labels, INTAKE_ID_LABEL) === '') return false;
+  return labelValue(labels, 'alertname') === labelValue(labels, INTAKE_LABEL);
+}
 
 /** The severities that Tocsin's formats give, from the lowest up. Before reducer version 11, only these can rise. */
 export const RANKED_SEVERITIES: readonly string[] = ['info', 'warning', 'error', 'critical'];

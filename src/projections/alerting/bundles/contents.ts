@@ -3,7 +3,7 @@
  * counts the other alerts.
  */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
+import { hasBorrowedName } from '../../../commands/input/intakes.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
 import { hasRule } from '../../state/fold-rules.ts';
@@ -233,10 +233,7 @@ function* byProblem(set: AlertSet, lines: number): Interruptible<readonly Line[]
 
 /** Returns the summary of an intake's alert without the words that have a digit, which usually name a host or a value. */
 function problemOf({ annotations, labels }: NotifiedAlert): string {
-  const isUnnamed =
-    labelValue(labels, INTAKE_ID_LABEL) !== '' &&
-    labelValue(labels, INTAKE_LABEL) === labelValue(labels, 'alertname');
-  if (!isUnnamed) return '';
+  if (!hasBorrowedName(labels)) return '';
   const words = labelValue(annotations, 'summary').slice(0, PROBLEM_MAX).split(' ');
   const host = labelValue(labels, 'host');
   return words.filter((word) => word !== host && !/\d/.test(word)).join(' ');

@@ -1,7 +1,7 @@
 /** Indexes the inhibition rules of a configuration by their source and target matchers. */
 
 import type { Config, InhibitRule } from '../../../commands/config/config.ts';
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
+import { hasBorrowedName } from '../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { hasRule } from '../../state/fold-rules.ts';
@@ -122,9 +122,7 @@ export function canBeEqual(
   { rule }: NumberedRule | SourceKind,
   labels: Labels,
 ): boolean {
-  if (!borrowedNamesDiffer || labelValue(labels, INTAKE_ID_LABEL) === '') return true;
-  const isBorrowed = labelValue(labels, 'alertname') === labelValue(labels, INTAKE_LABEL);
-  return !isBorrowed || !rule.equal.includes('alertname');
+  return !borrowedNamesDiffer || !hasBorrowedName(labels) || !rule.equal.includes('alertname');
 }
 
 /**

@@ -3,7 +3,11 @@
  * tool, and its id is often a hash. So the sender's summary takes the place of the name.
  */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
+import {
+  hasBorrowedName,
+  INTAKE_ID_LABEL,
+  INTAKE_LABEL,
+} from '../../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import { hostInDescription } from '../../../../projections/alerting/alerts/machines.ts';
 import type { Alert, State } from '../../../../projections/state/state.ts';
@@ -36,8 +40,7 @@ const FIRST_ANNOTATIONS = ['summary', 'description', 'source', 'url'];
 /** Whether messages name an alert by its summary. An item of a list has a name of its own, and reads like a pushed alert. */
 export function isNamedBySummary(labels: Labels): boolean {
   if (!isOfIntake(labels)) return false;
-  const hasOwnName = labelValue(labels, 'alertname') !== labelValue(labels, INTAKE_LABEL);
-  return !hasOwnName || !GROUP_HASH.test(labelValue(labels, INTAKE_ID_LABEL));
+  return hasBorrowedName(labels) || !GROUP_HASH.test(labelValue(labels, INTAKE_ID_LABEL));
 }
 
 /** Returns the sender's id of an alert, or an empty string if the id is a hash. */
