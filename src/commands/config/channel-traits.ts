@@ -22,6 +22,8 @@ export interface ChannelTraits {
   readonly destinationKeys: readonly string[];
   /** The settings with which the channel logs in, by default all settings. Each key includes its `_file` variant. */
   readonly loginKeys?: readonly string[];
+  /** The login key that gets the pseudonym of the credentials in a redacted export. Required with `loginKeys`. */
+  readonly tokenKey?: string;
   /** Channels with equal values of these settings share a rate limit, and so a queue. List `_file` variants too. */
   readonly rateLimitKeys?: readonly string[];
   /** The most concurrent attempts in one such queue. Urgent notifications may use twice as many. */
@@ -60,6 +62,7 @@ const CHANNEL_TRAITS = {
     title: 'Slack',
     destinationKeys: ['api_url', 'channel'],
     loginKeys: ['api_url', 'app_url', 'app_token', 'http_config'],
+    tokenKey: 'app_token',
     rateLimitKeys: ['api_url', 'api_url_file', 'app_token', 'app_token_file'],
     obstacleNouns: { credentials: 'app_token or api_url', recipient: 'channel' },
     redactedSettings: (to) => ({ api_url: REDACTED_URL + to }),
@@ -71,6 +74,7 @@ const CHANNEL_TRAITS = {
     isBundled: true,
     destinationKeys: ['api_url', 'topic'],
     loginKeys: ['api_url', 'token', 'http_config'],
+    tokenKey: 'token',
     rateLimitKeys: ['api_url'],
     concurrentMax: 8,
     obstacleNouns: { credentials: 'token or login', recipient: 'topic' },
@@ -82,6 +86,7 @@ const CHANNEL_TRAITS = {
     isBundled: true,
     destinationKeys: ['chat_id', 'message_thread_id'],
     loginKeys: ['api_url', 'bot_token'],
+    tokenKey: 'bot_token',
     rateLimitKeys: ['api_url', 'bot_token', 'bot_token_file'],
     obstacleNouns: { credentials: 'bot_token', recipient: 'chat_id' },
     redactedSettings: (to) => ({ bot_token: 'redacted', chat_id: numberIn(to) }),
@@ -94,6 +99,7 @@ const CHANNEL_TRAITS = {
     isBundled: true,
     destinationKeys: ['to', 'type'],
     loginKeys: ['api_url', 'account_sid', 'auth_token', 'api_key_sid', 'api_key_secret'],
+    tokenKey: 'auth_token',
     rateLimitKeys: ['api_url', 'account_sid'],
     obstacleNouns: { credentials: 'auth_token or API key', recipient: 'number' },
     redactedSettings: (to) => ({
@@ -130,6 +136,7 @@ const CHANNEL_TRAITS = {
     isBundled: true,
     destinationKeys: ['user_key', 'device'],
     loginKeys: ['api_url', 'token'],
+    tokenKey: 'token',
     rateLimitKeys: ['token', 'token_file'],
     concurrentMax: 2,
     obstacleNouns: { credentials: 'token', recipient: 'user_key' },

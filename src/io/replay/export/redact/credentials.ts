@@ -21,15 +21,6 @@ import { changedTable, emptyTable, get } from '../../../../projections/state/sto
 import type { ObstacleRow } from '../../../../projections/state/tables/on-call/obstacles.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
-/** For each type that has `loginKeys`, the key that gets the pseudonym of the credentials. */
-const TOKEN_KEYS: Readonly<Record<string, string>> = {
-  ntfy: 'token',
-  pushover: 'token',
-  slack: 'app_token',
-  telegram: 'bot_token',
-  twilio: 'auth_token',
-};
-
 /** Returns the settings that the type of an integration requires, with pseudonyms for the destination and the credentials. */
 export function redactedSettingsOf(integration: Integration, names: Pseudonyms): object {
   const { type } = integration;
@@ -42,8 +33,8 @@ export function redactedSettingsOf(integration: Integration, names: Pseudonyms):
   // E-mail has no obstacles.
   if (type === 'email') return settings;
   const login = names.of('login', obstacleKeysOf(integration).get('invalid-credentials') ?? '');
-  const key = TOKEN_KEYS[type];
-  // For the other types, all settings count as credentials. So any key that they all accept can hold the pseudonym.
+  const key = channelTraits(type)?.tokenKey;
+  // For a type without `loginKeys`, all settings count as credentials. So any common key can hold the pseudonym.
   if (key === undefined)
     return {
       ...settings,
