@@ -15,6 +15,7 @@ import type { State } from '../../../projections/state/state.ts';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 import { existing, get } from '../../../projections/state/store/table.ts';
 import type { AckLink } from '../../base/lib/ack-links.ts';
+import { capitalized } from '../../base/lib/text/capitalized.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { durationText, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { AnswerAction } from '../../base/ports/answers.ts';
@@ -321,7 +322,7 @@ function newerWarning({ isEscalating, newer, othersInBundle }: Coverage): string
 /** Words the refusal of an action as a reply to a person. */
 export function refusalText({ code, message }: Refusal): string {
   if (code === 'forbidden') return `Nothing changed: ${message}.`;
-  return `${message.charAt(0).toUpperCase()}${message.slice(1)}.`;
+  return `${capitalized(message)}.`;
 }
 
 function withText(commands: readonly Command[], text: string): Plan {

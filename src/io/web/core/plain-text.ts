@@ -1,4 +1,4 @@
-/** Changes the case of texts, and removes their accents for searches. */
+/** Removes the case and the accents of texts, for searches. */
 
 /** The letters that Unicode does not split into a plain letter and an accent. */
 const PLAIN_LETTERS: Readonly<Record<string, string>> = {
@@ -19,9 +19,4 @@ export function plainText(text: string): string {
     .normalize('NFD')
     .replace(/[\u0300-\u036f]/g, '')
     .replace(/[ßæœøłđı]/g, (letter) => PLAIN_LETTERS[letter] ?? letter);
-}
-
-/** Returns the text with its first letter in upper case. */
-export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

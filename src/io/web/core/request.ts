@@ -4,10 +4,10 @@
  */
 
 import { signal } from '@preact/signals';
+import { capitalized } from '../../base/lib/text/capitalized.ts';
 import { serverUrl } from './address.ts';
 import { authorization, credentials, noteEndedSession, refuse } from './credentials.ts';
 import { pastPoint, atInstant, earliest, readsHistory, shownAt } from './past.ts';
-import { capitalized } from './plain-text.ts';
 
 /** A request fails if it is not answered within this time. The member may be unreachable. */
 const TIMEOUT_MS = 15_000;

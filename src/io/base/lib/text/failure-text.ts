@@ -1,5 +1,7 @@
 /** Words why a notification did not arrive, for a sentence or a table cell: an attempt failed, or the alert reaches nobody. */
 
+import { capitalized } from './capitalized.ts';
+
 /** The most characters of a reason. A receiver may answer with a whole page. */
 const REASON_MAX = 60;
 
@@ -39,5 +41,5 @@ export function unreachedText(cause: {
 
 /** Returns {@link unreachedText} as a sentence without its full stop. */
 export function unreachedSentence(cause: Parameters<typeof unreachedText>[0]): string {
-  return unreachedText(cause).replace(/^./, (first) => first.toUpperCase());
+  return capitalized(unreachedText(cause));
 }

@@ -3,6 +3,7 @@
  * have fired.
  */
 
+import { capitalized } from '../../../../base/lib/text/capitalized.ts';
 import type { Preview as PreviewAnswer } from '../../../../service/api/preview.ts';
 import { Button } from '../../../components/button.tsx';
 import { Labels } from '../../../components/labels.tsx';
@@ -11,7 +12,6 @@ import { Problem } from '../../../components/notices.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
-import { capitalized } from '../../../core/plain-text.ts';
 import { keepsUnit } from '../../../core/thresholds.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
 import { isMap, type Definition } from '../words.ts';

@@ -3,7 +3,7 @@
  * problems.
  */
 
-import { capitalized } from '../../../core/plain-text.ts';
+import { capitalized } from '../../../../base/lib/text/capitalized.ts';
 
 export interface KeyProblem {
   /** The top-level key of the definition that the problem concerns, or '' if the message names none. */

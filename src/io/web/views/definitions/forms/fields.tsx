@@ -2,9 +2,9 @@
 
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { capitalized } from '../../../../base/lib/text/capitalized.ts';
 import type { FormField } from '../../../../service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
-import { capitalized } from '../../../core/plain-text.ts';
 import { NotifyField } from '../editor/notify-field.tsx';
 import { IntakeNotify } from '../intakes/intake-notify.tsx';
 import { isMap, keysText, type Definition } from '../words.ts';
