@@ -1,5 +1,7 @@
 /** Keeps the vendor's token out of saved answers and messages, even if the vendor sends the token back. */
 
+import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+
 const MASK = '<token>';
 /** A shorter token is masked only as a whole word, because it could be part of a name by chance. Real tokens are longer. */
 const DISTINCT_LENGTH_MIN = 12;
@@ -8,9 +10,7 @@ export class TokenFilter {
   readonly #pattern: RegExp;
 
   constructor(token: string) {
-    const spellings = [token, encodeURIComponent(token)]
-      .map((each) => each.replace(/[^\w-]/g, '\\$&'))
-      .join('|');
+    const spellings = [token, encodeURIComponent(token)].map(quoteMeta).join('|');
     this.#pattern =
       token.length < DISTINCT_LENGTH_MIN
         ? new RegExp(`(?<![\\w-])(?:${spellings})(?![\\w-])`, 'g')

@@ -1,12 +1,13 @@
 /** Converts between the label and the values that select a team's alerts, and the matcher that they stand for. */
 
+import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import { filterText } from '../../core/filters.ts';
 
 /** Returns the matcher for the alerts whose `label` has one of the `values`. */
 export function selectorFor(label: string, values: readonly string[]): string {
   const [only = '', ...others] = values;
   if (others.length === 0) return filterText({ name: label, operator: '=', value: only });
-  const value = values.map((each) => each.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
+  const value = values.map(quoteMeta).join('|');
   return filterText({ name: label, operator: '=~', value });
 }
 

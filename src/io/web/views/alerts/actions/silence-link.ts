@@ -3,6 +3,7 @@
  * equality matcher, and a label that differs becomes a regular expression of its values.
  */
 
+import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
 import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
 import { filtersText, type Filter } from '../../../core/filters.ts';
@@ -32,12 +33,8 @@ export function narrowMatchers(alerts: readonly AlertAnswer[]): readonly Filter[
       (name === 'intake_id' && needsIds) ||
       (values.length <= VALUES_MAX && !values.includes(''))
     ) {
-      filters.push({ name, operator: '=~', value: values.map(escaped).join('|') });
+      filters.push({ name, operator: '=~', value: values.map(quoteMeta).join('|') });
     }
   }
   return filters;
-}
-
-export function escaped(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
 }

@@ -1,11 +1,11 @@
 /** The wider silences that the quick silence offers: everything on the host of an alert, and all alerts with its name. */
 
+import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
 import type { SilencePreview } from '../../../../service/api/silences.ts';
 import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { withQuery } from '../../../core/address.ts';
 import { filterText, type Filter } from '../../../core/filters.ts';
 import { read } from '../../../core/request.ts';
-import { escaped } from './silence-link.ts';
 
 export interface Scope extends Pick<SilencePreview, 'teams'> {
   /** What the silence covers, such as `Everything on web-1`. */
@@ -41,7 +41,7 @@ export function scopesOf(labels: Readonly<Record<string, string>>): readonly Sco
 
 /** Each exporter of a host has its own port, and a host that goes down takes all of them with it. */
 function onAnyPort(name: string, host: string): Filter {
-  return { name, operator: '=~', value: `${escaped(host)}(:[0-9]+)?` };
+  return { name, operator: '=~', value: `${quoteMeta(host)}(:[0-9]+)?` };
 }
 
 /** Adds the count and the teams to a scope. A host without a port is widened to all ports if other alerts name it with a port. */
