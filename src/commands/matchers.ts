@@ -21,6 +21,11 @@ export function matcherText(matcher: Matcher): string {
   return `${matcher.name}${matcher.op}${JSON.stringify(matcher.value)}`;
 }
 
+/** Like {@link matcherText}, but also quotes the name of the label. */
+export function quotedMatcher(matcher: Matcher): string {
+  return matcherText({ ...matcher, name: JSON.stringify(matcher.name) });
+}
+
 /**
  * Quotes the name or the value of a label. Unlike `JSON.stringify`, it uses only the three escapes that both of
  * Alertmanager's parsers of matchers and Prometheus's text format read in the same way.

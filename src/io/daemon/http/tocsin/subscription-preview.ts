@@ -3,7 +3,7 @@
 import type { Context } from 'hono';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { labelsFrom } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import { quotedMatcher } from '../../../../commands/matchers.ts';
 import { fileConfigOf, isInFile } from '../../../../projections/state/config/lists.ts';
 import { routingWithDrafts } from '../../../../projections/state/match/draft-subscriptions.ts';
 import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
@@ -87,10 +87,6 @@ export async function postSubscriptionPreview(
     warnings: hasRecipient && !isOfFile ? [...draft.warnings] : [],
     unknown: timeline === null ? [] : unknownIn(timeline),
   } satisfies SubscriptionPreview);
-}
-
-function quotedMatcher({ name, op, value }: Matcher): string {
-  return `${JSON.stringify(name)}${op}${JSON.stringify(value)}`;
 }
 
 interface FiringLine {
