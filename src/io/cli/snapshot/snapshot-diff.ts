@@ -46,8 +46,6 @@ export interface DiffArgs {
   readonly filter: RowFilter;
   readonly format: Format;
   readonly clock: Clock;
-  /** The width of the terminal. Undefined if lines are not wrapped. */
-  readonly width?: number | undefined;
 }
 
 export async function diffCommand(given: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
@@ -131,7 +129,7 @@ interface Compared {
 
 async function printChanges(
   session: Session,
-  { clock, filter, format, width }: DiffArgs,
+  { clock, filter, format }: DiffArgs,
   { changes, ends, series = {}, states }: Compared,
 ): Promise<void> {
   const [from, to] = ends.map(({ at, index }) => `entry ${index} (${timeTextIn(at, clock.zone)})`);
@@ -152,6 +150,7 @@ async function printChanges(
     listsAll: format === 'wide' || filter.selects,
   });
   const lines = diffLines(changes, described, { filter, format, summary });
+  const width = session.widthFor(format);
   await session.out.lines(lines.flatMap((line) => [...wrapLine(line, width)]));
 }
 

@@ -156,6 +156,11 @@ export class Session {
     this.#diagnostics = diagnostics;
   }
 
+  /** Returns the width at which the lines of an output format wrap, or undefined if they do not wrap. */
+  widthFor(format: string): number | undefined {
+    return format === 'table' ? this.out.columns : undefined;
+  }
+
   /** Prints a line on stderr. Null prints nothing. */
   printNotice(sentence: string | null): Promise<void> {
     return this.#diagnostics.lines(sentence === null ? [] : [sentence]);

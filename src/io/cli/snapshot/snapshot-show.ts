@@ -32,8 +32,6 @@ export interface ShowArgs {
   readonly filter: RowFilter;
   readonly format: Format;
   readonly clock: Clock;
-  /** The width of the terminal. Undefined if lines are not wrapped. */
-  readonly width?: number | undefined;
 }
 
 export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
@@ -81,7 +79,7 @@ async function showFolded(
   }
   const heading = (names: StateNames) => pointLines(folded, filter.about, names);
   await session.out.lines(
-    linesOf({ head, heading, state, named: state, at: folded.askedAt }, args),
+    linesOf(session, { head, heading, state, named: state, at: folded.askedAt }, args),
   );
   await session.printNotice(filter.noMatchNote());
   return exitOf(replay);
@@ -102,7 +100,7 @@ async function showState(
   const lacksNames = (format === 'table' || format === 'wide') && filter.tables !== null;
   const named = lacksNames ? await session.namingState(manifest) : state;
   const heading = (names: StateNames) => summaryLines(head, filter.about, names);
-  await session.out.lines(linesOf({ head, heading, state, named, at: manifest.at }, args));
+  await session.out.lines(linesOf(session, { head, heading, state, named, at: manifest.at }, args));
   await session.printNotice(filter.noMatchNote());
   return EXIT.ok;
 }
@@ -120,8 +118,9 @@ interface Shown {
 
 /** Returns the output lines for the rows of the state that `filter` selects. */
 function linesOf(
+  session: Session,
   { at, head, heading, named, state }: Shown,
-  { clock, filter, format, width }: ShowArgs,
+  { clock, filter, format }: ShowArgs,
 ): Iterable<string> {
   filter.select(state);
   const selected = filter.narrow(state);
@@ -134,6 +133,7 @@ function linesOf(
     default: {
       const names = new StateNames([named], clock.zone);
       const lines = heading(names);
+      const width = session.widthFor(format);
       if (format === 'wide' || filter.about !== null)
         return wrapped(width, lines, stateLines(selected, filter.about, names, width));
       // Hashes and other details of the heading follow the overview.

@@ -43,8 +43,6 @@ export function snapshotCommand({
     now: Date.now,
     redact: redactSecrets,
   });
-  const widthFor = ({ output }: Flags): number | undefined =>
-    output === 'table' ? stdout.columns : undefined;
   const filterFor = (flags: Flags, command: Command): RowFilter => {
     const filter = filterOf(flags, command, closedTables);
     if (closedTables.length > 0 && filter.tables === null && flags.path === undefined)
@@ -78,12 +76,7 @@ export function snapshotCommand({
       refuseRepeatedPoints(show, ['at']);
       const { at: index = point, output: format, path = null } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, show)];
-      finish(
-        await showCommand(
-          { dataDir, index, path, filter, format, clock, width: widthFor(flags) },
-          ioFor(flags),
-        ),
-      );
+      finish(await showCommand({ dataDir, index, path, filter, format, clock }, ioFor(flags)));
     });
   const diff: Command = sub(
     'diff',
@@ -103,12 +96,7 @@ export function snapshotCommand({
         to = flags.from === undefined ? second : 'now',
       } = flags;
       const [clock, filter] = [clockOf(flags), filterFor(flags, diff)];
-      finish(
-        await diffCommand(
-          { dataDir, from, to, filter, format, clock, width: widthFor(flags) },
-          ioFor(flags),
-        ),
-      );
+      finish(await diffCommand({ dataDir, from, to, filter, format, clock }, ioFor(flags)));
     });
   for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);
   const verify = sub('verify', 'read every snapshot completely, and report any damage')
