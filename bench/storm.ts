@@ -84,7 +84,7 @@ async function measure(name: string, storm: Storm): Promise<void> {
 }
 
 interface Measured extends StormFigures {
-  /** Of all processes of the system. */
+  /** The processor time of all processes of the system. */
   readonly cpuMs: number;
   /** From the first request to the end, so also the time in which the load was accepted. */
   readonly wholeMs: number;

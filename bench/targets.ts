@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { launch, percentile, progress } from './cluster/process.ts';
 import type { Cost } from './footprint/cost.ts';
 
-/** Of the storm of groups, whose single runs differ most. */
+/** How often the storm of groups is run. Its results vary more between runs than the results of other storms. */
 const GROUP_RUNS = 3;
 
 interface FootprintLine {

@@ -6,7 +6,7 @@ import { cpuSeconds } from './process.ts';
 
 export interface ReadingsFigures {
   readonly series: number;
-  /** Of the member that applied the fewest. */
+  /** The rate of the member that applied the fewest readings. */
   readonly readingsPerSecond: number;
   readonly droppedShare: number;
   /** Cores that each used: the leader, the followers together, the senders together. */
@@ -53,7 +53,7 @@ interface Look {
   readonly atMs: number;
   readonly applied: readonly number[];
   readonly dropped: number;
-  /** Of each member, and of all senders. */
+  /** Processor time in seconds: one item for each member, and a last item for all senders together. */
   readonly cpu: readonly number[];
 }
 

@@ -10,7 +10,7 @@ const JSON_BODY = { 'content-type': 'application/json' };
 const RETRY_MS = 50;
 
 const share = process.argv.find((arg) => arg.startsWith('--share='))?.slice('--share='.length);
-/** Of the full size; `--share=10` makes storms a tenth as large, for a look on a machine that does other things. */
+/** The size of a storm, as a fraction of its full size. `--share=10` runs a tenth, which suits a busy machine. */
 const SHARE = Number(share ?? 100) / 100;
 
 /** As many as a storm of the wanted size has in place of `count`. */

@@ -147,7 +147,7 @@ function figuresOf(storm: readonly Way[], calm: readonly Way[], probes: number):
   return { ms, medianMs, done: storm.length, of: probes, calmMs, coreMs, calmCoreMs };
 }
 
-/** Of a reading until its webhook. */
+/** The time from sending a reading until its webhook arrives. */
 interface Way {
   readonly ms: number;
   readonly coreMs: number;

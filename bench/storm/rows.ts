@@ -17,9 +17,9 @@ export interface Storm {
   readonly config: (webhook: string) => string;
   /** Alertmanager has nothing like it. */
   readonly isOursAlone?: true;
-  /** Of the cluster; three when left out. */
+  /** The number of members of the Tocsin cluster. The default is three. */
   readonly members?: 1 | 3;
-  /** Beside it; one when left out. */
+  /** The number of Alertmanagers with which Tocsin is compared. The default is one. */
   readonly alertmanagers?: 3;
   /** Not measured. */
   readonly prepare?: (system: System) => Promise<void>;

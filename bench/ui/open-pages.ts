@@ -15,7 +15,7 @@ export class OpenPages {
   readonly #timers = new Set<NodeJS.Timeout>();
   events = 0;
   reads = 0;
-  /** Of everything that the server sent. */
+  /** The total size of everything that the server sent. */
   bytes = 0;
 
   private constructor(url: string, count: number) {

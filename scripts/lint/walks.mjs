@@ -4,8 +4,8 @@
  *
  * It reports each call that returns all rows of a table (`entries`, `rowsOf`, `allDue`, and the walks of a
  * transaction), unless the caller is a generator that yields for each row of its loop. If a table is known to be small,
- * disable the rule there with a comment that says so. test/io/base/lib/turns.test.ts counts the rows that are visited between
- * two yields.
+ * disable the rule there with a comment that says so. test/io/base/lib/turns.test.ts counts the rows that are visited
+ * between two yields.
  */
 
 const WALKS = new Set(['entries', 'pagesOf', 'rowsOf', 'allDue', 'entriesOf']);

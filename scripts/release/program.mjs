@@ -18,7 +18,7 @@ const IMPORT = /(?:from|import) '((?:@[\w.-]+\/)?\w[\w.-]*)/g;
 const RUNS = /\.([cm]?js|json|proto)$/;
 const UNUSED =
   /(^|\/)(node_modules|tests?|docs|examples?|benchmarks?|dist-es|dist-types|deps|\.[^/]+)\//;
-/** Of the native binaries for all systems, the one for this processor and glibc. */
+/** Matches the native binary for this processor and glibc. A package ships binaries for all systems. */
 const NATIVE = new RegExp(`^prebuilds/linux-${process.arch}/(?!.*musl).*\\.node$`);
 
 /** @returns {{ tree: import('./archive.mjs').Tree, components: import('./components.mjs').Component[] }} */

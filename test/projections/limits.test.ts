@@ -1,6 +1,6 @@
 /**
  * Every decision fits into an entry: one that did not would stop the leader permanently, and the
- * next leader as well. The scenario encodes every decision, so each test only has to cause one.
+ * next leader as well. `Scenario` encodes every decision, so each test only has to cause one.
  */
 
 import { expect, it, onTestFinished } from 'vitest';

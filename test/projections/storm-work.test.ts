@@ -1,4 +1,4 @@
-/** The work for many silences, routes and alerts at once, counted in uses of matchers and in steps. */
+/** The work for many silences, routes and alerts at once, counted in uses of matchers and in yields. */
 
 import fc from 'fast-check';
 import { RE2Set } from 're2js';

@@ -1,6 +1,6 @@
 /**
- * Records the logs that tests write on a `Scenario`, on an `InstantNode` or in the simulator. Vitest loads this file before
- * each test file if `TOCSIN_RECORD_LOGS` is set:
+ * Records the logs that tests write on a `Scenario`, on an `InstantNode` or in the simulator. Vitest loads this file
+ * before each test file if `TOCSIN_RECORD_LOGS` is set:
  *
  *     TOCSIN_RECORD_LOGS=COMMIT npx vitest run FILE…              writes logs/COMMIT/…, a file for each test file
  *     TOCSIN_RECORD_LOGS=COMMIT/NAME npx vitest run FILE -t TITLE  writes logs/COMMIT/NAME.msgpack.br

@@ -1,11 +1,11 @@
 /**
  * A scenario in virtual time: one log, the fold over it, and a leader that does what a node does.
- * A scenario states what happens at which time; the scenario returns the notifications that receivers
- * got, as lines.
+ * A test states what happens at which time, and `Scenario` returns the notifications that receivers
+ * got, as lines of text.
  *
  * Promise: every entry goes through the codec, and after every entry the invariants of the state
  * are checked (scenario-invariants.ts). The scenario uses no real time and no network: a receiver
- * answers what the scenario states.
+ * responds as the test has specified.
  */
 
 import type { Batch, Command } from '../../src/commands/command.ts';

@@ -28,7 +28,7 @@ export function rotation(more: Partial<Rotation> = {}): Rotation {
   };
 }
 
-/** Of the schedule `primary`. */
+/** Returns an override for the schedule `primary`. */
 export function override(
   id: string,
   people: string | readonly string[],

@@ -39,7 +39,7 @@ interface RecordingSketch {
   readonly clusterId?: string;
   /** Takes the log instead of the directory. */
   readonly logDisk?: Disk;
-  /** Of the fold that takes the snapshots; default: the version of the state. */
+  /** The reducer version that the snapshots record. The default is the version of the state. */
   readonly reducerVersion?: number;
   /** States to store instead of the real one at an index, as a wrong fold would. */
   readonly disturb?: (state: State, index: number) => State;

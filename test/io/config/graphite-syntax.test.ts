@@ -1,4 +1,7 @@
-/** Graphite functions and operators on tags in a pattern. test/system/graphite compares the hints with the real Graphite. */
+/**
+ * Graphite functions and operators on tags in a pattern. test/system/graphite compares the hints with the real
+ * Graphite.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';

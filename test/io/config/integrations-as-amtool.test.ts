@@ -105,7 +105,7 @@ describe('amtool check-config and this reader agree', () => {
       ...CASES.filter((each) => each.type === type).map(({ item }) => item),
       ...(type === 'email' ? [EMAIL] : []),
     ]
-      // Those with the most keys.
+      // Take the two longest items, which have the most keys.
       .toSorted((a, b) => b.length - a.length)
       .slice(0, 2);
     const all = items.flatMap((item) => mutations(type, item));

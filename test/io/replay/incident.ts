@@ -36,7 +36,7 @@ export function configOf(source: string): Config {
   return read.command.config;
 }
 
-/** A scenario whose log has the text of its configuration, as that of a node has. */
+/** A scenario whose log has the text of its configuration, as the log of a node does. */
 export function scenarioWith(source = FILE, reducers = REDUCERS_MAX): Scenario {
   const scenario = new Scenario({ config: null, reducers });
   return scenario.append({
@@ -62,7 +62,7 @@ export function incident(until = '12:00'): Scenario {
   return scenario.at(until);
 }
 
-/** Writes the log of a scenario; without what the retention cut before an entry, if that is given. */
+/** Writes the log of a scenario. If an entry is given, leaves out what retention would delete before that entry. */
 export async function recorded(
   scenario: Scenario,
   snapshotsAt: readonly number[] = [],

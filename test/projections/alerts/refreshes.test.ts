@@ -98,7 +98,7 @@ it('an entry without its copies gives the alert that the whole entry gives', () 
   const entry = fc.record({
     pauseMs: pauses,
     offsetMs: offsets,
-    /** Of the two alerts, each in a request of its own; a low number is that of a repeated or late one. */
+    /** For each request: which alert it pushes, and a low sequence number if the request is repeated or late. */
     requests: fc.array(fc.tuple(fc.nat(1), fc.option(fc.nat(3), { freq: 2 })), { maxLength: 3 }),
     isFolded: fc.boolean(),
     hasGap: fc.constantFrom(false, false, false, true),

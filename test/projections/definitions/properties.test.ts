@@ -1,4 +1,4 @@
-/** Laws of definitions, for random histories. The scenario also checks the invariants of the state after each entry. */
+/** Laws of definitions, for random histories. `Scenario` also checks the invariants of the state after each entry. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

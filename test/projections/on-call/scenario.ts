@@ -1,4 +1,4 @@
-/** A scenario with three people, a schedule and a policy, and what people do at it. */
+/** A scenario with three people, a schedule and a policy. Also has helpers for the actions of these people. */
 
 import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';

@@ -1,4 +1,7 @@
-/** A scenario with the on-call file of a small site. It records who got what by destination, since names and positions change. */
+/**
+ * A scenario with the on-call file of a small site. It records who got what by destination, since names and positions
+ * change.
+ */
 
 import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';

@@ -11,7 +11,7 @@ import { dueTimers } from '../../../src/projections/state/store/timers.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
 import { Scenario } from '../../support/scenario.ts';
 
-// Of a, b and c: a owns h11.x, b owns h2.x and h3.x, c owns h1.x and job2.
+// With the shards a, b and c: a owns h11.x, b owns h2.x and h3.x, c owns h1.x and job2.
 const A = 'shard: {name: a, of: [a, b, c]}';
 const B = 'shard: {name: b, of: [a, b, c]}';
 const C = 'shard: {name: c, of: [a, b, c]}';

@@ -9,7 +9,7 @@ import { BASE, configOf } from '../../io/config/reading.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
-// Of a, b and c: b owns h2.x, c owns h1.x and job2.
+// With the shards a, b and c: b owns h2.x, c owns h1.x and job2.
 const CHECKS = `checks:
   - {name: High, series: '*.x', above: 5, for: 5m}
   - {name: Low, series: '*.x', below: 1}

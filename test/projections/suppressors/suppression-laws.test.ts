@@ -20,7 +20,7 @@ import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const NAMES = ['a', 'b', 'c'];
-/** The last one takes long, so that it is looked into in steps. */
+/** The last value is so long that it is matched interruptibly. */
 const VALUES = ['', 'x', 'y', 'xy', 'x.y', 'X', 'x\ny', 'y'.repeat(4_096)];
 const EXPRESSIONS = String.raw`
   |x|x,y|^(x,y)$|(?:x,xy)|^x,y$|x,|(x),y|x\.y|x.y|(?i)x|.*|.+|x.*|.*y|[xy]+|x?y|(x,y)+|(?s).*|\w|x$,y^|[^x]|\Qx.y|x\b.*|x*?|x,x.`

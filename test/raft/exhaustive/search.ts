@@ -414,7 +414,7 @@ function hasVoted(facts: Facts | undefined): boolean {
   return facts?.hasVoted === true;
 }
 
-/** A candidate that is no more one in a term never becomes one in that term again. */
+/** Whether the node is still a candidate in `term`. Once its candidacy has ended, it never stands in that term again. */
 function stands(facts: Facts | undefined, term: number): boolean {
   return facts?.role === 'candidate' && facts.term === term;
 }

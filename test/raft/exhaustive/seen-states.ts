@@ -6,7 +6,7 @@
  */
 
 const SLOTS_FIRST = 1 << 16;
-/** Of the slots that may be filled: with more, looking for a free one takes long. */
+/** The fraction of the slots that may be filled. In a fuller table, the search for a free slot takes long. */
 const FILL_MAX = 0.6;
 
 export class SeenStates {

@@ -217,7 +217,7 @@ export class Checker {
     if (keyBefore !== notification.idempotencyKey)
       throw new LawBroken('the key of a notification is stable', key);
     if (!notification.accepted || notification.uncertain) return;
-    // Of two duplicates, at least one must be marked. It need not be the later one, because a frozen process may send
+    // At least one of two duplicates must be marked. It need not be the later one, because a frozen process may send
     // an earlier attempt late.
     for (const id of this.#carried.get(notification.id) ?? [notification.id]) {
       if (this.#unmarked.has(id)) throw new LawBroken('a duplicate notification is marked', key);

@@ -2,8 +2,9 @@
  * A staged incident on one node: an alert of a host fires, its receiver is down, an operator adds a
  * silence, a reload sends alerts elsewhere, the node is killed and comes back.
  *
- * To look at it with the tools: `KEEP_INCIDENT=/tmp/incident npx vitest run test/system/blackbox/history/record.test.ts` leaves the data
- * directory there.
+ * To look at it with the tools:
+ * `KEEP_INCIDENT=/tmp/incident npx vitest run test/system/blackbox/history/record.test.ts` leaves the data directory
+ * there.
  */
 
 import { inProcess } from './in-process.ts';

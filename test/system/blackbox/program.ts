@@ -193,7 +193,7 @@ export interface StartOptions {
   readonly name?: string;
   /** Another build of the program. */
   readonly main?: string;
-  /** That of the shell that starts it, such as `000`. */
+  /** The umask of the shell that starts the process, such as `000`. */
   readonly umask?: string;
   /** File descriptors that it may have. */
   readonly descriptors?: number;

@@ -12,7 +12,7 @@ import { type Host, type Witness } from '../../support/simulator/host.ts';
 import { alert, witness } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 
-/** Of one frame: long enough for a process to die and start while one is under way. */
+/** The travel time of one frame. It is long enough for a process to die and restart before the frame arrives. */
 const TRAVEL_MS = 200;
 
 test('the answer to the earlier request is not used for the new one', async () => {

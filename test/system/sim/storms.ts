@@ -24,7 +24,7 @@ export interface Storm {
   readonly silences: number;
   readonly groups: number;
   readonly alertsPerGroup: number;
-  /** Of the groups, those whose receiver takes {@link SLOW_MS} to answer. */
+  /** How many of the groups have a receiver that takes {@link SLOW_MS} to respond. */
   readonly slowGroups: number;
   readonly inhibitRules: number;
   readonly checks: number;

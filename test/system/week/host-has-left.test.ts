@@ -35,7 +35,7 @@ function forget(scenario: Scenario): Scenario {
   return scenario.append({ kind: 'forgetSeries', ids: Int32Array.of(0), knownUntil: 0, byHand });
 }
 
-/** Renders a notification that is decided now about the harness's alert. */
+/** Renders a notification that is decided now about the scenario's alert. */
 async function textsOf({ now, state }: Scenario): Promise<readonly string[]> {
   const notifiers = createNotifiers(
     { version: '1' },

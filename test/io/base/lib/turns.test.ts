@@ -23,7 +23,7 @@ import { NEW_CLUSTER } from '../../../support/scenario-fold.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { configCommand, START, World } from '../../daemon/node/world.ts';
 
-/** More than the rows that a step may read, and that a task of the simulated clock may read. */
+/** More rows than may be read between two yields, or in one task of the simulated clock. */
 const ALERTS = thorough(25_000, 12_000);
 const ALERTS_OF_NODE = thorough(25_000, 21_000);
 const PER_COMMAND = thorough(5_000, 3_000);
@@ -185,7 +185,7 @@ test('thousands of owed notifications are summed in steps', () => {
   freezeStates(true);
 });
 
-/** The most rows that one step of the work looks at. */
+/** Returns the most rows that `task` reads between two yields. */
 function mostRowsOf(task: Interruptible<unknown>): number {
   let most = 0;
   for (let isDone = false; !isDone;) {

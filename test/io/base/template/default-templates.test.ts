@@ -61,7 +61,7 @@ const NOTIFICATIONS: Readonly<Record<string, unknown>> = {
   'information only': withLabels(['x', 'info'], 'firing'),
 };
 
-/** Those about alerts and not about a notification. */
+/** The templates that take a list of alerts, and not a whole notification. */
 const OF_ALERTS = [
   '__text_alert_list',
   '__text_alert_list_markdown',

@@ -26,7 +26,7 @@ let region = '';
 let regions = 0;
 /** How far the clock of the notifiers is ahead. */
 let aheadMs = 0;
-/** Of each request: its action and the key that signed it. */
+/** The action of each request, and the key that signed the request. */
 let calls: string[] = [];
 let last = { authorization: '', headers: {} as http.IncomingHttpHeaders, body: '' };
 /** The error code with which the next request of an action is refused. */

@@ -1,4 +1,7 @@
-/** The default texts of plain receivers for the alert of an intake. `test/system/week/intakes.test.ts` has the messages to people. */
+/**
+ * The default texts of plain receivers for the alert of an intake. `test/system/week/intakes.test.ts` has the messages
+ * to people.
+ */
 
 import { expect, test } from 'vitest';
 import { annotationsFrom } from '../../../../src/commands/labels.ts';

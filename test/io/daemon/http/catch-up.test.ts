@@ -39,7 +39,10 @@ describe('without a leader', () => {
   const STATELESS = ['/api/v2/alerts', '/tocsin/v1/observations', '/-/reload'];
   /** A test of a channel changes nothing, so it needs no leader. */
   const TEST = '/tocsin/v1/me/channels/test';
-  /** A caller must hear a sentence, so this route answers with 200. test/io/daemon/answers/phone tests it without a leader. */
+  /**
+   * A caller must hear a sentence, so this route answers with 200. test/io/daemon/answers/phone tests it without a
+   * leader.
+   */
   const SPOKEN = '/ack/unknown/call';
 
   it('every change is answered with 503 and Retry-After', async () => {

@@ -143,7 +143,7 @@ describe('pruning', () => {
   });
 });
 
-/** A scenario that knows so many series, none of them in breach. */
+/** A scenario with the given number of series, none of them in breach. */
 function scenarioOf(count: number): Scenario {
   const scenario = new Scenario({ config: config({ checks: [check({ for: '1m' })] }) });
   return scenario.readings(

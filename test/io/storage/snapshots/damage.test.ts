@@ -40,7 +40,7 @@ interface Saved {
   readonly state: State;
 }
 
-/** A store with three snapshots of one growing scenario. */
+/** A store with three snapshots of one growing state. */
 async function threeSnapshots(): Promise<{ folder: string; saved: readonly Saved[] }> {
   const folder = path.join(temporaryFolder(), 'snapshots');
   const scenario = busyScenario();

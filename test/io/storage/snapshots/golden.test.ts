@@ -502,7 +502,7 @@ function memberOf(node: string): Omit<SetMember, 'kind'> {
   };
 }
 
-/** Of a cluster that changes: a bit of everything that a configuration can hold. */
+/** Returns the metadata of a snapshot during a change of members, so that it has each part of a Raft configuration. */
 function metaOfCluster(scenario: Scenario): SnapshotMeta {
   const confState = {
     voters: ['node-1', 'node-4'],

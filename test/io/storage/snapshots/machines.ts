@@ -159,7 +159,7 @@ export function hashesOf({ chunks }: Manifest): readonly string[] {
   return [...new Set(chunks.map(([, hash]) => hash))];
 }
 
-/** Those of `hashes` that a store has. */
+/** Returns each hash in `hashes` whose chunk the store has. */
 export async function storedOf(
   store: SnapshotStore,
   hashes: readonly string[],

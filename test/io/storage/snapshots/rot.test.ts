@@ -97,7 +97,7 @@ describe.each(KINDS)('a store %s of a newer build', (_, kind) => {
   });
 });
 
-/** Two snapshots of one growing scenario. */
+/** Two snapshots of one growing state. */
 async function twoSnapshots(kind: Kind) {
   const machine: Machine = await kind.machine();
   const scenario = busyScenario();

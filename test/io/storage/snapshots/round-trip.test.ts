@@ -65,7 +65,7 @@ describe('law: for any run of commands', () => {
   it('save and load give the same state, the same root and the same future', async () => {
     await fc.assert(
       fc.asyncProperty(steps, steps, steps, async (before, between, future) => {
-        // Given a scenario with any past, saved in the middle of it and at its end.
+        // Given a scenario with a random history, whose state is saved halfway and at the end.
         const folder = temporaryFolder();
         const scenario = new Scenario({ config: null });
         const store = await openStore(folder);

@@ -119,7 +119,7 @@ async function run(
 
 const DESK = incident();
 const LAST = DESK.log.length;
-/** Of the first alert, before the first snapshot. */
+/** The id of the first alert's message, which comes before the first snapshot. */
 const MESSAGE = '6.0';
 
 interface RecordOptions {

@@ -65,7 +65,7 @@ export class StatefulSet {
     return new StatefulSet(spec, folder, config, await freePorts(REPLICAS_MAX));
   }
 
-  /** Those that run, by ordinal. */
+  /** The running pods, sorted by ordinal. */
   get pods(): readonly Daemon[] {
     return this.#ordinals().map((ordinal) => this.pod(ordinal));
   }

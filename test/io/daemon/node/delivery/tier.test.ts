@@ -20,7 +20,7 @@ import { ask } from '../../../replay/incident.ts';
 import { configCommand, observed, silence, type World } from '../world.ts';
 import { FORWARDING, NOTIFYING, Tier } from './tier.ts';
 
-// Of a, b and c: b owns h2.x, c owns h1.x.
+// With the shards a, b and c: b owns h2.x, c owns h1.x.
 const HIGH = "checks: [{name: High, series: '*.x', above: 1}]\n";
 const LEVELS = "checks: [{name: High, series: '*.x', above: {warning: 1, critical: 5}}]\n";
 const ALONE = 'shard: {name: secret-shard, of: [secret-shard]}\n';

@@ -53,7 +53,7 @@ describe('a disk that fails', () => {
   );
 
   test('ends the node also when a snapshot is the first to fail', async () => {
-    // Of the entry with the push, which is the first one after the start.
+    // The snapshot is due at the entry with the push, which is the first entry after the start.
     const { index } = (await new World().start()).node.view();
     const world = await new World({ snapshotEntries: index + 1 }).start();
     world.trouble({

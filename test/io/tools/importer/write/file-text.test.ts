@@ -1,4 +1,7 @@
-/** The file of definitions, as a person reads it. test/io/tools/importer/write/odd-accounts.test.ts shows that a node reads it. */
+/**
+ * The file of definitions, as a person reads it. test/io/tools/importer/write/odd-accounts.test.ts shows that a node
+ * reads it.
+ */
 
 import { expect, it } from 'vitest';
 import { definitionsText } from '../../../../../src/io/tools/importer/write/file-text.ts';
