@@ -105,6 +105,19 @@ describe('a recipe', () => {
     expect(runToCompletion(tx.finish())).toBe(base);
   });
 
+  test('that deletes a missing key writes nothing', () => {
+    const tx = begin();
+    tx.update('members', 'node-1', (row) => void Reflect.deleteProperty(row, 'extra'));
+    expect(runToCompletion(tx.finish())).toBe(base);
+  });
+
+  test('that sets a missing key to undefined adds the key', () => {
+    const after = begin().update('members', 'node-1', (row) => {
+      Object.assign(row, { extra: undefined });
+    });
+    expect(after).toStrictEqual({ ...member, extra: undefined });
+  });
+
   test('for a row that is not there is an error that names the row', () => {
     expect(() => begin().update('members', 'node-2', () => {})).toThrow(
       'members has no row node-2',

@@ -216,13 +216,14 @@ export class Transaction {
     return this.base[table].size > 0 || hasRows(this.#keyed[table]);
   }
 
+  /** Stores a new row, or a copy from a hot path or from a `with…` helper. Edit a stored row with `update`. */
   put<Name extends KeyedName>(table: Name, key: string, row: KeyedRow<Name>): void {
     this.#writtenTo(table).set(key, row);
   }
 
   /**
    * Changes a row with an Immer recipe, and returns the new row. Throws if the row does not exist. The recipe runs at
-   * once on a draft of this one row; do not keep the draft.
+   * once on a draft of this one row; do not keep the draft. A recipe that changes nothing writes nothing.
    */
   update<Name extends KeyedName>(
     table: Name,
