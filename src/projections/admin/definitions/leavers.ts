@@ -9,10 +9,9 @@
 import type { Actor } from '../../../commands/actor.ts';
 import { OVERRIDE_KEEP_MS, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { unacknowledge } from '../../alerting/on-call/ack-commands.ts';
-import { followHoldAuthors } from '../../alerting/on-call/ack-holds.ts';
+import { followHoldAuthors, setHolds } from '../../alerting/on-call/ack-holds.ts';
 import { suspendedAck } from '../../alerting/on-call/dips.ts';
 import { directoryOf, hasPerson } from '../../alerting/on-call/directory.ts';
-import { withPart } from '../../alerting/on-call/group-parts.ts';
 import { revokeCalendarLink } from '../../alerting/on-call/schedules/calendar-links.ts';
 import { handOverOverrides } from '../../alerting/on-call/schedules/overrides.ts';
 import { redirectPage } from '../../alerting/reload/renamed-pages.ts';
@@ -79,10 +78,9 @@ export function* handOverFromLeaver(
   for (const key of yield* sorted(holding)) {
     yield followHoldAuthors(tx, key, new Map());
     // A hold under a typed name belongs to no person, so it is still there.
-    const group = tx.get('groups', key);
-    const kept = group?.ackHolds?.filter(({ author }) => !isLeaver(author)) ?? [];
-    if (group?.ackHolds !== undefined && kept.length < group.ackHolds.length)
-      tx.put('groups', key, withPart(group, 'ackHolds', kept));
+    const holds = tx.get('groups', key)?.ackHolds ?? [];
+    const kept = holds.filter(({ author }) => !isLeaver(author));
+    if (kept.length < holds.length) setHolds(tx, key, kept);
   }
   const alerts = yield* sorted(
     yield* tx.selected('acks', ({ author }) => isLeaver(author)),

@@ -3,7 +3,8 @@
  * check raised and alerts that a client pushed are treated alike from here on.
  *
  * Pushed alerts merge as in Alertmanager (`alert.Merge`). An alert joins its groups when it begins to fire. It leaves
- * them once its resolution has been notified, or could not be delivered for a day.
+ * them once its resolution has been notified, or could not be delivered for a day. For speed, pushes and timers write
+ * rows directly.
  */
 
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/input/alerts.ts';

@@ -2,7 +2,7 @@
  * Folds decisions (`flush` commands). Each decision consumes one tick of one group.
  *
  * A decision takes effect only if it names the group's next tick. So if a second leader decides the same tick again,
- * its decision is ignored.
+ * its decision is ignored. For speed, each decision writes rows directly.
  */
 
 import { integrationKey } from '../../../commands/config/config.ts';

@@ -4,7 +4,8 @@
  *
  * The timing follows Alertmanager's dispatcher. A new group waits for `group_wait`, unless its alert is already older
  * than that. Afterwards it has a tick every `group_interval` (see `flushes.ts`). A resolved alert is removed once its
- * resolution was notified or needs no notification, or when `flushes.ts` drops it as undeliverable.
+ * resolution was notified or needs no notification, or when `flushes.ts` drops it as undeliverable. Code that runs for
+ * each alert or delivery writes rows directly, for speed.
  */
 
 import { castDraft } from 'immer';
@@ -189,9 +190,7 @@ export function markUncertain(
   });
   const newer = newerOwed(tx, group, integration, id);
   if (newer === undefined || tx.get('notifications', newer) === undefined) return;
-  tx.update('notifications', newer, (draft) => {
-    draft.uncertain = true;
-  });
+  tx.update('notifications', newer, (draft) => void (draft.uncertain = true));
 }
 
 /**
@@ -419,10 +418,11 @@ export function removeGroup(tx: Transaction, key: string, group: Group): void {
 }
 
 /** Brings the next tick of a group forward to now. */
-export function tickNow(tx: Transaction, key: string, group: Group): void {
-  // A decision is identified by its tick, so the new tick must be later than the previous decision.
-  const nextFlush = Math.max(tx.at, (group.last?.at ?? 0) + 1);
-  if (group.nextFlush > nextFlush) tx.put('groups', key, { ...group, nextFlush });
+export function tickNow(tx: Transaction, key: string): void {
+  tx.update('groups', key, (group) => {
+    // A decision is identified by its tick, so the new tick must be later than the previous decision.
+    group.nextFlush = Math.min(group.nextFlush, Math.max(tx.at, (group.last?.at ?? 0) + 1));
+  });
 }
 
 /** Returns the time between two ticks of a group: its `group_interval`. */

@@ -33,15 +33,22 @@ export function catchUp(tx: Transaction, key: string): void {
   const group = hasRule(tx, 'missedTicks') ? tx.get('groups', key) : undefined;
   // After a reload, `flushed` is false and the group's first tick is still to come, so no extra tick is needed.
   if (group === undefined || group.last === null || !group.flushed) return;
-  const { last, nextFlush, owed } = group;
-  // A decision is identified by its tick, so the new tick must be later than the previous decision.
-  const tick = Math.max(tx.at, last.at + 1);
-  if (nextFlush <= tick || group.regularTick !== undefined) return;
+  const { last, owed } = group;
   const hasEnded = last.verdicts.some(
     ({ integration, reason }) =>
       reason === STILL_SENDING &&
       tx.get('notifications', owed[integration] ?? '')?.status !== 'trying',
   );
-  if (!hasEnded) return;
-  tx.put('groups', key, { ...group, nextFlush: tick, regularTick: nextFlush });
+  if (hasEnded) addExtraTick(tx, key);
+}
+
+/** Gives the group an extra tick now and remembers its regular tick, unless a tick is due already. */
+export function addExtraTick(tx: Transaction, key: string): void {
+  tx.update('groups', key, (group) => {
+    // A decision is identified by its tick, so the new tick must be later than the previous decision.
+    const tick = Math.max(tx.at, (group.last?.at ?? 0) + 1);
+    if (group.nextFlush <= tick || group.regularTick !== undefined) return;
+    group.regularTick = group.nextFlush;
+    group.nextFlush = tick;
+  });
 }

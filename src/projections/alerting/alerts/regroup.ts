@@ -278,7 +278,8 @@ function* keepForResolutions(tx: Transaction, key: string, old: Group): Interrup
 
 /**
  * Stores `group` under `key`, carrying over from `old` its past and owed notifications, held digests, deadlines,
- * fallbacks and escalation. The holds of acknowledgements end if the alerts were regrouped.
+ * fallbacks and escalation. The holds of acknowledgements end if the alerts were regrouped. The row is new, so it is
+ * written directly.
  */
 export function inherit(
   tx: Transaction,
@@ -308,8 +309,6 @@ export function inherit(
   for (const id of Object.values(owed)) {
     // The row of a finished notification may already have been removed.
     if (tx.get('notifications', id) === undefined) continue;
-    tx.update('notifications', id, (row) => {
-      row.group = key;
-    });
+    tx.update('notifications', id, (row) => void (row.group = key));
   }
 }

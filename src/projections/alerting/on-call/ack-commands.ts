@@ -86,7 +86,8 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Interruptib
 
 /**
  * Acknowledges an alert that is resolved at the moment. The result is the same as if the acknowledgement had come just
- * before the resolution: it ends at once, or is suspended if it has a duration.
+ * before the resolution: it ends at once, or is suspended if it has a duration. Shared helpers copy the row, so it is
+ * written directly.
  */
 function acknowledgeInDip(
   tx: Transaction,
@@ -128,7 +129,7 @@ export function* unacknowledge(tx: Transaction, command: Unacknowledge): Interru
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined) continue;
     if (suspendedAck(alert.dip, tx.at) !== undefined) {
-      handBackInDip(tx, fingerprint, alert, { lastSteps: lastStepsInDip(alert) }, actor);
+      handBackInDip(tx, fingerprint, { lastSteps: lastStepsInDip(alert) }, actor);
       freed.set(fingerprint, alert);
     } else if (endAck(tx, fingerprint, 'by hand', actor)) freed.set(fingerprint, alert);
   }

@@ -7,6 +7,7 @@
  * end of the hold, and the alert then escalates like any alert whose acknowledgement has expired.
  */
 
+import { castDraft } from 'immer';
 import type { Flush } from '../../../commands/notifications/decisions.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { groupOf } from '../../state/match/routing.ts';
@@ -25,7 +26,6 @@ import {
   policyOfGroup,
 } from './directory.ts';
 import { lastStepOf } from './escalations.ts';
-import { withPart } from './group-parts.ts';
 import {
   holdAlert,
   likenessKey,
@@ -127,7 +127,7 @@ export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): In
           begunBy: isTakenOver ? [...alerts] : hold.begunBy,
         };
     }
-    tx.put('groups', key, withPart(group, 'ackHolds', [...holds, ...begun]));
+    setHolds(tx, key, [...holds, ...begun]);
     changed.set(group, begun);
   }
   // An alert is held only if all its groups hold it, so all holds must be stored first.
@@ -185,7 +185,7 @@ export function* endHolds(
     const group = tx.get('groups', key);
     if (group?.ackHolds === undefined) continue;
     const kept = group.ackHolds.filter((hold) => !(named.has(likenessKey(hold)) && isEnded(hold)));
-    yield* keepHolds(tx, key, group, kept);
+    yield* keepHolds(tx, key, kept);
   }
 }
 
@@ -222,13 +222,8 @@ export function* tickHolds(
     if (ack.at >= hold.since || begunBy.has(fingerprint)) alive.add(hold);
     if (ack.isHeld === true && listed.has(fingerprint)) hold.announced.push(fingerprint);
   }
-  yield* keepHolds(
-    tx,
-    key,
-    // Releasing an alert has changed the row.
-    tx.get('groups', key) as Group,
-    holds.filter((each) => alive.has(each)),
-  );
+  const kept = holds.filter((each) => alive.has(each));
+  yield* keepHolds(tx, key, kept);
 }
 
 /**
@@ -246,7 +241,7 @@ export function followHoldAuthors(
     const author = renames.get(hold.author) ?? hold.author;
     return hasPerson(tx.base, hold.author) && !hasPerson(tx, author) ? [] : { ...hold, author };
   });
-  tx.put('groups', key, withPart(group, 'ackHolds', holds));
+  setHolds(tx, key, holds);
 }
 
 /**
@@ -258,7 +253,7 @@ export function* narrowHolds(tx: Transaction): Interruptible<void> {
   for (const [key, group] of holding) {
     const holds: AckHold[] = [];
     for (const hold of group.ackHolds ?? []) holds.push(...(yield* splitByLikeness(tx, hold)));
-    tx.put('groups', key, withPart(group, 'ackHolds', holds.slice(0, ACK_HOLDS_MAX)));
+    setHolds(tx, key, holds.slice(0, ACK_HOLDS_MAX));
   }
   if (holding.size > 0) yield* reviewAllHeld(tx);
 }
@@ -291,13 +286,16 @@ function* splitByLikeness(tx: Transaction, hold: AckHold): Interruptible<readonl
   return parts.size === 0 && !isByMachine ? [hold] : [...parts.values()];
 }
 
+export function setHolds(tx: Transaction, key: string, holds: readonly AckHold[]): void {
+  tx.update('groups', key, (group) => {
+    if (holds.length === 0) delete group.ackHolds;
+    else group.ackHolds = castDraft(holds);
+  });
+}
+
 /** Replaces the holds of a group with `kept`, and releases the alerts of the other holds. */
-function* keepHolds(
-  tx: Transaction,
-  key: string,
-  group: Group,
-  kept: readonly AckHold[],
-): Interruptible<void> {
-  tx.put('groups', key, withPart(group, 'ackHolds', kept));
+function* keepHolds(tx: Transaction, key: string, kept: readonly AckHold[]): Interruptible<void> {
+  const group = tx.get('groups', key) as Group;
+  setHolds(tx, key, kept);
   if (kept.length !== group.ackHolds?.length) yield* reviewHeld(tx, group.alerts);
 }

@@ -5,6 +5,7 @@
  * in which the alert resolves and soon fires again.
  */
 
+import { castDraft } from 'immer';
 import { labelsText } from '../../../commands/labels.ts';
 import type { SetLinkKey, Unacknowledge } from '../../../commands/on-call/acks.ts';
 import { definedRecipients } from '../../state/config/lists.ts';
@@ -18,7 +19,7 @@ import { LINK_KEY } from '../../state/tables/secrets.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { AckEndCause } from '../../state/transitions.ts';
 import { interactiveIntegrations } from '../answers/interactive.ts';
-import { isExpectedToReturn, suspendedAck, withHandBack } from './dips.ts';
+import { dipEndOf, isExpectedToReturn, suspendedAck } from './dips.ts';
 import { canEscalate, directoryOf, escalatingRoutesOf, hasPerson, policyOf } from './directory.ts';
 import { scheduleExtraTick } from './pauses.ts';
 
@@ -57,11 +58,12 @@ export function ackTimeoutMsOf(state: Pick<State, 'config' | 'reducers'>, alert:
 export function handBackInDip(
   tx: Transaction,
   fingerprint: string,
-  alert: Alert,
   handBack: HandBack,
   actor: Unacknowledge['actor'],
 ): void {
-  tx.put('alerts', fingerprint, withHandBack(alert, handBack));
+  const alert = tx.get('alerts', fingerprint) as Alert;
+  const dip = castDraft({ awaitedUntil: dipEndOf(alert), handBack });
+  tx.update('alerts', fingerprint, (row) => void (row.dip = dip));
   const [ack, { labels }] = [suspendedAck(alert.dip, tx.at), alert];
   if (ack === undefined) return;
   const cause = handBack.isStepRequested === true ? 'escalated' : 'by hand';
@@ -102,11 +104,11 @@ export function isOccurrenceBefore(alert: Alert | undefined, index: number): ale
 export function putAck(tx: Transaction, fingerprint: string, ack: Ack): void {
   clearExpiry(tx, fingerprint, tx.get('acks', fingerprint)?.expiresAt ?? 0);
   tx.put('acks', fingerprint, ack);
-  const alert = tx.get('alerts', fingerprint);
-  if (alert?.expiredAck !== undefined) {
-    const { ackEndOwedTo: _author, expiredAck: _outdated, ...rest } = alert;
-    tx.put('alerts', fingerprint, rest);
-  }
+  if (tx.get('alerts', fingerprint)?.expiredAck !== undefined)
+    tx.update('alerts', fingerprint, (alert) => {
+      delete alert.expiredAck;
+      delete alert.ackEndOwedTo;
+    });
   if (ack.expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt);
 }
 
@@ -131,11 +133,12 @@ export function endAck(
 
 /** Records in the row of a firing alert that its acknowledgement has expired, so that its pages can say who had it. */
 export function markExpiredAck(tx: Transaction, fingerprint: string, ack: Ack): void {
-  const alert = tx.get('alerts', fingerprint);
-  if (alert === undefined || !hasRule(tx, 'expiredAckMarks')) return;
+  if (tx.get('alerts', fingerprint) === undefined || !hasRule(tx, 'expiredAckMarks')) return;
   const { author, expiresAt, isHeld } = ack;
-  const expiredAck = { author, expiresAt, ...(isHeld && { isHeld }) };
-  tx.put('alerts', fingerprint, withEndOwedTo(tx, { ...alert, expiredAck }, ack));
+  tx.update('alerts', fingerprint, (alert) => {
+    alert.expiredAck = { author, expiresAt, ...(isHeld && { isHeld }) };
+    if (isOwedEndNotice(tx, ack)) alert.ackEndOwedTo = author;
+  });
 }
 
 /** Returns the row of an alert that has just resolved, marked so that the person who had the alert last is told. */
@@ -144,13 +147,13 @@ export function withAckEndOwed(tx: Transaction, fingerprint: string, alert: Aler
   // An acknowledgement with a duration keeps a flapping alert quiet, so only the first recovery is told.
   const isRestored = alert.hasReturned === true && (ack?.at ?? Infinity) < alert.startsAt;
   if (isRestored || alert.replacedBy !== undefined) return alert;
-  return withEndOwedTo(tx, alert, ack ?? alert.expiredAck);
+  const last = ack ?? alert.expiredAck;
+  return last && isOwedEndNotice(tx, last) ? { ...alert, ackEndOwedTo: last.author } : alert;
 }
 
 /** See `notifications/ack-end-notices.ts`. A hold acknowledges without its author, who is owed no notice for it. */
-function withEndOwedTo(tx: Transaction, alert: Alert, ack: Alert['expiredAck']): Alert {
-  if (ack === undefined || ack.isHeld === true || !hasRule(tx, 'ackEndNotices')) return alert;
-  return hasPerson(tx, ack.author) ? { ...alert, ackEndOwedTo: ack.author } : alert;
+function isOwedEndNotice(tx: Transaction, ack: Pick<Ack, 'author' | 'isHeld'>): boolean {
+  return ack.isHeld !== true && hasRule(tx, 'ackEndNotices') && hasPerson(tx, ack.author);
 }
 
 /** Reinstates a suspended acknowledgement, because its alert has fired again after a short resolution. */

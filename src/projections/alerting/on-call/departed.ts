@@ -107,10 +107,10 @@ export function* countAwaited(
 ): Interruptible<void> {
   for (const [i, fingerprint] of alerts.entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
-    const alert = tx.get('alerts', fingerprint);
-    if (alert === undefined) continue;
-    const { awaitedBy: before = 0, ...rest } = alert;
-    const awaitedBy = before + change;
-    tx.put('alerts', fingerprint, awaitedBy === 0 ? rest : { ...rest, awaitedBy });
+    if (tx.get('alerts', fingerprint) === undefined) continue;
+    tx.update('alerts', fingerprint, (alert) => {
+      alert.awaitedBy = (alert.awaitedBy ?? 0) + change;
+      if (alert.awaitedBy === 0) delete alert.awaitedBy;
+    });
   }
 }

@@ -1,7 +1,7 @@
 /** Applies the outcome of sending a digest to the groups in it. The digest counts as a notification of each group. */
 
 import type { Outcome } from '../../../commands/notifications/delivery.ts';
-import type { Group, Notification } from '../../state/state.ts';
+import type { Notification } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { DigestWindow } from '../../state/tables/digests.ts';
 import type { Transaction } from '../../state/transaction.ts';
@@ -10,12 +10,15 @@ import { asUnconfirmed } from '../notifications/followed.ts';
 import { announcedTo } from './announced.ts';
 import { openWindow, windowMs } from './digest-windows.ts';
 import { expireDeadline } from './fallbacks.ts';
-import { filterRecord, withPart } from './group-parts.ts';
 
-/** Returns the group without anything held back for the digest of `integration`. */
-export function withoutHeld(group: Group, integration: string): Group {
-  const others = filterRecord(group.held, (each) => each !== integration);
-  return withPart(group, 'held', others);
+/** Sets the alerts that a group holds back for the digest of `integration`. An empty list releases the group. */
+export function setHeld(tx: Transaction, key: string, integration: string, alerts: string[]): void {
+  tx.update('groups', key, (group) => {
+    const held = (group.held ??= {});
+    if (alerts.length > 0) held[integration] = { alerts };
+    else delete held[integration];
+    if (Object.keys(held).length === 0) delete group.held;
+  });
 }
 
 /** Applies the result of an attempt to send digest `id` to each of its groups, and then to the digest window. */
@@ -46,8 +49,7 @@ export function* digestOutcome(
         : [...sent.firing, ...announcedTo(group, integration)],
     );
     const rest = alerts.filter((each) => !done.has(each));
-    const held = { ...group.held, [integration]: { alerts: rest } };
-    tx.put('groups', key, rest.length === 0 ? withoutHeld(group, integration) : { ...group, held });
+    setHeld(tx, key, integration, rest);
     const told = { at: tx.at, ...sent };
     if (result === 'delivered') yield* markNotified(tx, key, integration, told);
     else if (isSent)
@@ -61,7 +63,8 @@ export function* digestOutcome(
 
 /**
  * Stores the digest row of an integration, keeping only the groups that are still held. If groups remain, but no window
- * is open and no digest is owed, opens a window that ends at `nextAt` so that they are sent.
+ * is open and no digest is owed, opens a window that ends at `nextAt` so that they are sent. The given `row` replaces
+ * the stored row.
  */
 export function* closeDigest(
   tx: Transaction,

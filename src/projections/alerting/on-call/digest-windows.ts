@@ -3,7 +3,7 @@
  * back until it ends.
  *
  * Every held group is listed in the digest row of its integration, and that row has an open window or an owed digest.
- * So no held group is forgotten.
+ * So no held group is forgotten. A row that may be new is written directly.
  */
 
 import type { Flush } from '../../../commands/notifications/decisions.ts';
@@ -109,10 +109,8 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
 
 /** Clears the list of held groups in every digest row. A reload calls this before it gives the groups new keys. */
 export function* unlistHeld(tx: Transaction): Interruptible<void> {
-  for (const [integration, row] of tx.entries('digests')) {
-    yield;
-    tx.put('digests', integration, { ...row, groups: [] });
-  }
+  for (const [integration] of tx.entries('digests'))
+    yield void tx.update('digests', integration, (row) => void (row.groups = []));
 }
 
 /** Delays the end of every open window after log time has jumped forward. */
@@ -120,9 +118,8 @@ export function* postponeDigests(tx: Transaction, jumpMs: number): Interruptible
   for (const [integration, row] of tx.entries('digests')) {
     yield;
     if (row.endsAt === 0) continue;
-    const endsAt = row.endsAt + jumpMs;
+    const { endsAt } = tx.update('digests', integration, (draft) => void (draft.endsAt += jumpMs));
     tx.clearTimer('flushTimers', digestTimer(integration), row.endsAt);
     tx.setTimer('flushTimers', digestTimer(integration), endsAt);
-    tx.put('digests', integration, { ...row, endsAt });
   }
 }

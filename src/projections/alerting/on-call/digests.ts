@@ -5,6 +5,7 @@
  * its alerts is delivered. So a failed digest loses nothing: it is replaced at the end of the next window.
  */
 
+import { castDraft } from 'immer';
 import type { Digest } from '../../../commands/notifications/decisions.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { configOf } from '../../state/match/routing.ts';
@@ -15,7 +16,7 @@ import { alertsOf } from '../notifications/contents.ts';
 import { oweNotification } from '../notifications/creation.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { announcedTo } from './announced.ts';
-import { closeDigest, withoutHeld } from './digest-outcomes.ts';
+import { closeDigest, setHeld } from './digest-outcomes.ts';
 import { digestTimer } from './digest-windows.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { withDeadline } from './fallbacks.ts';
@@ -34,10 +35,13 @@ export function* digest(tx: Transaction, command: Digest): Interruptible<void> {
     return;
   }
   tx.clearTimer('flushTimers', digestTimer(integration), tick);
-  const closed = { ...row, endsAt: 0, count: 0 };
+  const closed = tx.update('digests', integration, (window) => {
+    window.endsAt = 0;
+    window.count = 0;
+  });
   const before = tx.get('notifications', row.owed ?? '');
   // The previous digest is still being sent. What happens to the held groups is decided when its outcome is folded.
-  if (before?.status === 'trying') return tx.put('digests', integration, closed);
+  if (before?.status === 'trying') return;
   const id = tx.newNotificationId();
   const recipient = recipientOf(configOf(tx).command.config, integration);
   const { alerts, groups, isQuiet } = yield* takeGroups(tx, command, id, recipient);
@@ -113,7 +117,7 @@ function* takeGroups(
         !announced.has(each.fingerprint),
     );
     if (recipient === undefined || shown.length === 0) {
-      tx.put('groups', key, withoutHeld(group, integration));
+      setHeld(tx, key, integration, []);
       continue;
     }
     groups++;
@@ -124,12 +128,13 @@ function* takeGroups(
     isQuiet &&= isOfLowUrgency(tx, group, { integration, reason: 'digest' }, fallbackFor);
     for (const each of shown) all.set(each.fingerprint, each);
     const named = new Set([...firing, ...resolved]);
-    const taken = {
-      alerts: held.alerts.filter((each) => named.has(each)),
-      sent: { notification: id, firing, resolved },
-    };
-    const after = { ...group, held: { ...group.held, [integration]: taken } };
-    tx.put('groups', key, firing.length === 0 ? after : withDeadline(tx, after, integration));
+    const after = tx.update('groups', key, (row) => {
+      (row.held ??= {})[integration] = {
+        alerts: held.alerts.filter((each) => named.has(each)),
+        sent: castDraft({ notification: id, firing, resolved }),
+      };
+    });
+    if (firing.length > 0) tx.put('groups', key, withDeadline(tx, after, integration));
   }
   return { alerts: [...all.values()], groups, isQuiet };
 }

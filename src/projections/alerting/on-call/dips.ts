@@ -60,14 +60,6 @@ export function withAckInDip(tx: Transaction, alert: Alert, ack: Ack): Alert {
   return { ...rest, dip: { awaitedUntil: 0, suspended: { ack, until: tx.at + DIP_MS_MAX } } };
 }
 
-/**
- * Returns the row of an alert that a person has handed back during its dip. The suspended acknowledgement is dropped,
- * and the alert is awaited for the rest of the dip.
- */
-export function withHandBack(alert: Alert, handBack: HandBack): Alert {
-  return { ...alert, dip: { awaitedUntil: dipEndOf(alert), handBack } };
-}
-
 /** Whether an acknowledged alert has returned twice. A further acknowledgement without a duration would hardly last. */
 export function keepsReturning({ returnsSinceAck = 0 }: Alert): boolean {
   return returnsSinceAck >= 2;

@@ -163,7 +163,7 @@ function* markInhibitors(tx: Transaction, { inhibited }: MutedAlerts): Interrupt
     if (alert === undefined) continue;
     // The inhibiting alert may have resolved since the leader made the decision.
     if (isOver(alert)) tx.hasEndedInhibition = true;
-    else if (!alert.resolved && alert.hasPausedEscalation !== true)
-      tx.put('alerts', key, { ...alert, hasPausedEscalation: true });
+    else if (!alert.resolved)
+      tx.update('alerts', key, (row) => void (row.hasPausedEscalation = true));
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Ends or pauses escalations in the fold, without a decision of the leader. That happens when the last open (firing and
- * unacknowledged) alert is acknowledged or resolves, or when the route no longer has an escalation policy.
+ * unacknowledged) alert is acknowledged or resolves, or when the route no longer has an escalation policy. The
+ * helpers for both return a copy of the group, which is written directly.
  */
 
 import { routeOfGroup } from '../../state/match/routing.ts';
@@ -14,6 +15,7 @@ import { replaceNotification } from '../notifications/notifications.ts';
 import { isExpectedToReturn } from './dips.ts';
 import { isEmptied } from './emptied-groups.ts';
 import { hasOpenAlert, withoutEscalation } from './escalations.ts';
+import { updateEscalation } from './group-parts.ts';
 import { whyNotOwed, withStepDueAgain } from './owed-steps.ts';
 import { resumeWithinMsOf, wake } from './pauses.ts';
 import { recordLastStep } from './requested-steps.ts';
@@ -88,10 +90,8 @@ function* withSuccessorsEscalated(tx: Transaction, key: string): Interruptible<G
     }
   }
   if (group.escalation.alerts.every((each) => alerts.has(each))) return group;
-  // Changing `index` makes the fold ignore any decision that the leader made before the edit.
-  const escalation = { ...group.escalation, alerts: [...alerts], index: tx.index };
-  tx.put('groups', key, { ...group, escalation });
-  return { ...group, escalation };
+  updateEscalation(tx, key, (escalation) => void (escalation.alerts = [...alerts]));
+  return tx.get('groups', key);
 }
 
 /**

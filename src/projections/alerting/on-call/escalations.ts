@@ -16,6 +16,7 @@ import type { Transaction } from '../../state/transaction.ts';
 import type { EscalationEndCause } from '../../state/transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import { directoryOf, escalatesIn, hasPerson, receiverOfKey } from './directory.ts';
+import { updateEscalation } from './group-parts.ts';
 import { wake } from './pauses.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
@@ -94,13 +95,8 @@ export function recordRejection(
   tx: Transaction,
   { group: key, integration }: Pick<Notification, 'group' | 'integration'>,
 ): void {
-  const group = tx.get('groups', key);
-  const running = group?.escalation;
-  if (
-    group === undefined ||
-    running?.reached.some((each) => each.integration === integration) !== true
-  )
-    return;
+  const running = tx.get('groups', key)?.escalation;
+  if (running?.reached.some((each) => each.integration === integration) !== true) return;
   const reached = running.reached.map((each) =>
     each.integration === integration ? { ...each, status: 'refused' as const } : each,
   );
@@ -120,7 +116,7 @@ export function recordRejection(
     );
   const now = running.pause?.since ?? tx.at;
   const nextAt = isLost && running.step < steps ? Math.min(running.nextAt, now) : running.nextAt;
-  tx.put('groups', key, { ...group, escalation: { ...running, reached, nextAt, index: tx.index } });
+  updateEscalation(tx, key, (escalation) => Object.assign(escalation, { reached, nextAt }));
   // The policy may wake nobody any more. The leader then gives the alerts to a catch-all, or ends their reassignment.
   if (nextAt > now && running.pause === undefined && hasRule(tx, 'wakingTeams')) wake(tx, key);
 }

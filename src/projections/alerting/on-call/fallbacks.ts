@@ -178,10 +178,8 @@ function withKeptDeadlines(
  * notification, so that waiting is pointless.
  */
 export function expireDeadline(tx: Transaction, key: string, integration: string): void {
-  const group = tx.get('groups', key);
-  if (group === undefined || (group.deadlines?.[integration] ?? DEADLINE_MISSED) <= tx.at) return;
-  const deadlines = { ...group.deadlines, [integration]: tx.at };
-  tx.put('groups', key, withPart(group, 'deadlines', deadlines));
+  if ((tx.get('groups', key)?.deadlines?.[integration] ?? DEADLINE_MISSED) <= tx.at) return;
+  tx.update('groups', key, (group) => void ((group.deadlines ??= {})[integration] = tx.at));
 }
 
 /**

@@ -3,12 +3,15 @@
  * groups that use no on-call feature do not change.
  */
 
+import type { Draft } from 'immer';
 import type { Config } from '../../../commands/config/config.ts';
 import type { Group } from '../../state/state.ts';
 import { isEmpty } from '../../state/store/paged-table.ts';
+import type { Escalation } from '../../state/tables/groups.ts';
+import type { Transaction } from '../../state/transaction.ts';
 import { directoryOf } from './directory.ts';
 
-type Part = 'ackHolds' | 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';
+type Part = 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';
 
 /** Returns the group with the field `name` set to `part`, or without that field if `part` is empty. */
 export function withPart<Name extends Part>(
@@ -28,6 +31,20 @@ export function withDeparted(group: Group, departed: readonly string[]): Group {
     return withPart(group, 'departed', departed);
   const { owesEnds: _owesEnds, ...rest } = group;
   return withPart(rest, 'departed', departed);
+}
+
+/** Edits the group's escalation, if there is one. The new `index` makes the fold ignore the leader's earlier decisions. */
+export function updateEscalation(
+  tx: Transaction,
+  key: string,
+  recipe: (escalation: Draft<Escalation>) => void,
+): void {
+  if (tx.get('groups', key) === undefined) return;
+  tx.update('groups', key, ({ escalation }) => {
+    if (escalation === undefined) return;
+    recipe(escalation);
+    escalation.index = tx.index;
+  });
 }
 
 /**

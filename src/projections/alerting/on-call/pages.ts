@@ -57,8 +57,6 @@ export function closePage(tx: Transaction, command: ClosePage): void {
   tx.note({ kind: 'pageClosed', fingerprint: key, labels, ...page, actor: actor ?? null });
   audit(tx, { action: 'closePage', subject: page.to, detail: key, actor });
   resolveAlert(tx, key, { ...alert, endsAt: tx.at, resolved: true, updatedAt: tx.at }, 'closed');
-  for (const each of alert.groups) {
-    const group = tx.get('groups', each);
-    if (group?.pageTo !== undefined) tickNow(tx, each, group);
-  }
+  for (const each of alert.groups)
+    if (tx.get('groups', each)?.pageTo !== undefined) tickNow(tx, each);
 }

@@ -16,7 +16,9 @@ import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { addExtraTick } from '../alerts/missed-ticks.ts';
 import { directoryOf } from './directory.ts';
+import { updateEscalation } from './group-parts.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 1_024;
@@ -84,17 +86,10 @@ export function wake(tx: Transaction, key: string): void {
   if ((tx.get('groups', key)?.escalation?.reviewAt ?? Infinity) > tx.at) decideAgain(tx, key);
 }
 
-/**
- * Makes a decision about the escalation due at once, and makes the fold ignore any decision that the leader made before
- * this entry.
- */
+/** Makes a new decision about the escalation due at once. */
 function decideAgain(tx: Transaction, key: string): void {
-  const group = tx.get('groups', key);
-  if (group?.escalation === undefined) return;
-  const reviewAt = Math.min(group.escalation.reviewAt ?? Infinity, tx.at);
-  tx.put('groups', key, {
-    ...group,
-    escalation: { ...group.escalation, reviewAt, index: tx.index },
+  updateEscalation(tx, key, (escalation) => {
+    escalation.reviewAt = Math.min(escalation.reviewAt ?? Infinity, tx.at);
   });
 }
 
@@ -152,8 +147,5 @@ export function scheduleExtraTick(tx: Transaction, key: string): void {
   if (group === undefined || !group.flushed || group.regularTick !== undefined) return;
   const isRunning = group.escalation !== undefined && group.escalation.pause === undefined;
   if (isRunning || routeOfGroup(tx, group).route.escalation === undefined) return;
-  // A decision is identified by its tick, so the new tick must be later than the previous decision.
-  const tick = Math.max(tx.at, (group.last?.at ?? 0) + 1);
-  if (group.nextFlush <= tick) return;
-  tx.put('groups', key, { ...group, nextFlush: tick, regularTick: group.nextFlush });
+  addExtraTick(tx, key);
 }

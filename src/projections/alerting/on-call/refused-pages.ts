@@ -14,8 +14,8 @@ import { sortInterruptibly, type Interruptible } from '../../state/store/interru
 import { get } from '../../state/store/table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { hasObstacle, rowKeyOf } from '../notifications/obstacles.ts';
-import { withStepsDue } from '../reload/notified.ts';
 import { recipientOf } from './directory.ts';
+import { updateEscalation } from './group-parts.ts';
 import { wake } from './pauses.ts';
 
 /**
@@ -45,19 +45,15 @@ export function* resendRefusedPages(tx: Transaction): Interruptible<void> {
     isOffCall !== true &&
     hasFailedDuringObstacle(tx.base, integration) &&
     !isStillObstructed(tx, integration);
-  const dueIn = ({ escalation }: Group): readonly string[] =>
-    escalation === undefined || escalation.pause !== undefined
-      ? []
-      : escalation.reached.filter(isDue).map(({ integration }) => integration);
-  const groups = yield* tx.selected('groups', (group) => dueIn(group).length > 0);
+  const hasDuePage = ({ escalation }: Group): boolean =>
+    escalation !== undefined && escalation.pause === undefined && escalation.reached.some(isDue);
+  const groups = yield* tx.selected('groups', hasDuePage);
   // Sort the keys, because members iterate over a table in different orders.
   for (const key of yield* sortInterruptibly([...groups.keys()], compareStrings)) {
-    yield;
-    const group = groups.get(key);
-    if (group?.escalation === undefined) continue;
-    // Changing `index` makes the fold ignore any decision that the leader made before this entry.
-    const escalation = { ...group.escalation, index: tx.index };
-    tx.put('groups', key, withStepsDue(tx, { ...group, escalation }, dueIn(group)));
+    yield updateEscalation(tx, key, ({ reached }) => {
+      const due = new Set(reached.filter(isDue).map(({ integration }) => integration));
+      for (const reach of reached) if (due.has(reach.integration)) reach.dueAt = tx.at;
+    });
   }
 }
 

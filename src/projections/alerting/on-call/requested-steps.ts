@@ -8,6 +8,7 @@
  * A request for an alert in a dip is stored in the alert's row, and makes the step due when the alert fires again.
  */
 
+import { castDraft, type Draft } from 'immer';
 import type { Escalate } from '../../../commands/on-call/acks.ts';
 import { audit } from '../../state/audit.ts';
 import { hasRule } from '../../state/fold-rules.ts';
@@ -178,13 +179,7 @@ function* requestStepsInDips(
     );
     const lastSteps = [...current, ...earlier];
     const requester = hasRule(tx, 'stepRequesters') && { requestedBy: author };
-    handBackInDip(
-      tx,
-      fingerprint,
-      alert,
-      { lastSteps, isStepRequested: true, ...requester },
-      actor,
-    );
+    handBackInDip(tx, fingerprint, { lastSteps, isStepRequested: true, ...requester }, actor);
   }
 }
 
@@ -236,6 +231,7 @@ function makeStepDue(
       requestedBy: [...new Set([...earlierAuthors, ...authors])].slice(-REQUESTERS_MAX),
     }),
   };
+  // Write directly, because the new row builds on the copy of the group in the request.
   tx.put('groups', key, { ...group, escalation });
   if (escalation.pause !== undefined) wake(tx, key);
 }
@@ -258,23 +254,20 @@ function newEscalation(tx: Transaction, { group, lastStep, policy }: StepRequest
 export function* recordLastStep(tx: Transaction, escalation: Escalation): Interruptible<void> {
   const { alerts, name, round, step } = escalation;
   if (step === 0 || !hasRule(tx, 'requestedSteps')) return;
-  const last = lastStepOf(escalation);
-  const withLastStep = (ack: Ack): Ack => ({
-    ...ack,
-    lastSteps: [last, ...(ack.lastSteps ?? []).filter((each) => each.name !== name)],
-  });
+  const last = castDraft(lastStepOf(escalation));
+  const record = (ack: Draft<Ack>): void => {
+    ack.lastSteps = [last, ...(ack.lastSteps ?? []).filter((each) => each.name !== name)];
+  };
   for (const [i, fingerprint] of alerts.entries()) {
     if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     const ack = tx.get('acks', fingerprint);
     if (ack !== undefined) {
       const known = ack.lastSteps?.find((each) => each.name === name);
-      if (known?.round !== round || known.step !== step)
-        tx.put('acks', fingerprint, withLastStep(ack));
-      continue;
+      if (known?.round !== round || known.step !== step) tx.update('acks', fingerprint, record);
+    } else if (tx.get('alerts', fingerprint)?.dip !== undefined) {
+      tx.update('alerts', fingerprint, ({ dip }) => {
+        if (dip?.suspended !== undefined) record(dip.suspended.ack);
+      });
     }
-    const alert = tx.get('alerts', fingerprint);
-    if (alert?.dip?.suspended === undefined) continue;
-    const suspended = { ...alert.dip.suspended, ack: withLastStep(alert.dip.suspended.ack) };
-    tx.put('alerts', fingerprint, { ...alert, dip: { ...alert.dip, suspended } });
   }
 }

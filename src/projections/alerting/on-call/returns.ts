@@ -1,7 +1,8 @@
 /**
  * Handles the on-call effects of an alert that begins to fire: it may wake a paused escalation, restore an
  * acknowledgement that was suspended while the alert was briefly resolved, or apply an Unacknowledge or Escalate that a
- * person gave during that dip. A hold may also acknowledge the alert. A return is recorded in the alert's row.
+ * person gave during that dip. A hold may also acknowledge the alert. A return is recorded in the alert's row. For
+ * speed, that row is written directly.
  */
 
 import { hasRule } from '../../state/fold-rules.ts';

@@ -2,6 +2,7 @@
  * Keeps the rows of the alerts that senders have opened, and fires and ends these alerts.
  *
  * Every row has one timer. It ends the alert after `close_after` without a trigger, and tries a deferred alert again.
+ * For speed, each event writes rows directly.
  */
 
 import { INTAKE_ID_LABEL, type Intake } from '../../../commands/input/intakes.ts';
@@ -92,7 +93,7 @@ export function notifyNow(tx: Transaction, { labels }: OpenAlert): void {
   for (const key of tx.get('alerts', fingerprint(labels))?.groups ?? []) {
     const group = tx.get('groups', key);
     if (group?.flushed === true && labelValue(group.labels, INTAKE_ID_LABEL) !== '')
-      tickNow(tx, key, group);
+      tickNow(tx, key);
   }
 }
 

@@ -23,6 +23,7 @@ export function* withdrawNote(tx: Transaction, command: WithdrawNote): Interrupt
     row: Readonly<Record<'author' | 'comment', string>>,
     since: number,
   ): boolean => row.author === writtenBy && row.comment === text && since <= incidentEndedAt;
+  const clearComment = (row: { comment: string }): void => void (row.comment = '');
   const own = fingerprint(labels);
   for (const key of [own, ...(tx.get('alerts', own)?.replacedBy ?? [])]) {
     yield;
@@ -33,23 +34,21 @@ export function* withdrawNote(tx: Transaction, command: WithdrawNote): Interrupt
         note.author !== writtenBy || note.text !== text || !isWithdrawnTime(command, note.at),
     );
     if (kept.length < notes.length) putNotes(tx, key, kept);
-    if (ack && hasComment(ack, ack.at)) tx.put('acks', key, { ...ack, comment: '' });
-    const { dip } = alert;
-    if (dip?.suspended && hasComment(dip.suspended.ack, dip.suspended.ack.at)) {
-      const suspended = { ...dip.suspended, ack: { ...dip.suspended.ack, comment: '' } };
-      tx.put('alerts', key, { ...alert, dip: { ...dip, suspended } });
-    }
+    if (ack && hasComment(ack, ack.at)) tx.update('acks', key, clearComment);
+    tx.update('alerts', key, ({ dip }) => {
+      const suspended = dip?.suspended?.ack;
+      if (suspended && hasComment(suspended, suspended.at)) clearComment(suspended);
+    });
     for (const groupKey of alert.groups) {
       const group = tx.get('groups', groupKey);
       if (group?.ackHolds?.some((hold) => hasComment(hold, hold.since)) !== true) continue;
-      const ackHolds = group.ackHolds.map((hold) =>
-        hasComment(hold, hold.since) ? { ...hold, comment: '' } : hold,
-      );
-      tx.put('groups', groupKey, { ...group, ackHolds });
+      tx.update('groups', groupKey, ({ ackHolds = [] }) => {
+        for (const hold of ackHolds) if (hasComment(hold, hold.since)) clearComment(hold);
+      });
       for (const other of group.alerts) {
         yield;
         const held = tx.get('acks', other);
-        if (held?.isHeld && hasComment(held, 0)) tx.put('acks', other, { ...held, comment: '' });
+        if (held?.isHeld && hasComment(held, 0)) tx.update('acks', other, clearComment);
       }
     }
   }

@@ -139,7 +139,10 @@ export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interrupti
     const isJoining = i < toCatchAll.length;
     if (alert?.resolved !== false || isJoining === (alert.isWithCatchAll === true)) continue;
     const [{ labels }, unmarked] = [alert, withoutCatchAll(alert)];
-    tx.put('alerts', fingerprint, isJoining ? { ...alert, isWithCatchAll: true } : unmarked);
+    tx.update('alerts', fingerprint, (row) => {
+      if (isJoining) row.isWithCatchAll = true;
+      else delete row.isWithCatchAll;
+    });
     tx.alertsToMove.add(fingerprint);
     for (const from of catchAllsOf(routing, labels, ownRoutesOf(routing, unmarked))) {
       const policy = from.route.escalation ?? '';
@@ -147,9 +150,8 @@ export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interrupti
     }
   }
   // Whoever the catch-all has told of a leaving alert is still owed its resolution.
-  const group = tx.get('groups', key);
-  if (group !== undefined && fromCatchAll.some((each) => tx.alertsToMove.has(each)))
-    tx.put('groups', key, { ...group, owesEnds: true });
+  if (tx.get('groups', key) !== undefined && fromCatchAll.some((each) => tx.alertsToMove.has(each)))
+    tx.update('groups', key, (group) => void (group.owesEnds = true));
 }
 
 /**
@@ -163,10 +165,8 @@ export function* tickCatchAlls(tx: Transaction): Interruptible<void> {
     const [before, alert] = [get(tx.base.alerts, fingerprint), tx.get('alerts', fingerprint)];
     if (!alert?.isWithCatchAll || before?.isWithCatchAll) continue;
     marked.push(fingerprint);
-    for (const key of alert.groups) {
-      const group = tx.get('groups', key);
-      if (group !== undefined && before?.groups.includes(key) !== true) tickNow(tx, key, group);
-    }
+    for (const key of alert.groups)
+      if (tx.get('groups', key) && before?.groups.includes(key) !== true) tickNow(tx, key);
   }
   // A hold in the team's group alone no longer covers the alert.
   yield* reviewHeld(tx, marked);

@@ -80,9 +80,11 @@ export function* reassign(tx: Transaction, command: Reassign): Interruptible<voi
   const node = routingOf(configOf(tx).command.config).pages.reassignment(to, at);
   for (const fingerprint of taken.keys()) {
     yield;
-    const alert = tx.get('alerts', fingerprint) as Alert;
-    const groups = [...alert.groups, joinGroup(tx, node, fingerprint, alert)];
-    tx.put('alerts', fingerprint, { ...alert, reassigned, groups });
+    const key = joinGroup(tx, node, fingerprint, tx.get('alerts', fingerprint) as Alert);
+    tx.update('alerts', fingerprint, (alert) => {
+      alert.reassigned = reassigned;
+      alert.groups.push(key);
+    });
   }
   yield* markEscalatedSirens(tx, new Set(taken.keys()));
   const subject = subjectOf([...taken.values()]);
@@ -116,7 +118,7 @@ function* leaveEscalations(tx: Transaction, alerts: readonly string[]): Interrup
     const alert = tx.get('alerts', fingerprint) as Alert;
     for (const key of alert.groups) addToList(byGroup, key, fingerprint);
     const groups = alert.groups.filter((key) => tx.get('groups', key)?.isReassignment !== true);
-    tx.put('alerts', fingerprint, { ...alert, groups });
+    tx.update('alerts', fingerprint, (row) => void (row.groups = groups));
   }
   for (const [key, members] of byGroup) {
     yield;
@@ -124,10 +126,12 @@ function* leaveEscalations(tx: Transaction, alerts: readonly string[]): Interrup
     if (group?.escalation !== undefined) {
       const left = new Set(members);
       const staying = group.escalation.alerts.filter((each) => !left.has(each));
-      // Changing `index` would make an alert that has fired again since count as notified, so it stays as it is.
-      const escalation = { ...group.escalation, alerts: staying };
       if (staying.length === 0) endEscalation(tx, key);
-      else tx.put('groups', key, { ...group, escalation });
+      else
+        tx.update('groups', key, ({ escalation }) => {
+          // Changing `index` would make an alert that has fired again since count as notified, so it stays as it is.
+          if (escalation !== undefined) escalation.alerts = staying;
+        });
       tx.escalationsToReview.add(key);
     }
     if (group?.isReassignment === true) yield* leave(tx, key, members);
@@ -190,9 +194,8 @@ function* endReassignments(
   const restarted = new Set<string>();
   for (const fingerprint of alerts) {
     yield;
-    const { reassigned, ...alert } = tx.get('alerts', fingerprint) as Alert;
-    const { author = '', to: policy = '' } = reassigned ?? {};
-    tx.put('alerts', fingerprint, alert);
+    const { author = '', to: policy = '' } = tx.get('alerts', fingerprint)?.reassigned ?? {};
+    const alert = tx.update('alerts', fingerprint, (row) => void delete row.reassigned);
     const about = { fingerprint, labels: alert.labels, policy, author, actor: null };
     tx.note({ kind: 'reassignmentEnded', ...about, cause });
     if (tx.get('acks', fingerprint)?.isHeld === true) endAck(tx, fingerprint, 'hold ended');
