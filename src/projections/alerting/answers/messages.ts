@@ -45,8 +45,8 @@ export function rememberMessage(tx: Transaction, id: string, row: Notification):
   if (to === undefined || !isAnswerable(row)) return;
   const isSiren = to.type === 'pushover';
   if (isSiren && !hasRule(tx, 'sirens')) return;
-  const known = tx.get('messages', id);
-  if (known !== undefined) return tx.put('messages', id, { ...known, tries: row.tries });
+  if (tx.get('messages', id) !== undefined)
+    return void tx.update('messages', id, (message) => void (message.tries = row.tries));
   // An SMS or a call is never edited, so its row needs no alerts. The alerts of a bundle are read from its notification.
   const none = { alerts: [], firing: [], resolved: [] };
   const listed = row.carries === undefined ? row : { ...none, alerts: row.alerts };
@@ -110,13 +110,13 @@ export function addCopy(tx: Transaction, id: string, receipt: Receipt): void {
   const message = tx.get('messages', id);
   if (message === undefined || message.copies.length >= Math.min(message.tries, COPIES_MAX)) return;
   if (message.copies.some((each) => isSameReceipt(each.receipt, receipt))) return;
-  tx.put('messages', id, { ...message, copies: [...message.copies, { receipt, shown: '' }] });
+  tx.update('messages', id, ({ copies }) => void copies.push({ receipt, shown: '' }));
 }
 
 /** Records that a key was pressed during the call `id`. */
 export function recordKey(tx: Transaction, id: string): void {
-  const message = tx.get('messages', id);
-  if (message !== undefined) tx.put('messages', id, { ...message, hasKey: true });
+  if (tx.get('messages', id) === undefined) return;
+  tx.update('messages', id, (message) => void (message.hasKey = true));
 }
 
 /** Marks the sirens of alerts that a person has just escalated, so that the leader stops these sirens. */
@@ -134,7 +134,7 @@ export function* markEscalatedSirens(
     // The alerts of a bundle escalate separately, so its siren rings on for the others.
     if (message.reason === BUNDLE && firing.some((each) => isOpen(each) && !alerts.has(each)))
       continue;
-    tx.put('messages', id, { ...message, isEscalated: true });
+    tx.update('messages', id, (row) => void (row.isEscalated = true));
   }
 }
 
@@ -146,10 +146,10 @@ function isSameReceipt(a: Receipt, b: Receipt): boolean {
 /** Folds the leader's report of the edits that it has made, and of the messages that need no further edit. */
 export function recordEdits(tx: Transaction, { edits, finished }: Edited): void {
   for (const { copy, notification: id, shown } of edits) {
-    const message = tx.get('messages', id);
-    if (message === undefined) continue;
-    const copies = message.copies.map((each, i) => (i === copy ? { ...each, shown } : each));
-    tx.put('messages', id, { ...message, copies });
+    if (tx.get('messages', id) === undefined) continue;
+    tx.update('messages', id, ({ copies }) => {
+      if (copies[copy] !== undefined) copies[copy].shown = shown;
+    });
   }
   for (const id of finished) forgetMessage(tx, id);
 }
@@ -165,8 +165,7 @@ export function messageDue(tx: Transaction, id: string): void {
     message.copies.length > 0 &&
     message.firing.some((each) => isOccurrenceBefore(tx.get('alerts', each), index));
   if (!isKept) return tx.remove('messages', id);
-  const wakeAt = tx.at + KEEP_MS;
-  tx.put('messages', id, { ...message, wakeAt });
+  const { wakeAt } = tx.update('messages', id, (row) => void (row.wakeAt = tx.at + KEEP_MS));
   tx.setTimer('foldTimers', timerOf(id), wakeAt);
 }
 
