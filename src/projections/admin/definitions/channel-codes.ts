@@ -39,6 +39,6 @@ function issue(tx: Transaction, command: IssueCode, row: ChannelCode | undefined
 function count(tx: Transaction, command: TryCode, row: ChannelCode | undefined): string | null {
   if (row?.id !== command.id) return 'there is no such code';
   if (row.attempts.length >= CODE_TRIES_MAX) return `the code has had ${CODE_TRIES_MAX} tries`;
-  tx.put('channelCodes', command.person, { ...row, attempts: [...row.attempts, command.attempt] });
+  tx.update('channelCodes', command.person, (code) => void code.attempts.push(command.attempt));
   return null;
 }

@@ -123,7 +123,7 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Inter
     for (const key of alert.groups.filter((each) => !groups.includes(each))) {
       addToList(leaving, key, fingerprint);
     }
-    tx.put('alerts', fingerprint, { ...alert, groups });
+    tx.update('alerts', fingerprint, (row) => void (row.groups = groups));
     yield* endDepartures(tx, fingerprint);
   }
   for (const [key, members] of leaving)
@@ -137,7 +137,7 @@ function inOrder(keys: ReadonlySet<string>): Interruptible<readonly string[]> {
 
 /**
  * Handles an alert that has returned to a group from which it had been routed away. The group no longer lists it as
- * departed.
+ * departed. Shared helpers copy the row, so it is written directly.
  */
 function* endDepartures(tx: Transaction, fingerprint: string): Interruptible<void> {
   const alert = tx.get('alerts', fingerprint);
@@ -161,6 +161,6 @@ function followRoute(tx: Transaction, key: string): void {
   if (group.escalation !== undefined) tx.escalationsToReview.add(key);
   const { groupIntervalMs, groupWaitMs } = routeOfGroup(tx, group).route;
   const nextFlush = tx.at + (group.flushed ? groupIntervalMs : groupWaitMs);
-  if (nextFlush >= group.nextFlush) return;
-  tx.put('groups', key, { ...group, nextFlush });
+  if (nextFlush < group.nextFlush)
+    tx.update('groups', key, (row) => void (row.nextFlush = nextFlush));
 }
