@@ -115,6 +115,7 @@ export function recordNamed(tx: Transaction, row: Notification): void {
   });
 }
 
+/** Writes the row directly, because the row may be new. */
 function store(tx: Transaction, key: string, kind: AllowanceKind, allowance: Allowance): void {
   const before = tx.get('allowances', key);
   const forgottenAt = (allowance.named?.at(-1)?.at ?? -Infinity) + NAMED_KEEP_MS;

@@ -9,6 +9,7 @@
  * again, and leave in a new bundle. So a code never answers other alerts than its message named.
  */
 
+import { castDraft } from 'immer';
 import type { Attempt, Outcome } from '../../../commands/notifications/delivery.ts';
 import type { Notification, State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
@@ -125,11 +126,9 @@ function* leaveOutEnded(tx: Transaction, id: string, row: Notification): Interru
     yield;
   }
   if (ended.size === 0) return;
-  const alerts = row.alerts.filter(({ fingerprint }) => !ended.has(fingerprint));
-  tx.put('notifications', id, {
-    ...row,
-    alerts,
-    firing: row.firing.filter((key) => !ended.has(key)),
+  tx.update('notifications', id, (draft) => {
+    draft.alerts = castDraft(row.alerts.filter(({ fingerprint }) => !ended.has(fingerprint)));
+    draft.firing = row.firing.filter((key) => !ended.has(key));
   });
 }
 
@@ -151,7 +150,8 @@ function* waitingWith(
 
 /**
  * Gives up a waiting notification. Its group has not told the integration, so the next tick decides again. A step is due
- * again at once, because its escalation may be running for other alerts than the notification had.
+ * again at once, because its escalation may be running for other alerts than the notification had. Shared helpers copy
+ * the row, so it is written directly.
  */
 function* giveUp(
   tx: Transaction,
@@ -194,7 +194,7 @@ function waitIfChannelIsDown(tx: Transaction, id: string, row: Notification): vo
   const { count = 0, since = tx.at } = tx.get('failures', row.integration) ?? {};
   if (count === 0 || tx.at - since < BUNDLE_AFTER_MS || bundlingIntegration(tx, row) === undefined)
     return;
-  tx.put('notifications', id, { ...row, waitsUntil: row.decidedAt });
+  tx.update('notifications', id, (draft) => void (draft.waitsUntil = draft.decidedAt));
 }
 
 /**

@@ -87,10 +87,10 @@ function* takeEnded(
   );
   for (const [i, key] of all.entries()) {
     if (i % MEMBERS_PER_YIELD === MEMBERS_PER_YIELD - 1) yield;
-    const row = tx.get('alerts', key);
-    if (row?.ackEndOwedTo === undefined) continue;
+    const alert = tx.get('alerts', key);
+    if (alert?.ackEndOwedTo === undefined) continue;
     yield;
-    const { ackEndOwedTo: author, ...alert } = row;
+    const author = alert.ackEndOwedTo;
     // An expiry means nothing while the alert is muted. An alert that has resolved since the decision waits a tick.
     if (i < firing.length ? alert.resolved : !isOver(alert)) continue;
     // Leave the alert to the group that escalates it, because that group may page the author.
@@ -101,7 +101,7 @@ function* takeEnded(
       Object.keys(each?.told ?? {}).some((integration) => receiverOfKey(integration) === author);
     const isLeft = alert.isWithCatchAll === true && !hasTold(group);
     if (isLeft && alert.groups.some((each) => hasTold(tx.get('groups', each)))) continue;
-    tx.put('alerts', key, alert);
+    tx.update('alerts', key, (row) => void delete row.ackEndOwedTo);
     const ended = byAuthor.get(author) ?? { firing: [], resolved: [] };
     byAuthor.set(author, ended);
     ended[alert.resolved ? 'resolved' : 'firing'].push(key);

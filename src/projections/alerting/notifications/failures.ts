@@ -242,7 +242,7 @@ function* moveFailures(tx: Transaction, { integrations }: Pairing): Interruptibl
  */
 function recordRecovery(tx: Transaction, integration: string, before: Failure): void {
   if (before.quietUntil <= tx.at) tx.remove('failures', integration);
-  else if (before.count > 0) tx.put('failures', integration, { ...before, count: 0 });
+  else if (before.count > 0) tx.update('failures', integration, (row) => void (row.count = 0));
   if (before.count > 0) observeFailureCount(tx, integration, 0);
 }
 

@@ -186,6 +186,7 @@ function markConfirmed(
     if (next !== undefined && next.firing.length > 0)
       after = withDeadline(tx, after, integration, Math.max(next.decidedAt, next.waitsUntil ?? 0));
   }
+  // Write directly, because the `with…` helpers return copies.
   tx.put('groups', key, after);
 }
 
@@ -218,12 +219,11 @@ function markUndelivered(
   row: Notification,
 ): void {
   const group = tx.get('groups', key);
-  const told = group?.told[integration];
-  if (group === undefined || told?.unconfirmed === undefined) return;
-  if (told.notification === id) {
-    const last = { ...told, unconfirmed: { ...told.unconfirmed, isUndelivered: true as const } };
-    tx.put('groups', key, { ...group, told: { ...group.told, [integration]: last } });
-  }
+  if (group?.told[integration]?.unconfirmed === undefined) return;
+  tx.update('groups', key, (draft) => {
+    const last = draft.told[integration];
+    if (last?.notification === id && last.unconfirmed) last.unconfirmed.isUndelivered = true;
+  });
   if (isOfPresentStep(group, integration, row)) recordRejection(tx, { group: key, integration });
   expireDeadline(tx, key, integration);
 }

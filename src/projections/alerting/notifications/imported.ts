@@ -47,7 +47,7 @@ export function importNotified(tx: Transaction, command: Imported): void {
 
 /**
  * Applies an import to existing groups that have not had their first tick, because alerts may arrive shortly before the
- * import.
+ * import. Shared helpers copy the row, so it is written directly.
  */
 function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): void {
   if (tx.config === null) return;
@@ -78,7 +78,7 @@ export function* shortenImported(tx: Transaction): Interruptible<void> {
     if (row.expiresAt <= expiresAt) continue;
     tx.clearTimer('foldTimers', importedTimer(key), row.expiresAt);
     tx.setTimer('foldTimers', importedTimer(key), expiresAt);
-    tx.put('imported', key, { ...row, expiresAt });
+    tx.update('imported', key, (draft) => void (draft.expiresAt = expiresAt));
   }
 }
 
@@ -153,12 +153,10 @@ export function forgetImported(
 ): void {
   if (!tx.mayHaveRows('imported')) return;
   const key = importedKey(receiver, text);
-  const row = tx.get('imported', key);
-  if (row === undefined) return;
-  const notified = Object.entries(row.notified).map(
-    ([integration, { at }]) => [integration, { at, firing: [], resolved: [] }] as const,
-  );
-  tx.put('imported', key, { ...row, notified: Object.fromEntries(notified) });
+  if (tx.get('imported', key) === undefined) return;
+  tx.update('imported', key, ({ notified }) => {
+    for (const each of Object.values(notified)) Object.assign(each, { firing: [], resolved: [] });
+  });
 }
 
 /** Caches each list as a set, because alerts join one at a time and a list may have a hundred thousand items. */

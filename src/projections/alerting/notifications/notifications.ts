@@ -5,7 +5,8 @@
  * is unknown. It becomes `replaced` if the group's next decision supersedes it. If a service accepts it for later
  * delivery, it is `unconfirmed` until the final status arrives (see `followed.ts`).
  *
- * A notification has at most one running attempt, and each attempt number is used once.
+ * A notification has at most one running attempt, and each attempt number is used once. Attempts and outcomes write
+ * rows directly, for speed in a storm.
  */
 
 import { isNotice } from '../../../commands/notifications/decisions.ts';
@@ -289,7 +290,7 @@ export function notificationDue(tx: Transaction, id: string): void {
   }
   // Keep the row, because the group's next notification inherits its idempotency key and its count of copies.
   const wakeAt = Math.max(tx.at, group.nextFlush) + FINAL_KEEP_IN_STORM_MS;
-  tx.put('notifications', id, { ...row, wakeAt });
+  tx.update('notifications', id, (draft) => void (draft.wakeAt = wakeAt));
   tx.setTimer('foldTimers', `notification:${id}`, wakeAt);
 }
 

@@ -2,7 +2,8 @@
  * Counts what each silence has withheld. Every decision lists the causes of its muted alerts, and they are tallied here
  * by silence.
  *
- * A row lasts as long as its silence, lists a limited number of alerts, and is written once per decision.
+ * A row lasts as long as its silence, lists a limited number of alerts, and is written once per decision. For speed, it
+ * is written directly.
  */
 
 import { labelsText } from '../../../commands/labels.ts';
