@@ -1,6 +1,6 @@
 /**
  * Writes the rows of the alerts that Tocsin raises itself. Unlike a pushed alert, such an alert does not expire: it
- * fires until its source withdraws it.
+ * fires until its source withdraws it. For speed, each evaluation writes rows directly.
  */
 
 import { fingerprint } from '../../../commands/labels.ts';

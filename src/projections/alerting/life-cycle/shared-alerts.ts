@@ -3,7 +3,7 @@
  *
  * The alert's row has the annotations and URL of one source: the push if there is one, and otherwise the source that
  * fired first. The remaining sources are listed in `others`. The alert follows the routes of every source that has
- * fired it, and resolves when the last source stops.
+ * fired it, and resolves when the last source stops. For speed, each push or evaluation writes rows directly.
  */
 
 import { ownerOf } from '../../state/match/routing.ts';

@@ -8,6 +8,7 @@
  * successors. The links cannot form a cycle, because a firing alert never has `replacedBy`.
  */
 
+import { castDraft } from 'immer';
 import { labelValue } from '../../../commands/labels.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Alert } from '../../state/state.ts';
@@ -43,6 +44,7 @@ export function linkSuccessor(tx: Transaction, oldKey: string, old: Alert, key: 
   const predecessors = tx.begunAlerts?.get(key) ?? null;
   passNotes(tx, oldKey, key);
   // An alert that was already firing before the edit keeps its own start time and acknowledgement.
+  // Write directly, because Immer would scan the growing list `replaces` on each call.
   if (predecessors === null) return tx.put('alerts', key, { ...alert, replaces });
   tx.begunAlerts?.set(key, predecessors + 1);
   const startsAt = Math.min(alert.startsAt, old.startsAt);
@@ -123,8 +125,7 @@ export function* releaseReplaced(tx: Transaction): Interruptible<void> {
     if (successor !== undefined && !isOver(successor)) continue;
     for (const each of predecessors) yield void tx.replacedToReview.add(each);
     if (successor === undefined) continue;
-    const { replaces: _replaces, ...rest } = successor;
-    tx.put('alerts', key, rest);
+    tx.update('alerts', key, (row) => void delete row.replaces);
   }
   yield* linkAwaitedChecks(tx);
   // Releasing an alert adds its own predecessors to the set, and this loop visits them too.
@@ -133,17 +134,17 @@ export function* releaseReplaced(tx: Transaction): Interruptible<void> {
     tx.replacedToReview.delete(key);
     const alert = tx.get('alerts', key);
     if (alert?.replacedBy === undefined || alert.undecidedUntil !== undefined) continue;
-    const { replacedBy: successors, replaces = [], ...rest } = alert;
+    const { replacedBy: successors, replaces = [] } = alert;
     const replacedBy = yield* stillOpen(tx, successors);
     if (replacedBy.length > 0) {
-      if (replacedBy.length < successors.length) tx.put('alerts', key, { ...alert, replacedBy });
+      if (replacedBy.length < successors.length)
+        tx.update('alerts', key, (row) => void (row.replacedBy = castDraft(replacedBy)));
       continue;
     }
-    tx.put('alerts', key, {
-      ...rest,
-      ...endingOf(tx, successors),
-      endsAt: tx.at,
-      updatedAt: tx.at,
+    tx.update('alerts', key, (row) => {
+      delete row.replacedBy;
+      delete row.replaces;
+      Object.assign(row, endingOf(tx, successors), { endsAt: tx.at, updatedAt: tx.at });
     });
     for (const each of replaces) yield void tx.replacedToReview.add(each);
   }
@@ -175,11 +176,14 @@ function* linkAwaitedChecks(tx: Transaction): Interruptible<void> {
     yield;
     const alert = tx.get('alerts', key);
     if (alert?.awaitedCheck === undefined || alert.undecidedUntil !== undefined) continue;
-    const { awaitedCheck, ...rest } = alert;
+    const { awaitedCheck } = alert;
     const replacedBy = byCheck.get(awaitedCheck) ?? (yield* firstAlertsOf(tx, awaitedCheck));
     byCheck.set(awaitedCheck, replacedBy);
     for (const each of replacedBy) linkSuccessor(tx, key, alert, each);
-    tx.put('alerts', key, { ...rest, replacedBy });
+    tx.update('alerts', key, (row) => {
+      delete row.awaitedCheck;
+      row.replacedBy = castDraft(replacedBy);
+    });
   }
 }
 
