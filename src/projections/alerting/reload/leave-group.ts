@@ -13,7 +13,7 @@ import { RELOAD } from './merges.ts';
 
 /**
  * Takes `alerts` out of group `key`. The group keeps as departed the alerts whose resolution it still owes, and is
- * removed if nothing is left.
+ * removed if nothing is left. Writes directly, because the `with…` helpers return copies.
  */
 export function* leave(
   tx: Transaction,

@@ -71,9 +71,8 @@ export function* mergeShares(
   }
   let group: Group = { ...(yield* unionOf(tx, rows)), owed };
   for (const [integration, id] of Object.entries(owed)) {
-    const row = tx.get('notifications', id);
-    if (row !== undefined && !row.uncertain && group.doubts?.[integration] !== undefined)
-      tx.put('notifications', id, { ...row, uncertain: true });
+    if (tx.get('notifications', id) !== undefined && group.doubts?.[integration] !== undefined)
+      tx.update('notifications', id, (row) => void (row.uncertain = true));
   }
   group = withStepsDue(tx, withOpenAlertsDue(tx, group, [...withoutIncident]), [...stepsDue]);
   const { formerText: _formerText, ...rest } = group;

@@ -15,9 +15,8 @@ import { replaceNotification } from '../notifications/notifications.ts';
  * outcome no longer updates any group.
  */
 export function detachNotification(tx: Transaction, id: string, givenUp: GivenUp): void {
-  const row = tx.get('notifications', id);
-  if (row !== undefined && !replaceNotification(tx, id, givenUp))
-    tx.put('notifications', id, { ...row, group: '' });
+  if (tx.get('notifications', id) && !replaceNotification(tx, id, givenUp))
+    tx.update('notifications', id, (row) => void (row.group = ''));
 }
 
 /**
@@ -32,9 +31,8 @@ export function redirectFollowed(
 ): void {
   if (key === formerKey) return;
   for (const id of Object.values(told).flatMap((each) => each.unconfirmed?.notifications ?? [])) {
-    const row = tx.get('notifications', id);
-    if (row !== undefined && get(tx.base.notifications, id)?.group === formerKey)
-      tx.put('notifications', id, { ...row, group: key });
+    if (tx.get('notifications', id) && get(tx.base.notifications, id)?.group === formerKey)
+      tx.update('notifications', id, (row) => void (row.group = key));
   }
 }
 

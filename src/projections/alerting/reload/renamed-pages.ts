@@ -7,6 +7,7 @@ import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { directoryOf } from '../on-call/directory.ts';
+import { updateEscalation } from '../on-call/group-parts.ts';
 import { newName, type Pairing } from './pairing.ts';
 
 /** Gives each page the new name of its policy, schedule or person, and has the page routed again. */
@@ -33,15 +34,12 @@ export function* renamePages(
   // Sort the keys, because members iterate over a table in different orders.
   for (const fingerprint of yield* sortInterruptibly([...pages.keys()], compareStrings)) {
     yield;
-    const stored = tx.get('alerts', fingerprint);
-    if (stored?.reassigned !== undefined) {
-      const reassigned = {
-        ...stored.reassigned,
-        to: newName(pairing.policies, stored.reassigned.to),
-      };
-      tx.put('alerts', fingerprint, { ...stored, reassigned });
-    }
     const alert = tx.get('alerts', fingerprint);
+    if (alert?.reassigned !== undefined) {
+      const to = newName(pairing.policies, alert.reassigned.to);
+      // A recipe would skip an unchanged row, but the order of writes determines the order in which alerts are regrouped.
+      tx.put('alerts', fingerprint, { ...alert, reassigned: { ...alert.reassigned, to } });
+    }
     if (alert?.page === undefined) continue;
     const to = renamed(alert.page.to);
     if (formerNames.has(alert.page.to) !== names.has(to)) tx.alertsToMove.add(fingerprint);
@@ -58,7 +56,9 @@ export function* renamePages(
 export function redirectPage(tx: Transaction, fingerprint: string, to: string): void {
   const alert = tx.get('alerts', fingerprint);
   if (alert?.page === undefined) return;
-  tx.put('alerts', fingerprint, { ...alert, page: { ...alert.page, to } });
+  tx.update('alerts', fingerprint, ({ page }) => {
+    if (page !== undefined) page.to = to;
+  });
   for (const key of alert.groups)
     if (tx.get('groups', key)?.isReassignment !== true) renameGroup(tx, key, to);
 }
@@ -66,7 +66,6 @@ export function redirectPage(tx: Transaction, fingerprint: string, to: string): 
 function renameGroup(tx: Transaction, key: string, to: string): void {
   const group = tx.get('groups', key);
   if (group?.pageTo === undefined || (group.isReassignment && group.pageTo === to)) return;
-  // Changing `index` makes the fold ignore any decision that still uses the old name.
-  const escalation = group.escalation && { ...group.escalation, name: to, index: tx.index };
-  tx.put('groups', key, { ...group, pageTo: to, ...(escalation && { escalation }) });
+  tx.update('groups', key, (row) => void (row.pageTo = to));
+  updateEscalation(tx, key, (escalation) => void (escalation.name = to));
 }

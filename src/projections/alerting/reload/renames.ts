@@ -6,6 +6,7 @@
  * configured. Otherwise an integration is identified by its receiver's name and its position, as in Alertmanager.
  */
 
+import { castDraft } from 'immer';
 import type { Config } from '../../../commands/config/config.ts';
 import type { Reach, Verdict } from '../../../commands/notifications/decisions.ts';
 import { withRenamedOverridePeople } from '../../../commands/on-call/overrides.ts';
@@ -98,7 +99,7 @@ function* renameAuthors(tx: Transaction, { receivers }: Pairing): Interruptible<
   for (const [fingerprint, ack] of tx.entries('acks')) {
     yield;
     const author = receivers.get(ack.author);
-    if (author !== undefined) tx.put('acks', fingerprint, { ...ack, author });
+    if (author !== undefined) tx.update('acks', fingerprint, (row) => void (row.author = author));
   }
 }
 
@@ -124,6 +125,7 @@ function rekeyByIntegration<Value>(
   );
 }
 
+/** Writes directly, because the `with…` helpers return copies. */
 function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Group): void {
   if (!isConcerned(pairing, group)) return;
   const isSame = (integration: string): boolean => keepsDestination(pairing, integration);
@@ -269,12 +271,11 @@ function renameNotification(
     tx.clearTimer('attemptTimers', id, row.wakeAt);
     tx.setTimer('attemptTimers', id, wakeAt);
   }
-  tx.put('notifications', id, {
-    ...row,
-    integration,
-    receiver: receiverOfKey(integration),
-    wakeAt,
-    ...(row.onCall && { onCall: renamedContext(pairing, row.onCall) }),
+  tx.update('notifications', id, (draft) => {
+    draft.integration = integration;
+    draft.receiver = receiverOfKey(integration);
+    draft.wakeAt = wakeAt;
+    if (row.onCall) draft.onCall = castDraft(renamedContext(pairing, row.onCall));
   });
 }
 
@@ -299,11 +300,11 @@ function* renameCalendarLinks(
   tx: Transaction,
   { receivers, schedules }: Pairing,
 ): Interruptible<void> {
-  for (const [id, link] of tx.entries('calendarLinks')) {
+  for (const [id] of tx.entries('calendarLinks')) {
     yield;
-    const schedule = newName(schedules, link.schedule);
-    const person = link.person === null ? null : newName(receivers, link.person);
-    if (schedule !== link.schedule || person !== link.person)
-      tx.put('calendarLinks', id, { ...link, schedule, person });
+    tx.update('calendarLinks', id, (link) => {
+      link.schedule = newName(schedules, link.schedule);
+      if (link.person !== null) link.person = newName(receivers, link.person);
+    });
   }
 }

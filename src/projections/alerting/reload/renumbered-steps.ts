@@ -4,6 +4,7 @@ import type { Group } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { updateEscalation } from '../on-call/group-parts.ts';
 import type { Pairing } from './pairing.ts';
 import type { StepPositions } from './step-positions.ts';
 
@@ -15,6 +16,7 @@ export function* renumberSteps(tx: Transaction, { steps }: Pairing): Interruptib
     const positions = steps.get(row?.[1].escalation?.name ?? '');
     if (row !== undefined && positions !== undefined) renumberGroup(tx, positions, ...row);
   }
+  // A recipe would skip an unchanged row, but the order of writes determines the order of later scans in this entry.
   const renumbered = <Row extends Pick<Ack, 'lastSteps'>>(row: Row): Row => {
     const lastSteps = row.lastSteps?.map((last) => ({
       ...last,
@@ -40,26 +42,19 @@ export function* renumberSteps(tx: Transaction, { steps }: Pairing): Interruptib
 }
 
 function renumberGroup(tx: Transaction, positions: StepPositions, key: string, group: Group): void {
-  const { escalation: before, owed, told } = group;
-  if (before === undefined) return;
+  const { owed, told } = group;
   // Only the position of the escalation can be 0. A notification always belongs to a step.
   const numberOf = (step: number): number => Math.max(1, positions[step] ?? step);
-  const escalation = {
-    ...before,
-    step: positions[before.step] ?? before.step,
-    reached: before.reached.map((reach) => ({ ...reach, step: numberOf(reach.step) })),
-    // Changing `index` makes the fold ignore any decision that still uses the old numbers.
-    index: tx.index,
-  };
-  tx.put('groups', key, { ...group, escalation });
+  updateEscalation(tx, key, (escalation) => {
+    escalation.step = positions[escalation.step] ?? escalation.step;
+    for (const reach of escalation.reached) reach.step = numberOf(reach.step);
+  });
   // If one of these notifications fails later, its number says whether the current step has failed.
   const unconfirmed = Object.values(told).flatMap((each) => each.unconfirmed?.notifications ?? []);
   for (const id of new Set([...Object.values(owed), ...unconfirmed])) {
-    const row = tx.get('notifications', id);
-    if (row?.onCall?.step === undefined) continue;
-    tx.put('notifications', id, {
-      ...row,
-      onCall: { ...row.onCall, step: numberOf(row.onCall.step) },
+    if (tx.get('notifications', id) === undefined) continue;
+    tx.update('notifications', id, ({ onCall }) => {
+      if (onCall?.step !== undefined) onCall.step = numberOf(onCall.step);
     });
   }
 }
