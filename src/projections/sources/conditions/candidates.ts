@@ -151,7 +151,7 @@ export function seriesCandidate(
 
 /**
  * Returns the candidate for the row `key` of `instances`. The edit created that row, so its timer is set at the end of
- * the entry.
+ * the entry. The new row is written directly.
  */
 export function namedCandidate(
   tx: Transaction,

@@ -4,7 +4,7 @@
  *
  * An *instance* holds the series of the inputs that have all captures of the check. A *shared row* holds the series of
  * the inputs without captures, or of one input with only some of the captures. A shared row has no alert. It lists the
- * instances that use its series, and passes its readings on to them.
+ * instances that use its series, and passes its readings on to them. For speed, series join and leave by direct writes.
  */
 
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';

@@ -3,7 +3,7 @@
  * it a reading or fires its timer.
  *
  * To bound the cost, an instance with a function over series is evaluated at most once a second, and a shared row
- * passes its readings on at most once a second.
+ * passes its readings on at most once a second. For speed, each evaluation writes rows directly.
  */
 
 import { hasRule } from '../../state/fold-rules.ts';

@@ -1,6 +1,7 @@
 /**
  * Maintains tracks. A series has one track for each input of an expression check that matches it, and the track holds
- * the series' recent points. The engine (`engine.ts`) stores the points and evaluates the instances.
+ * the series' recent points. The engine (`engine.ts`) stores the points and evaluates the instances. For speed, each
+ * reading writes rows directly.
  */
 
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';

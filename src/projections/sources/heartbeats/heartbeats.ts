@@ -3,7 +3,7 @@
  *
  * Every configured heartbeat has a row. While it is not down, it has a timer for its deadline, or a timer that asks the
  * leader to compute its next `cron` time. While it is down, its alert fires, or is deferred and has a timer to try
- * again. Only a success ping brings it back up.
+ * again. Only a success ping brings it back up. For speed, each ping writes rows directly.
  */
 
 import {

@@ -57,6 +57,7 @@ export function* takeEvents(tx: Transaction, command: IntakeRequest): Interrupti
     const labels = row === undefined || effect === 'opened' ? event.labels : row.labels;
     tx.note({ kind: 'intakeEvent', intake: name, format, action, id, effect, labels });
     const lastEvent = { at: tx.at, format, action, id, effect };
+    // This runs for each event, so it writes rows directly.
     tx.put('intakes', name, {
       ...statusOf(tx, name),
       lastEvent: hasNewId ? { ...lastEvent, hasNewId } : lastEvent,

@@ -71,7 +71,7 @@ export function markRenewed(tx: Transaction, row: OpenAlert): void {
   const key = fingerprint(row.labels);
   const alert = tx.get('alerts', key);
   if (alert?.resolved !== false) return;
-  tx.put('alerts', key, { ...alert, renewedAt: tx.at });
+  tx.update('alerts', key, (draft) => void (draft.renewedAt = tx.at));
   notifyNow(tx, row);
   for (const group of alert.groups) scheduleExtraTick(tx, group);
 }

@@ -95,7 +95,8 @@ function* prunePolls(tx: Transaction): Interruptible<void> {
       tx.remove('polls', name);
       continue;
     }
-    if (failures.length < row.failures.length) tx.put('polls', name, { ...row, failures });
+    if (failures.length < row.failures.length)
+      tx.update('polls', name, (draft) => void (draft.failures = failures));
   }
 }
 

@@ -167,14 +167,11 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Interruptible<
     yield* tx.yieldWithTimers('foldTimers');
     for (const key of itemsOf(row.sets)) {
       yield;
-      const set = tx.get('labelSets', key);
-      if (set === undefined || renamed.get(key) === true) continue;
+      if (tx.get('labelSets', key) === undefined || renamed.get(key) === true) continue;
       renamed.set(key, true);
-      const alerts = set.alerts.map((each) => ({
-        ...each,
-        rule: continuations.get(each.rule)?.rule.id ?? each.rule,
-      }));
-      tx.put('labelSets', key, { ...set, alerts });
+      tx.update('labelSets', key, ({ alerts }) => {
+        for (const each of alerts) each.rule = continuations.get(each.rule)?.rule.id ?? each.rule;
+      });
     }
   }
 }
@@ -201,7 +198,7 @@ function expiresAt(tx: Transaction, { group }: ConfiguredRule, { resultAt }: Rul
 
 /**
  * Stores a rule's row and its timer. A timer that is too early is left in place, so that a normal evaluation moves no
- * timer.
+ * timer. For speed, each evaluation writes rows directly.
  */
 function store(tx: Transaction, configured: ConfiguredRule, row: RuleRow): void {
   const { id } = configured.rule;

@@ -3,7 +3,7 @@
  * does.
  *
  * Rules that produce the same labels share one alert and its transitions. The alert resolves when the last of these
- * rules stops firing it.
+ * rules stops firing it. For speed, each evaluation writes rows directly.
  */
 
 import type { RuleResult } from '../../../commands/input/evaluation.ts';

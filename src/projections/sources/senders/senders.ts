@@ -4,7 +4,7 @@
  *
  * Every row has a timer, and is removed eventually unless the shard keeps announcing itself. A shard that is down has a
  * firing alert, or a deferred alert that is retried. Deadlines are measured in listening time, so an outage of this
- * cluster does not make the shards look down.
+ * cluster does not make the shards look down. For speed, each push writes rows directly.
  */
 
 import { SENDER_KEEP_MS, senderOf, SENDERS_MAX } from '../../../commands/input/senders.ts';

@@ -3,7 +3,7 @@
  * once for each step, on all series of an instance together (docs/reference/expressions.md).
  *
  * A reading only marks its instance, which is evaluated at the end of the entry. Nearly all readings of an instance with
- * one series take a fast path, which gives the same results.
+ * one series take a fast path, which gives the same results. For speed, each reading writes rows directly.
  */
 
 import { hasRule } from '../../state/fold-rules.ts';
