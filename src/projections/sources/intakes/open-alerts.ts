@@ -6,7 +6,7 @@
  */
 
 import { INTAKE_ID_LABEL, type Intake } from '../../../commands/input/intakes.ts';
-import { fingerprint, labelPairs, labelsFrom, labelValue } from '../../../commands/labels.ts';
+import { fingerprint, labelValue, withLabel } from '../../../commands/labels.ts';
 import { tickNow } from '../../alerting/alerts/groups.ts';
 import {
   DEFERRED_RETRY_MS,
@@ -156,7 +156,7 @@ function withOwnLabels(tx: Transaction, row: OpenAlert): OpenAlert {
   const other = tx.get('alerts', fingerprint(row.labels));
   const origin = other?.resolved === false ? intakeOriginOf(other) : undefined;
   if (origin === undefined || origin.intakeId === row.id) return row;
-  return { ...row, labels: labelsFrom([...labelPairs(row.labels), [INTAKE_ID_LABEL, row.id]]) };
+  return { ...row, labels: withLabel(row.labels, INTAKE_ID_LABEL, row.id) };
 }
 
 function alertOf({ id, intake, labels }: OpenAlert): SourceAlert {

@@ -1,13 +1,7 @@
 /** Decides whether a repeated trigger is worse than the open alert, whatever words its sender uses for severities. */
 
 import { RANKED_SEVERITIES } from '../../../commands/input/intakes.ts';
-import {
-  fingerprint,
-  labelPairs,
-  labelsFrom,
-  labelValue,
-  type Labels,
-} from '../../../commands/labels.ts';
+import { fingerprint, labelValue, withLabel, type Labels } from '../../../commands/labels.ts';
 import { rankOfSeverity, spellingOf } from '../../alerting/alerts/severity-ranks.ts';
 import { policyOf } from '../../alerting/on-call/directory.ts';
 import { hasRule } from '../../state/fold-rules.ts';
@@ -36,7 +30,7 @@ export function hasRisen(tx: Transaction, before: Labels, after: Labels): boolea
   const oldRoutes = routesOf(routing, before);
   const routes = routesOf(
     routing,
-    isSame && old !== word ? labelsFrom([...labelPairs(after), ['severity', old]]) : after,
+    isSame && old !== word ? withLabel(after, 'severity', old) : after,
   );
   const wouldPage = pages(tx, routes);
   if (wouldPage !== pages(tx, oldRoutes)) return wouldPage;
