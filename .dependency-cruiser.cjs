@@ -146,7 +146,7 @@ const asFolders = (names) => names.map((name) => `${name}/`);
 const eachOf = (table, toRules) => Object.entries(table).flatMap((entry) => toRules(...entry));
 const forbid = (name, from, to, comment) => ({ name, from, to, comment, severity: 'error' });
 
-/** Of the files below `root`, `from` may import only itself and `allowed`. The rule leaves out the files in `exempt`. */
+/** Below `root`, the rule lets `from` import only itself and `allowed`. It does not apply to the files in `exempt`. */
 function only(name, root, [from, ...allowed], exempt = []) {
   return forbid(
     name,

@@ -51,7 +51,7 @@ export function isNotifyReason(reason: Reason): boolean {
   return (NOTIFY_REASONS as readonly Reason[]).includes(reason);
 }
 
-/** Whether a notification with this reason only informs. A notice is no page: see `projections/alerting/notifications/notices.ts`. */
+/** Whether a notification with this reason only informs. A notice is no page: see `notifications/notices.ts`. */
 export function isNotice(reason: string): boolean {
   return reason === 'shift' || reason === ACK_ENDED || isAckNotice(reason);
 }

@@ -1,4 +1,4 @@
-/** Declares what the list in `rules.ts` says about each fold rule. */
+/** Declares what the list in `fold-rules.ts` says about each fold rule. */
 
 import type { Command } from '../../commands/command.ts';
 import type { ApplyConfig } from '../../commands/config/config.ts';

@@ -2,7 +2,7 @@
  * Handles the reducer version, which selects the fold rules that apply to a log. A command in the log switches the
  * version, so all members switch at the same command.
  *
- * A build refuses to fold a log whose version it does not support. `rules.ts` lists the rules of each version.
+ * A build refuses to fold a log whose version it does not support. `fold-rules.ts` lists the rules of each version.
  */
 
 import type { SetReducers } from '../../commands/cluster/membership.ts';

@@ -258,7 +258,7 @@ export class Transaction {
   walk<Name extends KeyedName>(
     table: Name,
   ): Generator<readonly [key: string, row: KeyedRow<Name>] | undefined> {
-    // oxlint-disable-next-line walks/interruptible -- who walks pauses
+    // oxlint-disable-next-line walks/interruptible -- the iterator is lazy, so the caller can yield between rows
     return this.#writtenTo(table).over(entries(this.base[table] as Table<KeyedRow<Name>>));
   }
 
@@ -325,7 +325,7 @@ export class Transaction {
   rows<Name extends NumberedName>(
     pages: Name,
   ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
-    // oxlint-disable-next-line walks/interruptible -- who walks pauses
+    // oxlint-disable-next-line walks/interruptible -- the iterator is lazy, so the caller can yield between rows
     return this.#writtenIn(pages).over(rowsOf(this.base[pages] as PagedTable<NumberedRow<Name>>));
   }
 

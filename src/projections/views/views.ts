@@ -2,8 +2,8 @@
  * Read-only views of the state for the API and the web interface: alerts with their status, pending alerts, running
  * attempts and members.
  *
- * All functions are pure. The annotations of checks are returned as templates; `io/base/template` renders them when they are
- * shown or sent.
+ * All functions are pure. The annotations of checks are returned as templates; `io/base/template` renders them when
+ * they are shown or sent.
  */
 
 import { senderOf } from '../../commands/input/senders.ts';

@@ -1,4 +1,4 @@
-/** The part of `AbortSignal` that an attempt to send a notification uses. `lib/cancellation.ts` implements it. */
+/** The part of `AbortSignal` that an attempt to send a notification uses. `base/lib/cancellation.ts` implements it. */
 
 /** Signals that work must stop. An `AbortSignal` satisfies this interface. */
 export interface Cancellation {

@@ -117,7 +117,7 @@ function relationOf(a: string | null, b: string | null): Relation {
   return [a, b].some((id) => id.startsWith(SHADOW_MARK)) ? 'shadow' : 'unrelated';
 }
 
-/** The prefix of the cluster id of a shadow. src/io/daemon/node/cluster/cluster-id.ts defines it, and it never changes. */
+/** The prefix of the cluster id of a shadow. `daemon/node/cluster/cluster-id.ts` defines it, and it never changes. */
 const SHADOW_MARK = 'shadow-';
 
 function unrelated(a: Recording, b: Recording): string {

@@ -197,7 +197,7 @@ export class RowFilter {
     if (where === null) return;
     const { alerts, breaches, groups, notifications, silences, withheld } = this.#keys;
     const found = new Map<string, Labels>();
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, { labels }] of entries(state.alerts)) {
       if (isWanted(where, labels, key)) found.set(key, labels);
       else this.#similar ??= similarMatcher(where, labels);
@@ -209,28 +209,28 @@ export class RowFilter {
       found.set(fingerprint(labels), labels);
     }
     this.#selectInstances(state, where, found);
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, { labels }] of entries(state.labelSets)) {
       if (!isWanted(where, labels, key)) continue;
       this.#keys.labelSets.add(key);
       found.set(key, labels);
     }
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, { labels }] of entries(state.intakeAlerts)) {
       if (!isWanted(where, labels)) continue;
       this.#keys.intakeAlerts.add(key);
       found.set(fingerprint(labels), labels);
     }
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, group] of entries(state.groups)) {
       if (group.alerts.some((alert) => found.has(alert))) groups.add(key);
     }
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, notification] of entries(state.notifications)) {
       if (isNotificationAbout(where, notification, found)) notifications.add(key);
     }
     for (const id of silencesOf(state, where, found)) silences.add(id);
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [id] of entries(state.withheld)) if (silences.has(id)) withheld.add(id);
   }
 
@@ -346,7 +346,7 @@ function silencesOf(
   query: AlertQuery,
   found: ReadonlyMap<string, Labels>,
 ): ReadonlySet<string> {
-  // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+  // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
   const all = [...entries(silences)];
   const part = new IndexPart(all.map(([id, { matchers }]) => [id, matchers] as const));
   const index = runToCompletion(MatcherIndex.of([part]));

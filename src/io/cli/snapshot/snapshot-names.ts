@@ -49,7 +49,7 @@ export class StateNames implements Names {
   ) {
     this.#states = states;
     this.time = (at) => timeTextIn(at, zone);
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     const rows = states.toReversed().flatMap(({ alerts }) => [...entries(alerts)]);
     this.#alerts = new AlertNames([
       ...Array.from(others, ([fingerprint, labels]) => ({ fingerprint, labels })),

@@ -19,7 +19,7 @@ export function* overviewLines(
   names: StateNames,
   width: number | undefined,
 ): Generator<string> {
-  // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+  // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
   const firing = [...entries(state.alerts)]
     .filter(([, { resolved }]) => !resolved)
     .sort(([, a], [, b]) => b.startsAt - a.startsAt)
@@ -32,7 +32,7 @@ export function* overviewLines(
     schedule.name,
     peopleOnCall(state, schedule, at, localTimeIn).join(', ') || 'nobody',
   ]);
-  // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+  // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
   const silences = [...entries(state.silences)]
     .filter(([, { endsAt, startsAt }]) => startsAt <= at && at < endsAt)
     .map(([id, { comment, createdBy, endsAt }]) => [

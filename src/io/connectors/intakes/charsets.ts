@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
 
-/** How many bytes are converted in one step. */
+/** How many bytes are converted between two yields. */
 const STEP_BYTES = 256 * 1024;
 
 /** Matches a character of UTF-8 that has several bytes, in bytes that were read as Latin-1. */

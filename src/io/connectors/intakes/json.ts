@@ -5,7 +5,7 @@
  *
  * - An integer that a float cannot hold becomes a `bigint`, because rounding would give two alerts the same id.
  * - A string may have raw control characters and stray backslashes, because many templates do not escape their values.
- * - A large body is parsed in steps, so that it does not block the event loop.
+ * - The parsing of a large body is interruptible, so that it does not block the event loop.
  * - Memory is charged while the values are made, because `{}` takes twenty times as much memory as its text.
  */
 
@@ -33,7 +33,7 @@ export const NO_LIMITS: ParseRules = { takesList: true, charge: () => true };
 const NOT_JSON: ParsedJson = { ok: false, excess: null };
 export const NO_MEMORY = { ok: false, excess: 'more values than fit into memory' } as const;
 
-/** How many bytes are parsed in one step. A body of this size is parsed at once, without a check of the limits. */
+/** How many bytes are parsed between two yields. A body of this size is parsed at once, with no check of the limits. */
 const STEP_BYTES = 32 * 1024;
 
 /** The bytes of memory that are charged. */
@@ -202,7 +202,7 @@ function isEscape(bytes: Buffer, at: number): boolean {
 /** The control characters, by the letter of their escape. */
 const CONTROL_CHARACTERS = new Map(Object.entries({ b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' }));
 
-/** A string that JSON does not allow is cut after this many bytes, because it is read in one step. No alert keeps more. */
+/** An invalid JSON string is cut after this many bytes, because it is read without yielding. No alert keeps more. */
 const LOOSE_BYTES_MAX = 256 * 1024;
 
 /**

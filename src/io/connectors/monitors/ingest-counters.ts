@@ -26,9 +26,9 @@ export const DROP_REASONS = [
   'late',
   /** A pickle frame is malformed, is too long, or contains more than plain data. The frame counts as one reading. */
   'bad-pickle',
-  /** An item of a Graphite answer or a pickle frame is not a series, or not a pair of a number and a time. */
+  /** An item of a Graphite response or a pickle frame is not a series, or not a pair of a number and a time. */
   'bad-point',
-  /** Another series in the same Graphite answer has the same name and a different value. */
+  /** Another series in the same Graphite response has the same name and a different value. */
   'duplicate-name',
   /** Another shard owns the series. */
   'other-shard',

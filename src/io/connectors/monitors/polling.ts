@@ -33,7 +33,7 @@ export interface PollResult {
   readonly readings: readonly Reading[];
   /** The error message if the whole poll failed, otherwise null. */
   readonly problem: string | null;
-  /** The invalid parts of an answer; they are not among the readings. */
+  /** The invalid parts of a response; they are not among the readings. */
   readonly faults?: readonly Fault[];
   /** A likely mistake in the settings, noticed although the poll succeeded. It is logged once. */
   readonly warning?: string;
@@ -41,7 +41,7 @@ export interface PollResult {
   readonly mentions?: readonly string[];
 }
 
-/** The readings of an answer that were dropped for one reason. */
+/** The readings of a response that were dropped for one reason. */
 export interface Fault {
   readonly reason: DropReason;
   readonly count: number;

@@ -190,7 +190,7 @@ export class Recorder {
     const { acks, alerts, definitions, digests, failures, groups, notifications } = state;
     const { overrides, reducers, silences } = state;
     const { config, obstacles } = yield* this.masks.of(state);
-    // Of the facts, readers need only the capacity for alerts. The other facts change with healthy readings.
+    // The capacity for alerts is the only fact that readers need. The other facts change with healthy readings.
     const [{ room }, recorded] = [state.facts, this.#tables.facts];
     const facts = room === undefined || room === recorded.room ? recorded : { ...recorded, room };
     return {

@@ -3,7 +3,7 @@
 import type { ReadOnlySnapshots } from '../../storage/snapshots/read-only.ts';
 import type { Recording } from './recording.ts';
 
-/** Await this between small steps of a long computation. It lets other queries run, and throws to cancel the query. */
+/** Await this often during a long computation. It lets other queries run, and throws to cancel the query. */
 export type Checkpoint = () => Promise<void> | undefined;
 
 /** Returns a recording that awaits `checkpoint` before each entry, loaded segment and page of a snapshot. */

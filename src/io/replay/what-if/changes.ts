@@ -210,7 +210,7 @@ class Silences {
   atBeginning({ at, state }: LogPosition & { readonly state: State }): readonly Addition[] {
     if (this.#leftOut.length === 0) return [];
     const ids: string[] = [];
-    // oxlint-disable-next-line walks/interruptible -- once, by a tool
+    // oxlint-disable-next-line walks/interruptible -- runs once for each what-if, and does not block a node
     for (const [id, silence] of entries(state.silences)) {
       if (this.#isMeant(id) && silenceStatus(silence, at) !== 'expired') ids.push(id);
     }

@@ -19,28 +19,28 @@ export interface Vendor {
   readonly requestsPerMinute: number;
   readonly headers: (token: string) => Readonly<Record<string, string>>;
   /**
-   * Reads the account. It runs in the same way against the vendor and against saved answers, so its requests may depend
-   * only on `source.year` and on earlier answers.
+   * Reads the account. It runs in the same way against the vendor and against saved responses, so its requests may depend
+   * only on `source.year` and on earlier responses.
    */
   readonly read: (source: Source) => Promise<Account>;
 }
 
 export type Query = Readonly<Record<string, string | readonly string[]>>;
 
-/** Answers GET requests, from the vendor or from the saved answers. A failure rejects with {@link ImportFailure}. */
+/** Serves GET requests from the vendor or from saved responses. A failure rejects with {@link ImportFailure}. */
 export interface Source {
-  /** The year for which schedules are verified. It begins at the whole minute at which the answers were first fetched. */
+  /** The year for which schedules are verified. It begins at the whole minute at which the fetch first started. */
   readonly year: Period;
   /** Knows what could not be read. The requests of a reader must not depend on it, because a fetch does not fill it. */
   readonly gaps: Pick<Gaps, 'isHidden' | 'leaveOut'>;
   /**
-   * Returns the answer, parsed by `schema`. `target` is a path below the API's address, or the vendor's link to a next
+   * Returns the response, parsed by `schema`. `target` is a path below the API's address, or the vendor's link to a next
    * page. Only the path and the query of a link are used, so the token never goes to another host.
    */
   get<T>(schema: z.ZodType<T>, target: string, query?: Query): Promise<T>;
   /**
-   * Like `get`, but returns null if the vendor refuses the request, if the answer does not fit, or if an earlier version
-   * has not saved an answer. Use it for everything that an import can do without, and write a note.
+   * Like `get`, but returns null if the vendor refuses the request, if the response does not fit, or if an earlier
+   * version has not saved a response. Use it for everything that an import can do without, and write a note.
    */
   getIfAllowed<T>(schema: z.ZodType<T>, target: string, query?: Query): Promise<T | null>;
   /** Calls `read` for each item, a few at a time, and shows the progress under `title`. Keeps the order of the items. */

@@ -1,4 +1,4 @@
-/** Folds the command `reducers`: switches the reducer version, and converts the rows that the new fold rules read differently. */
+/** Folds the command `reducers`: switches the version, and converts the rows that new fold rules read differently. */
 
 import type { SetReducers } from '../../../commands/cluster/membership.ts';
 import { countCheckAlerts } from '../../alerting/alerts/deferrals.ts';

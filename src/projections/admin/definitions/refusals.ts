@@ -79,7 +79,7 @@ export function definitionsIn(state: Pick<State, 'config' | 'definitions'>): Def
   return {
     config: state.config,
     get: (key) => get(state.definitions, key),
-    // oxlint-disable-next-line walks/interruptible -- who walks pauses
+    // oxlint-disable-next-line walks/interruptible -- the iterator is lazy, so the caller can yield between rows
     all: () => entries(state.definitions),
   };
 }

@@ -150,7 +150,7 @@ function bundlingIntegrationAt(state: Pick<State, 'config'>, key: string): Integ
 const DEFAULT_TEMPLATE =
   /^\{\{ (?:template "\w+\.default\.\w+" \.|if eq \.Status "firing" \}\}2\{\{ else \}\}0\{\{ end) \}\}$/;
 
-/** Caches {@link hasOwnTemplate}, because a storm asks for each page. */
+/** Caches {@link hasOwnTemplate}, because it is called for every page to a person, and a storm has many pages. */
 const ownTemplates = new WeakMap<Integration, boolean>();
 
 /** Whether the user has written the channel's text, or a template in any key. Such a template expects one group. */

@@ -3,7 +3,7 @@
  * concerns, who has come on call, and the next gap. The result is a pure function of the state and the time.
  *
  * A review only states what lies ahead. The fold compares that with what it has already announced, so a repeated review
- * sends nothing twice: see `reviews.ts`.
+ * sends nothing twice: see `alerting/on-call/schedules/reviews.ts`.
  */
 
 import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';

@@ -65,7 +65,7 @@ export const RULES_OF_10 = {
     usedBy: ({ config }) => config.subscriptions !== undefined,
   },
 
-  /** Other tools open and close alerts through intakes, and a person can close such an alert: see `intakes/`. */
+  /** Other tools open and close alerts through intakes, and a person can close them too: see `sources/intakes/`. */
   intakes: {
     since: 10,
     kind: 'intake',
@@ -121,7 +121,7 @@ export const RULES_OF_10 = {
       ),
   },
 
-  /** A check with a window or with named inputs is evaluated once for each step: see `steps/`. */
+  /** A check with a window or with named inputs is evaluated once for each step: see `sources/steps/`. */
   steps: {
     since: 10,
     setting: 'step, delay or percentile in a check',

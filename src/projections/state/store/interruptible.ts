@@ -1,7 +1,7 @@
 /**
- * Helpers for long work that must not block the event loop. Such work is written as a generator (`Interruptible`) that yields
- * whenever a few milliseconds may have passed, and returns its result at the end. It reads no clock: the caller decides
- * at which yields other work runs.
+ * Helpers for long work that must not block the event loop. Such work is written as a generator (`Interruptible`) that
+ * yields whenever a few milliseconds may have passed, and returns its result at the end. It reads no clock: the caller
+ * decides at which yields other work runs.
  */
 
 export type Interruptible<Result> = Generator<void, Result>;
@@ -12,8 +12,8 @@ export type Interruptible<Result> = Generator<void, Result>;
  */
 export function runToCompletion<Result>(task: Interruptible<Result>): Result {
   for (;;) {
-    const step = task.next();
-    if (step.done === true) return step.value;
+    const next = task.next();
+    if (next.done === true) return next.value;
   }
 }
 

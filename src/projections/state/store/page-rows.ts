@@ -37,7 +37,7 @@ export function* rowsOfPage(path: string, page: object): Generator<StateRow> {
   }
 }
 
-/** Computes the id of a row from its position. As in `pages.ts`, a directory has 64 pages of 1,024 rows. */
+/** Computes the id of a row from its position. As in `paged-table.ts`, a directory has 64 pages of 1,024 rows. */
 function rowId(high: number, low: number, local: number): number {
   return (high * 64 + low) * 1_024 + local;
 }

@@ -101,7 +101,7 @@ export function dueTimers(timers: Timers, now: number, countMax: number): readon
   const due: Timer[] = [];
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now) continue;
-    // oxlint-disable-next-line walks/interruptible -- for what is due of a few, and for tools
+    // oxlint-disable-next-line walks/interruptible -- only exports and the snapshot tool call this
     for (const [key, at] of entries({ size: 0, directories })) {
       if (at <= now) due.push({ key, at });
     }

@@ -195,7 +195,7 @@ function* alertsOfTracks(state: {
   readonly facts: Facts;
 }): Generator<ShownAlert> {
   const shown = alertsShown(state.facts);
-  // oxlint-disable-next-line walks/interruptible -- tools print it
+  // oxlint-disable-next-line walks/interruptible -- only command-line tools print a table
   for (const [id, tracks] of rowsOf(state.tracks)) {
     for (const { checkId, instance } of tracks) {
       if (typeof instance === 'string') continue;

@@ -126,7 +126,7 @@ function* shownBreaches(state: {
       .filter(({ condition }) => condition.kind === 'missing')
       .map(({ labels }) => labelsText(labels)),
   );
-  // oxlint-disable-next-line walks/interruptible -- tools print it
+  // oxlint-disable-next-line walks/interruptible -- only command-line tools print a table
   for (const [id, breaches] of rowsOf(state.breaches)) {
     const series = rowAt(state.series, id) ?? `series ${id}`;
     for (const { checkId, ...breach } of breaches) {

@@ -68,7 +68,7 @@ export function censusOfTable<Row>(
   alertsOf: AlertsOf<Row>,
 ): Pick<AlertSource, 'countWaiting' | 'hasWaitingChanged'> {
   return {
-    // oxlint-disable-next-line walks/interruptible -- countPages pauses at each page
+    // oxlint-disable-next-line walks/interruptible -- countPages yields at each store page
     countWaiting: (state) => countPages(pagesOf(tableOf(state)), alertsOf),
     hasWaitingChanged(before, after, budget) {
       const [from, to] = [tableOf(before), tableOf(after)];

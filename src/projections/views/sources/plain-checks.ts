@@ -44,7 +44,7 @@ export const PLAIN_CHECKS: AlertSource = {
 /** Yields every breach with its check and its series id, in the order of series ids. */
 function* breachesOf(state: State): Generator<readonly [Check, series: number, Breach]> {
   const { byId } = checksOf(state.config, state.facts);
-  // oxlint-disable-next-line walks/interruptible -- the callers pause at each breach
+  // oxlint-disable-next-line walks/interruptible -- the callers yield at each breach
   for (const [id, breaches] of rowsOf(state.breaches)) {
     for (const breach of breaches) {
       const check = byId.get(breach.checkId)?.check;

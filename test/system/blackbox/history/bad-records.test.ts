@@ -117,8 +117,8 @@ async function run(
   return { exit, stdout: stdout instanceof Captured ? stdout.text : '', stderr: stderr.text };
 }
 
-const DESK = incident();
-const LAST = DESK.log.length;
+const SCENARIO = incident();
+const LAST = SCENARIO.log.length;
 /** The id of the first alert's message, which comes before the first snapshot. */
 const MESSAGE = '6.0';
 
@@ -131,7 +131,7 @@ interface RecordOptions {
 async function recorded(options: RecordOptions = {}) {
   const folder = path.join(await scratch(), 'data');
   await mkdir(folder);
-  const sketch = { batches: DESK.log, snapshotsAt: [10, LAST], segmentBytesMax: 1_000 };
+  const sketch = { batches: SCENARIO.log, snapshotsAt: [10, LAST], segmentBytesMax: 1_000 };
   return { folder, log: await record(folder, { ...sketch, ...options }) };
 }
 

@@ -13,7 +13,7 @@ import { oneLine } from './message-words.ts';
 
 export { isOfIntake };
 
-/** Of each of these three lists, a place shows the first label that the alert has. */
+/** A place shows one label from each of these three lists: the first label in the list that the alert has. */
 const WORKLOADS = 'deployment statefulset daemonset job_name persistentvolumeclaim pod'.split(' ');
 const HOSTS = ['host', 'hostname', 'node', 'instance', 'series'];
 const PARTS = ['mountpoint', 'device'];

@@ -6,7 +6,7 @@
  * - A point is reported again only if its value has changed.
  * - A failed poll changes only `<name>.up`.
  * - A target that Graphite refuses does not affect the other targets.
- * - An invalid part of an answer is counted and logged, and does not affect the rest.
+ * - An invalid part of a response is counted and logged, and does not affect the rest.
  * - A series has the name that Graphite returns, with sorted tags.
  * - If several series have the same name, only the first is reported. Otherwise their alert could fire and resolve at
  *   every poll.
@@ -45,7 +45,7 @@ export const graphiteMonitor: MonitorType = { schema: graphiteSchema, run };
 /** The default age from which a point is late. It far exceeds clock skew and the delay of a slow carbon. */
 const LATE_AFTER_MS = 30 * 60_000;
 
-/** An attempt that times out loses all its answers. So an attempt with some answers ends after this share of its timeout. */
+/** A timeout loses all responses of an attempt. So an attempt that has some ends after this share of its timeout. */
 const DEADLINE_SHARE = 0.9;
 
 function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
@@ -127,7 +127,7 @@ function renderPoll(
   url.pathname = `${url.pathname.replace(/\/+$/, '')}/render`;
   const query = new URLSearchParams({ from: graphiteFrom(settings.from), format: 'json' });
   for (const target of settings.targets) query.append('target', target);
-  // Without `noCache`, Graphite-web returns a cached answer for up to a minute.
+  // Without `noCache`, Graphite-web returns a cached response for up to a minute.
   if (!url.searchParams.has('noCache')) query.set('noCache', '1');
   // Keep the URL's own parameters exactly as written, because a proxy may verify a signature over them.
   const given = url.search
@@ -147,12 +147,12 @@ function renderPoll(
 }
 
 /**
- * The statuses with which a server refuses a target. Graphite-web answers 400 for invalid parameters, and 500 if a
+ * The statuses with which a server refuses a target. Graphite-web responds with 400 for invalid parameters, and 500 if a
  * function fails. 413 and 422 say that a request is too large, or cannot be processed.
  */
 const REFUSALS: ReadonlySet<number> = new Set([400, 413, 422, 500]);
 
-/** Parses Graphite's answer. Throws an error with a message for users if it is a failure that no target can cause. */
+/** Parses Graphite's response. Throws an error with a message for users if it is a failure that no target can cause. */
 function outcomeOf(
   { body, isBroken, refusal, secrets, status }: PollResponse,
   url: string,

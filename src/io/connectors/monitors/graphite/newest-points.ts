@@ -1,11 +1,11 @@
 /**
- * Compares each answer of Graphite with the previous one. Returns the points that are new or have a changed value,
+ * Compares each response of Graphite with the previous one. Returns the points that are new or have a changed value,
  * oldest first, and reports each invalid point once.
  *
  * The time of a point is the start of its step, not the time of its last change. revised-points.ts handles a breach
  * that only an older point shows.
  *
- * Series do not affect each other. Memory is bounded by the size of the answers, even if series come and go.
+ * Series do not affect each other. Memory is bounded by the size of the responses, even if series come and go.
  */
 
 import type { Condition } from '../../../../commands/config/config.ts';
@@ -33,7 +33,7 @@ export interface NewestPointsOptions {
    * A point older than this is late. The limit is raised for a series with long steps, and for a long poll interval.
    */
   readonly lateAfterMs: number;
-  /** How far back each answer reaches, or 0 if that is unknown. */
+  /** How far back each response reaches, or 0 if that is unknown. */
   readonly windowMs: number;
   /** Whether a point is ignored until its step has ended. */
   readonly skipsOpenStep: boolean;
@@ -80,7 +80,7 @@ interface Seen {
   duplicate: number;
 }
 
-/** A series in the current answer. */
+/** A series in the current response. */
 interface Polled {
   readonly name: string;
   readonly rendered: RenderedSeries;
@@ -91,7 +91,7 @@ interface Polled {
   readonly step: number;
 }
 
-/** A series in the previous answer. */
+/** A series in the previous response. */
 interface Earlier {
   readonly points: PackedPoints;
   /** The time of its last point in epoch seconds, whether or not that point has a value. */
@@ -126,7 +126,7 @@ export class NewestPoints {
       if (name !== null && !inAnswer.has(name)) {
         const lastSeconds = rendered.points.at(-1)?.seconds ?? NaN;
         // If a lagging Graphite replica answered, keep the previous points. Otherwise they would look new again in the
-        // next answer.
+        // next response.
         const isBehind = (newest?.seconds ?? -Infinity) < seen.observed;
         const known = isBehind ? this.#earlier.get(name) : undefined;
         current.set(name, known ?? { points: packPoints(points), lastSeconds });
@@ -148,7 +148,7 @@ export class NewestPoints {
         continue;
       }
       inAnswer.set(name, newest);
-      // An answer from a lagging Graphite replica has nothing new.
+      // A response from a lagging Graphite replica has nothing new.
       if (newest.seconds < seen.observed) continue;
       const due = this.#duePoints({ name, rendered, points, newest, step }, seen, nowMs);
       if (due === 'late') {
@@ -204,7 +204,7 @@ export class NewestPoints {
   }
 
   /**
-   * Returns the unreported points before the newest one, for a series that cannot be compared with the previous answer.
+   * Returns the unreported points before the newest one, for a series that cannot be compared with the previous response.
    * At the first poll, these are the points that the windows of checks need.
    */
   #unseenPast({ name, newest, points, step }: Polled, observed: number): readonly GoodPoint[] {
@@ -220,7 +220,7 @@ export class NewestPoints {
   }
 
   /**
-   * Returns the points that differ from the previous answer, apart from the newest. Returns null if the two answers
+   * Returns the points that differ from the previous response, apart from the newest. Returns null if the two responses
    * cannot be compared.
    */
   #revisions(
@@ -231,14 +231,14 @@ export class NewestPoints {
     if (earlier === undefined) return null;
     const { points: all } = rendered;
     const { windowMs } = this.#options;
-    // If Graphite aligns steps to the start of the requested range, the points have different times in each answer, and
+    // If Graphite aligns steps to the start of the requested range, the points have different times in each response, and
     // cannot be compared.
     const { lastSeconds } = earlier;
     const firstSeconds = all[0]?.seconds ?? NaN;
     const isPast = lastSeconds < firstSeconds;
     if (!isPast && !all.some(({ seconds }) => seconds === lastSeconds)) return null;
     // The first bucket loses values as the requested range moves on, so its changes are ignored. The exception is a
-    // bucket that was the newest in the previous answer, and has just closed.
+    // bucket that was the newest in the previous response, and has just closed.
     const isCut =
       firstSeconds < (nowMs - windowMs) / 1_000 && firstSeconds !== earlier.points.at(-2);
     const cutSeconds = isCut ? firstSeconds : NaN;
@@ -272,7 +272,7 @@ export class NewestPoints {
     return seen;
   }
 
-  /** Once too many names are remembered, forgets every name that is not in the current answer. */
+  /** Once too many names are remembered, forgets every name that is not in the current response. */
   #forgetAllBut(series: readonly RenderedSeries[]): void {
     if (this.#seen.size <= NAMES_MAX) return;
     const current = new Set(series.map(({ target }) => monitorSeriesName(target)));
@@ -282,10 +282,10 @@ export class NewestPoints {
   }
 }
 
-/** How much of an invalid name is remembered. The name itself may be as long as the whole answer. */
+/** How much of an invalid name is remembered. The name itself may be as long as the whole response. */
 const BAD_NAME_LENGTH_MAX = 256;
 
-/** The number of remembered names from which old ones are forgotten: ten times what one answer can hold. */
+/** The number of remembered names from which old ones are forgotten: ten times what one response can hold. */
 const NAMES_MAX = 100_000;
 
 /**
@@ -308,7 +308,7 @@ function goodPoints(
       points.push(point as GoodPoint);
       continue;
     }
-    // A point without a valid time cannot be recognized in the next answer, so it is counted each time.
+    // A point without a valid time cannot be recognized in the next response, so it is counted each time.
     if (seconds <= seen.bad) continue;
     if (seconds > newestBad) newestBad = seconds;
     faults.add(reason, `${rendered.target} ${describe(value)} ${seconds}`);
@@ -321,7 +321,7 @@ function goodPoints(
  * Returns the time from which points belong to a step that has not ended, or Infinity if there is no such point.
  *
  * Graphite's last point is always the open step, even if its clock is slightly behind this node's. Other servers may
- * end their answer with an old point, whose step has ended.
+ * end their response with an old point, whose step has ended.
  */
 function openFrom({ points }: RenderedSeries, step: number, nowMs: number): number {
   const last = points.at(-1)?.seconds ?? Infinity;

@@ -19,11 +19,11 @@ export interface RenderedSeries {
 
 export interface Rendered {
   readonly series: readonly RenderedSeries[];
-  /** Descriptions of the items in the answer that are not series, for log messages. */
+  /** Descriptions of the items in the response that are not series, for log messages. */
   readonly odd: readonly string[];
 }
 
-/** Parses an answer. Returns null if it is not a JSON list, or if it has items and none of them is a series. */
+/** Parses a response. Returns null if it is not a JSON list, or if it has items and none of them is a series. */
 export function readRendered(bytes: Buffer): Rendered | null {
   const utf8 = toUtf8(bytes);
   if (!utf8.ok) return null;
@@ -105,7 +105,7 @@ function jsonEscape(escape: string): string {
   return isBadByte ? '\\udc00' : JSON.stringify(String.fromCodePoint(code)).slice(1, -1);
 }
 
-/** A short description of a part of an answer, which may be too large or too deep to print. */
+/** A short description of a part of a response, which may be too large or too deep to print. */
 export function describe(part: unknown): string {
   if (Array.isArray(part)) return 'a list';
   switch (typeof part) {

@@ -14,7 +14,7 @@ export interface GoodPoint {
   readonly seconds: number;
 }
 
-/** The valued points of one series in one answer, oldest first, flattened to time, value, time, value. */
+/** The valued points of one series in one response, oldest first, flattened to time, value, time, value. */
 export type PackedPoints = Float64Array;
 
 export function packPoints(points: readonly GoodPoint[]): PackedPoints {
@@ -27,11 +27,11 @@ export function packPoints(points: readonly GoodPoint[]): PackedPoints {
 }
 
 export interface Revision extends GoodPoint {
-  /** The value that this point had in the previous answer. NaN if it had none, which never counts as a breach. */
+  /** The value that this point had in the previous response. NaN if it had none, which never counts as a breach. */
   readonly before: number;
 }
 
-/** Returns the points that were missing from the previous answer or had another value in it, oldest first. */
+/** Returns the points that were missing from the previous response or had another value in it, oldest first. */
 export function revisionsOf(points: readonly GoodPoint[], earlier: PackedPoints): Revision[] {
   const revisions: Revision[] = [];
   let at = 0;

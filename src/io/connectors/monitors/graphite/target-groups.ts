@@ -13,7 +13,7 @@ export type Outcome =
   | { readonly ok: true; readonly rendered: Rendered; readonly bytes: number }
   | { readonly ok: false; readonly answer: string; readonly reason: string };
 
-/** Sends one request. An answer of over `bytesMax` bytes counts as refused. `deadline` aborts the request. */
+/** Sends one request. A response of over `bytesMax` bytes counts as refused. `deadline` aborts the request. */
 export type Ask = (
   targets: readonly string[],
   bytesMax: number,
@@ -29,7 +29,7 @@ interface Group {
 }
 
 /**
- * The maximum size of all answers of a poll, about 10,000 series. Parsing more would block the process for too long.
+ * The maximum size of all responses of a poll, about 10,000 series. Parsing more would block the process for too long.
  */
 export const POLL_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -56,7 +56,7 @@ export class TargetGroups {
 
   /**
    * Returns the series of all targets that were answered, and the problem of the other targets, or null if there are no
-   * others. Throws if no target was answered. Once some target has an answer, `deadline` ends the poll.
+   * others. Throws if no target was answered. Once some target has a response, `deadline` ends the poll.
    */
   async render(
     ask: Ask,
@@ -77,7 +77,7 @@ export class TargetGroups {
           ? await ask(targets, bytesLeft, null)
           : await ask(targets, bytesLeft, deadline).catch((error: Error) => error);
       if (outcome instanceof Error) {
-        // Keep the answers that the poll has, and spare Graphite any further request.
+        // Keep the responses that the poll has, and spare Graphite any further request.
         const why = deadline.aborted ? 'no answer in time' : outcome.message;
         refused.push({ indexes, problem: `${why}, for ${namesOf(targets)}` });
         break;

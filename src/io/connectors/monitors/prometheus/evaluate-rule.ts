@@ -46,7 +46,7 @@ export interface ReplicaResult extends Pick<RuleOutcome, 'alerts' | 'generatorUr
 export interface RuleResult {
   /** The alerts, or an error message. */
   readonly result: ReplicaResult | string;
-  /** Set if the error is that the answer is incomplete. It holds the alerts that the partial answer does contain. */
+  /** Set if the error is that the response is incomplete. It holds the alerts that the partial response does contain. */
   readonly incomplete?: ReplicaResult['alerts'];
 }
 

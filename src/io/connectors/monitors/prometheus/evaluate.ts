@@ -3,7 +3,7 @@
  * with the same evaluation time.
  *
  * A slow replica delays the results of the others only by a short wait, and never delays the next evaluation. Its
- * answers still count if they arrive before the next evaluation.
+ * responses still count if they arrive before the next evaluation.
  */
 
 import type { AlertingRule } from '../../../../commands/config/rule-groups.ts';
@@ -83,7 +83,7 @@ export class GroupEvaluator {
         return;
       }
       const early = new Map(group.rules.map((rule) => [rule, resultCount(rule)]));
-      // A rule without a result is left out for now. It has not failed while some replica may still answer.
+      // A rule without a result is left out for now. It has not failed while some replica may still respond.
       const decided = group.rules.filter((rule) => early.get(rule) !== 0);
       yield await outcomeOf(at, decided, runs, evaluation);
       if (!(await endsWithin(all, clock, Math.max(0, nextMs - clock.monotonicMs())))) interrupt();

@@ -163,7 +163,7 @@ function resultOf(name: string, group: RuleGroup, outcome: Recorded, state: Stat
     outcome.isAnswered ||
     others.some(({ id, intervalMs }) => {
       const status = groupStatus(state, id);
-      // Only a recent answer counts. The last answer to a group with a long interval says nothing about the present.
+      // Only a recent response counts. The last response to a group with a long interval says nothing about the present.
       const sinceAt = outcome.at - 2 * Math.min(intervalMs, group.intervalMs);
       return status !== undefined && status.isAnswered && status.evaluatedAt > sinceAt;
     });

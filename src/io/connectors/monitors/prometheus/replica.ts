@@ -1,7 +1,7 @@
 /**
  * Sends the instant queries of one rule group to one replica, that is, one URL of a `prometheus` monitor.
  *
- * A query never rejects, and its error names the host but never the path or credentials. An answer that the server
+ * A query never rejects, and its error names the host but never the path or credentials. A response that the server
  * marks as incomplete is an error, unless the group allows partial responses.
  */
 
@@ -23,7 +23,7 @@ export type QueryResult =
       readonly isAnswered: boolean;
       /** True if the query itself is invalid, so that retrying cannot help. */
       readonly isBadQuery?: boolean;
-      /** The samples of an incomplete answer. */
+      /** The samples of an incomplete response. */
       readonly samples?: readonly Sample[];
     };
 

@@ -1,8 +1,8 @@
 /**
- * Parses the answer of `/api/v1/query` from Prometheus or a compatible server, and yields often however large the
- * answer is.
+ * Parses the response of `/api/v1/query` from Prometheus or a compatible server, and yields often however large the
+ * response is.
  *
- * One invalid sample makes the whole answer invalid, because dropping just that sample would resolve its alert.
+ * One invalid sample makes the whole response invalid, because dropping just that sample would resolve its alert.
  */
 
 import { RULE_ALERTS_MAX } from '../../../../commands/input/evaluation.ts';
@@ -23,7 +23,7 @@ export type QueryResponse =
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Parses the body of a response. Returns null if it is not a valid answer of the query API. */
+/** Parses the body of a response. Returns null if it is not a valid response of the query API. */
 export function* readResponse(body: Buffer): Interruptible<QueryResponse | null> {
   const cut = yield* withoutSamples(body);
   if (cut === null) return failedResponse(`the result has over ${RULE_ALERTS_MAX} samples`);
@@ -81,14 +81,14 @@ const OBJECTS_MAX = RULE_ALERTS_MAX + 1_000;
 const [QUOTE, BACKSLASH, OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = Buffer.from('"\\[]{}');
 
 interface Cut {
-  /** The JSON of the answer, with each sample replaced by its index in `ranges`. */
+  /** The JSON of the response, with each sample replaced by its index in `ranges`. */
   readonly envelope: string;
   readonly ranges: readonly (readonly [start: number, end: number])[];
 }
 
 /**
  * Finds the byte range of each sample, so that samples can be parsed one by one. A single `JSON.parse` of a large
- * answer would block the event loop. Returns null if there are too many samples.
+ * response would block the event loop. Returns null if there are too many samples.
  */
 function* withoutSamples(body: Buffer): Interruptible<Cut | null> {
   const ranges: [number, number][] = [];

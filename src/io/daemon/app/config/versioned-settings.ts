@@ -1,6 +1,6 @@
 /**
  * Handles configuration settings that need a newer reducer version than the cluster runs. They belong to the fold rules
- * in `rules.ts` that have a `setting`.
+ * in `fold-rules.ts` that have a `setting`.
  *
  * Such a setting is never applied before the cluster switches to that version, and is never dropped silently. If the
  * earlier release ignored the setting, a file that has it keeps working without it.

@@ -39,14 +39,14 @@ const schema = z.object({
   release: z.object({ reducersMax: z.int(), since: z.number() }).optional(),
   /** Whether --standalone has taken effect and has been on the command line ever since. */
   isStandalone: z.boolean(),
-  /** This node's vote on which node creates the cluster, if it has voted. See `node/peer-list/bootstrap.ts`. */
+  /** This node's vote on which node creates the cluster, if it has voted. See `daemon/node/peer-list/bootstrap.ts`. */
   bootstrap: z
     .object({
       promised: round,
       accepted: z.object({ round, creator: z.string().min(1).max(100) }).nullable(),
     })
     .optional(),
-  /** The latest peer list that named other nodes. See `node/peer-list/forced-recovery.ts`. */
+  /** The latest peer list that named other nodes. See `daemon/node/peer-list/forced-recovery.ts`. */
   wantedList: z.array(z.string()).optional(),
   /** The latest recovery that this node began: from which cluster, when, why, and whether it is in the audit yet. */
   recovery: z

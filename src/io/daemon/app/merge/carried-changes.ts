@@ -89,8 +89,8 @@ export function carriedOverride(
   const known = overridesOf(states.present, schedule);
   if (endsAt <= states.now || known.some((each) => each.id === id)) return 'known';
   if (schedule === ABSENCES && !hasRule(states.present, 'storedAbsences')) return 'stale';
-  // Of overlapping overrides, the last in the log wins. So do not carry an override that would undo a later override of
-  // this cluster.
+  // If overrides overlap, the last override in the log wins. So do not carry an override that would undo a later
+  // override of this cluster.
   const carried = new Set(overridesOf(states.old, schedule).map((each) => each.id));
   const isOvertaken = known.some(
     (each) =>

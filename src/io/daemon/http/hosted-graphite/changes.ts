@@ -72,7 +72,7 @@ export function renamedInUsers(state: State, { row: old }: Item, name: string): 
       }),
     );
   const changes: WantedChange[] = [];
-  // oxlint-disable-next-line walks/interruptible -- a plan cannot pause, and DEFINITIONS_MAX bounds the table
+  // oxlint-disable-next-line walks/interruptible -- a plan cannot yield, and DEFINITIONS_MAX bounds the table
   for (const [, row] of entries(state.definitions)) {
     if (!row.uses.flatMap(keysOfUse).includes(used)) continue;
     if (changes.length === RENAMED_USERS_MAX) {

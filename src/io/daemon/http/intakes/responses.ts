@@ -37,7 +37,7 @@ export function failureResponse(
   return c.json({ message, took: 0, requestId: NO_REQUEST }, status);
 }
 
-/** Answers a request whose events are committed. `id` is the id with which the sender can close the alert. */
+/** Responds to a request whose events are committed. `id` is the id with which the sender can close the alert. */
 export function acceptedResponse(c: Context<HttpEnv>, route: IntakeRoute, id: string): Response {
   if (route === 'webhook') return shortAnswer(c, 200, 'text/plain; charset=UTF-8', 'OK');
   const accepted = (body: object): Response =>
@@ -56,7 +56,7 @@ export function pingResponse(c: Context<HttpEnv>, route: IntakeRoute): Response 
 /** A request id is this mark and the alias in base64. So every member can look it up, and no member stores it. */
 const REQUEST_ID_MARK = 'alias-';
 
-/** Answers Opsgenie's lookup of a request. Only a committed request gets an id, so each known id is a success. */
+/** Responds to Opsgenie's lookup of a request. Only a committed request gets an id, so each known id is a success. */
 export function requestStatusResponse(
   c: Context<HttpEnv>,
   requestId: string,

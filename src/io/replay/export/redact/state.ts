@@ -449,7 +449,7 @@ function tableOf<Row>(
 ): Redactor<Table<Row>, StateContext> {
   return (table, context) => {
     const rows: (readonly [string, Row])[] = [];
-    // oxlint-disable-next-line walks/interruptible -- a tool has nothing else to do
+    // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, row] of entries(table)) {
       rows.push([redactKey(key, context), redact(row, redactors, { ...context, key })]);
     }

@@ -46,7 +46,7 @@ export class Episodes {
         );
       }
     }
-    // oxlint-disable-next-line walks/interruptible -- once, by a tool
+    // oxlint-disable-next-line walks/interruptible -- runs once for each what-if, and does not block a node
     for (const [key, { alerts }] of entries(state.labelSets)) {
       const firing = alerts.find(({ phase }) => phase === 'firing');
       if (firing !== undefined) this.#carriedSince.set(key, firing.activeAt);

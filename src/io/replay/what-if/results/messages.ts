@@ -138,7 +138,7 @@ export class Messages {
 
   /** Adds the notifications that are undelivered in the starting state. */
   begin(state: State): void {
-    // oxlint-disable-next-line walks/interruptible -- once, by a tool
+    // oxlint-disable-next-line walks/interruptible -- runs once for each what-if, and does not block a node
     for (const [id, row] of entries(state.notifications)) {
       if (row.status === 'owed' || row.status === 'trying')
         this.#onDecision(id, row, Number.parseInt(id, 10), state);

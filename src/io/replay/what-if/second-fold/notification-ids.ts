@@ -16,7 +16,7 @@ export class NotificationIds {
   begin(state: State): void {
     this.#toB.clear();
     this.#toA.clear();
-    // oxlint-disable-next-line walks/interruptible -- once, by a tool
+    // oxlint-disable-next-line walks/interruptible -- runs once for each what-if, and does not block a node
     for (const [id, { status }] of entries(state.notifications)) {
       if (status === 'owed' || status === 'trying' || status === 'unconfirmed') this.pair(id, id);
     }

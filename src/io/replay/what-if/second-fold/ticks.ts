@@ -16,7 +16,7 @@ export function withTicksOf(a: State, b: State, at: number): State {
   if (a.config === null || b.config === null || configOf(a) === configOf(b)) return b;
   const groups: (readonly [key: string, row: Group])[] = [];
   const timers: TimerChange[] = [];
-  // oxlint-disable-next-line walks/interruptible -- once, by a tool
+  // oxlint-disable-next-line walks/interruptible -- runs once for each what-if, and does not block a node
   for (const [key, group] of entries(b.groups)) {
     const recorded = sameGroupIn(a, b, { key, group })?.group;
     if (recorded === undefined) continue;

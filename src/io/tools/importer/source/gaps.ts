@@ -1,4 +1,4 @@
-/** Collects what an import had to do without: requests that have no usable answer, and items that do not fit. */
+/** Collects what an import had to do without: requests that have no usable response, and items that do not fit. */
 
 import { notesAbout, type Note } from '../notes.ts';
 
@@ -24,7 +24,7 @@ export class Gaps {
     this.#note('action', text, detail);
   }
 
-  /** Reports that a request has no saved answer. */
+  /** Reports that a request has no saved response. */
   noteUnsaved(): void {
     const text =
       'Some requests have no saved answer, because an earlier version of Tocsin made the fetch, or because files were removed. The report treats these requests as refused. If you still can, fetch again.';

@@ -1,4 +1,4 @@
-/** Runs a reader against the vendor, and saves every answer. It continues a recent fetch that was not finished. */
+/** Runs a reader against the vendor, and saves every response. It continues a recent fetch that was not finished. */
 
 import type { z } from 'zod';
 import { isHttpsOrLoopback } from '../../../base/lib/net/loopback.ts';
@@ -28,10 +28,10 @@ import {
 
 /** An unfinished fetch that began longer ago is not continued, because the account may have changed since. */
 const CONTINUE_MS_MAX = HOUR_MS;
-/** A fetch goes on without this many answers for which the vendor keeps sending 500. More suggest an outage, and end it. */
+/** A fetch skips up to this many requests that keep failing with 500. More suggest an outage, and end the fetch. */
 const SERVER_ERRORS_MAX = 8;
 
-/** Fetches all answers that the vendor's reader needs into `folder`. Rejects with {@link ImportFailure}. */
+/** Fetches all responses that the vendor's reader needs into `folder`. Rejects with {@link ImportFailure}. */
 export async function fetchResponses(access: VendorAccess, folder: string): Promise<void> {
   const { apiUrl, progress, vendor } = access;
   if (!isHttpsOrLoopback(new URL(apiUrl))) {
@@ -55,11 +55,11 @@ class LiveResponses implements VendorResponses {
   readonly #folder: string;
   readonly #unfinished: string;
   readonly #client: VendorClient;
-  /** The requests of this run. Each is sent once, so that the reader gets the answer that is saved. */
+  /** The requests of this run. Each is sent once, so that the reader gets the response that is saved. */
   readonly #fetched = new Map<string, Promise<VendorResponse>>();
-  /** Whether the folder of unfinished answers belongs to this fetch. */
+  /** Whether the folder of unfinished responses belongs to this fetch. */
   #hasBegun: boolean;
-  /** Whether an answer has fitted its schema, which shows that the address and the token are right. */
+  /** Whether a response has fitted its schema, which shows that the address and the token are right. */
   #isApi = false;
   #isClosed = false;
   #serverErrors = 0;
@@ -133,7 +133,7 @@ class LiveResponses implements VendorResponses {
       this.#client.get(request).then((answer) => {
         if (!isSuccess(answer)) return answer;
         this.#save(answer);
-        // A later call finds the answer in its file, so the answer need not stay in memory.
+        // A later call finds the response in its file, so the response need not stay in memory.
         this.#fetched.delete(request);
         return answer;
       });
@@ -147,7 +147,7 @@ class LiveResponses implements VendorResponses {
     writeJsonFile(answerFile(this.#unfinished, answer.request), answer);
   }
 
-  /** Replaces an older unfinished fetch. This waits for the first answer, so that a wrong token destroys nothing. */
+  /** Replaces an older unfinished fetch. It waits for the first response, so that a wrong token destroys nothing. */
   #begin(): void {
     if (this.#hasBegun) return;
     removeResponses(this.#unfinished);
@@ -173,7 +173,7 @@ class LiveResponses implements VendorResponses {
     const answered = statusText(answer);
     const failure = (hint: string, isTemporary = false): ImportFailure =>
       new ImportFailure(`GET ${this.apiUrl}${request} ${answered}\n${hint}`, isTemporary);
-    // Opsgenie answers 422 to a token that does not have the form of its keys.
+    // Opsgenie responds with 422 to a token that does not have the form of its keys.
     const isMalformedToken = !this.#isApi && status === 422 && /key/i.test(answered);
     if (status === 401 || status === 403 || isMalformedToken) {
       const refusal = `${vendor.title} does not accept the token for this request. ${vendor.tokenHint}`;

@@ -1,5 +1,5 @@
 /**
- * Keeps the answers of a vendor on disk, in the folder of an import.
+ * Keeps the responses of a vendor on disk, in the folder of an import.
  *
  * A fetch writes into `answers.unfinished`, which becomes `answers` once the fetch is complete. So `answers` always has
  * one complete fetch. Both folders have `index.json`, and one JSON file for each request.
@@ -27,7 +27,7 @@ export type Index = z.infer<typeof indexSchema>;
 export const ANSWER_FOLDERS = {
   complete: 'answers',
   unfinished: 'answers.unfinished',
-  /** Has the earlier answers during the moment in which a new fetch replaces them. */
+  /** Has the earlier responses during the moment in which a new fetch replaces them. */
   replaced: 'answers.replaced',
 } as const;
 
@@ -35,7 +35,7 @@ export function indexFile(answers: string): string {
   return path.join(answers, 'index.json');
 }
 
-/** Returns the file for the answer to a request. Its name begins with the request's path, so that a person can find it. */
+/** Returns the file for a request's response. Its name begins with the request's path, so that a person can find it. */
 export function answerFile(answers: string, request: string): string {
   const words = request.replace(/\?.*/, '').match(/[\w-]+/g) ?? [];
   return path.join(
@@ -54,7 +54,7 @@ export function completeResponses(folder: string): string | null {
   return candidates.map((name) => path.join(folder, name)).find((each) => existsSync(each)) ?? null;
 }
 
-/** Makes the unfinished answers the complete answers. If the process dies meanwhile, the earlier answers still count. */
+/** Marks the unfinished fetch as complete. If the process dies meanwhile, the earlier responses still count. */
 export function replaceResponses(folder: string): void {
   const complete = path.join(folder, ANSWER_FOLDERS.complete);
   const replaced = path.join(folder, ANSWER_FOLDERS.replaced);

@@ -1,4 +1,4 @@
-/** One answer of a vendor, as it is saved, and its validation against the schema of a reader. */
+/** One response of a vendor, as it is saved, and its validation against the schema of a reader. */
 
 import { z } from 'zod';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
@@ -26,7 +26,7 @@ export function isSuccess({ status }: Pick<VendorResponse, 'status'>): boolean {
   return status >= 200 && status < 300;
 }
 
-/** Parses the body of an answer. The message of a failure names the first field that does not fit `schema`. */
+/** Parses the body of a response. The message of a failure names the first field that does not fit `schema`. */
 export function parseBody<T>(
   schema: z.ZodType<T>,
   { body }: Pick<VendorResponse, 'body'>,

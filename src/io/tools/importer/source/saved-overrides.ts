@@ -1,7 +1,7 @@
 /**
  * Keeps the overrides of the latest conversion in `overrides.json`, until they are posted to a node.
  *
- * They are not computed again from the answers, because they must fit the definitions that were written. Which people
+ * They are not computed again from the responses, because they must fit the definitions that were written. Which people
  * those definitions have depends on the `--person-template` of that conversion.
  */
 

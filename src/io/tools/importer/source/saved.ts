@@ -1,4 +1,4 @@
-/** Runs a reader against saved answers. It opens no socket, reads no clock, and writes no file. */
+/** Runs a reader against saved responses. It opens no socket, reads no clock, and writes no file. */
 
 import type { z } from 'zod';
 import { shellQuoted } from '../../../base/lib/text/text.ts';
@@ -21,12 +21,12 @@ import { statusText } from './vendor-client.ts';
 export interface SavedAccount {
   readonly account: Account;
   readonly fetchedAt: number;
-  /** The vendor's ids of the items whose key was the token of the import. The answers were saved without that key. */
+  /** The vendor's ids of the items whose key was the token of the import. The responses were saved without that key. */
   readonly tokenRemovedFrom: ReadonlySet<string>;
 }
 
 interface CompleteFetch {
-  /** The folder of the answers. */
+  /** The folder of the responses. */
   readonly answers: string;
   readonly apiUrl: string;
   readonly fetchedAt: number;

@@ -1,5 +1,5 @@
 /**
- * The part of a `Source` that is the same for the vendor and for saved answers. It gives each request one spelling,
+ * The part of a `Source` that is the same for the vendor and for saved responses. It gives each request one spelling,
  * limits the number of requests, and reads items a few at a time.
  */
 
@@ -23,12 +23,12 @@ export interface Progress {
   say(line: string): void;
 }
 
-/** Where the answers come from. A request is a path below the address of the API, with its query. */
+/** Where the responses come from. A request is a path below the address of the API, with its query. */
 export interface VendorResponses {
   readonly apiUrl: string;
   readonly fetchedAt: number;
   readonly gaps?: Gaps;
-  /** Returns the parsed answer. Returns null only if `mayBeRefused` is set and there is no usable answer. */
+  /** Returns the parsed response. Returns null only if `mayBeRefused` is set and there is no usable response. */
   parsed<T>(schema: z.ZodType<T>, request: string, mayBeRefused: boolean): Promise<T | null>;
 }
 

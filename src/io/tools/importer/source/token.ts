@@ -1,4 +1,4 @@
-/** Keeps the vendor's token out of saved answers and messages, even if the vendor sends the token back. */
+/** Keeps the vendor's token out of saved responses and messages, even if the vendor sends the token back. */
 
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 

@@ -2,7 +2,7 @@
  * Sends GET requests to a vendor's API, at the vendor's pace, and repeats a request after a temporary failure.
  *
  * Every request goes to the one address of the API, and no redirect is followed, so no other host gets the token. No
- * answer and no message of this module contains the token.
+ * response and no message of this module contains the token.
  */
 
 import { bulkhead } from 'cockatiel';
@@ -26,13 +26,13 @@ import { isSuccess, type VendorResponse } from './response.ts';
 import { CONCURRENT_MAX, type Progress } from './source.ts';
 import { TokenFilter } from './token.ts';
 
-/** A larger answer ends the import. A year of hourly shifts has a few megabytes. */
+/** A larger response ends the import. A year of hourly shifts has a few megabytes. */
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 /** An attempt fails after this time. A vendor may need many seconds to compute a year of shifts. */
 const ANSWER_MS_MAX = MINUTE_MS;
 /** How often a request may fail before the import gives up. An address that has never answered is probably mistyped. */
 const FAILURES_MAX = { usual: 5, neverAnswered: 2 };
-/** How often the vendor may answer one request with 429 before the import gives up. */
+/** How often the vendor may refuse one request with 429 before the import gives up. */
 const THROTTLINGS_MAX = 12;
 /** If the vendor asks for a longer pause, the import ends and tells the user when to try again. */
 const PAUSE_MS_MAX = 15 * MINUTE_MS;
@@ -45,7 +45,7 @@ export interface VendorAccess {
   readonly apiUrl: string;
   readonly token: string;
   readonly progress: Progress;
-  /** Gives the time of the fetch, and the time limits of connections and answers. */
+  /** Gives the time of the fetch, and the time limits of connections and responses. */
   readonly clock: Clock;
   readonly timer: Timer;
 }
@@ -57,7 +57,7 @@ interface Setback {
   readonly isThrottled?: boolean;
   /** The pause that the vendor asks for, if any. */
   readonly pauseMs?: number | undefined;
-  /** The answer, if its status is 500. */
+  /** The response, if its status is 500. */
   readonly serverError?: VendorResponse;
 }
 
@@ -94,7 +94,7 @@ export class VendorClient {
     this.#connections = new KeptConnections(access);
   }
 
-  /** Returns the vendor's final answer, which may be a refusal. Rejects with {@link ImportFailure} if there is none. */
+  /** Returns the vendor's final response, which may be a refusal. Rejects with {@link ImportFailure} if there is none. */
   get(request: string): Promise<VendorResponse> {
     return this.#slots.execute(() => this.#getWithRetries(request));
   }
@@ -181,7 +181,7 @@ export class VendorClient {
     return result;
   }
 
-  /** Returns the answer, or the reason to try again. Throws if no further attempt can succeed. */
+  /** Returns the response, or the reason to try again. Throws if no further attempt can succeed. */
   #outcomeOf(request: string, result: ExchangeResult): VendorResponse | Setback {
     if (result.kind === 'not-sent') {
       const proxy = proxyFor(new URL(this.#access.apiUrl), this.#route.proxy);
@@ -221,7 +221,7 @@ export class VendorClient {
       this.#hasSucceeded = true;
       return answer;
     }
-    // An answer that announces no length seems whole wherever it ends, so only its JSON shows that it broke off.
+    // A response that announces no length seems whole wherever it ends, so only its JSON shows that it broke off.
     if (!isWhole || /^\s*(?:[[{]|$)/.test(body.toString('latin1', 0, 100)))
       return { problem: 'got an answer that broke off' };
     return this.#notTheApi(request, 'answered with a web page or other text, not with JSON');
@@ -265,7 +265,7 @@ export function statusText({ body, status }: Pick<VendorResponse, 'body' | 'stat
   return `answered ${status}${reason === '' ? '' : ` (${shortened(reason)})`}`;
 }
 
-/** PagerDuty sends `ratelimit-reset`, in seconds, with every answer. It asks for a pause only together with 429. */
+/** PagerDuty sends `ratelimit-reset`, in seconds, with every response. It asks for a pause only together with 429. */
 function pauseAskedBy({ headers, status }: HttpResponse, now: number): number | undefined {
   const reset = status === 429 ? (headers.get('ratelimit-reset')?.[0]?.trim() ?? '') : '';
   return (

@@ -59,7 +59,7 @@ export const OVERRIDES = {
 function* allOverrides(state: {
   readonly overrides: Table<Overrides>;
 }): Generator<readonly [schedule: string, override: Override]> {
-  // oxlint-disable-next-line walks/interruptible -- tools print it
+  // oxlint-disable-next-line walks/interruptible -- only command-line tools print a table
   for (const [schedule, { list }] of entries(state.overrides)) {
     for (const override of list) yield [schedule, override];
   }

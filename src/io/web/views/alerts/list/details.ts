@@ -10,7 +10,7 @@ import { useDebounced } from '../../../core/use-debounced.ts';
 import { isMuted, type Row } from './rows.ts';
 
 const PATH = 'tocsin/v1/alerts/details';
-/** The most alerts that one request names. It must not exceed `ALERTS_ASKED_MAX` in src/io/service/api/alertmanager.ts. */
+/** The most alerts that one request names. It must not exceed `ALERTS_ASKED_MAX` in `service/api/alertmanager.ts`. */
 const ASKED_MAX = 200;
 /** In a longer list, details are loaded for at most this many alerts of each group on the screen. */
 const SAMPLE_MAX = 8;

@@ -70,7 +70,7 @@ export class KeptGroups {
   }
 }
 
-/** Ends the pass for a group, and returns the group with the rows that the pass has met. */
+/** Returns the group with its rows in the new list, and resets `kept` for the next list. */
 function finished(kept: KeptGroup): Group {
   const { changed, count, group, key, value } = kept;
   [kept.count, kept.changed] = [0, null];

@@ -303,7 +303,7 @@ export interface Group {
   readonly since: number;
 }
 
-/** A group that is kept from one list to the next. `count` and `changed` record the current pass over the next list. */
+/** A group that is kept from one list to the next. `count` and `changed` are used while a new list is grouped. */
 export interface KeptGroup {
   /** Identifies the grouping that this group is a part of. */
   readonly grouping: object;
@@ -311,8 +311,8 @@ export interface KeptGroup {
   readonly value: string;
   /** The group in the previous list. */
   group: Group | null;
-  /** The number of its rows that the pass has met. */
+  /** How many rows of the new list have been put into this group so far. */
   count: number;
-  /** The rows that the pass has met; null as long as they are the first rows of `group`. */
+  /** The rows that have been put into this group so far. Null as long as they equal the first rows of `group`. */
   changed: Row[] | null;
 }
