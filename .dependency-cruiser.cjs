@@ -11,13 +11,13 @@ const PURE = {
   raft: { folders: [], packages: [] },
 };
 
-/** The parts of src/projections. A part imports only earlier parts. The fold ends with its two top files. */
+/** The parts of src/projections. A part imports only earlier parts. */
 const PROJECTIONS = [
-  'state/',
-  'alerting/',
-  'sources/',
-  'admin/',
-  '(projection|fire-timers).ts',
+  'fold/state/',
+  'fold/alerting/',
+  'fold/sources/',
+  'fold/admin/',
+  'fold/(projection|fire-timers).ts',
   'decisions/',
   'views/',
 ];
@@ -25,20 +25,22 @@ const PROJECTIONS = [
 /** The only imports against that order. No exception may lead into decisions/ or views/. */
 const EXCEPTIONS = {
   // A fold rule says whether a configuration needs the rule.
-  'state/released-rules/version-9.ts': [
-    'alerting/answers/interactive.ts',
-    'sources/conditions/formula.ts',
+  'fold/state/released-rules/version-9.ts': [
+    'fold/alerting/answers/interactive.ts',
+    'fold/sources/conditions/formula.ts',
   ],
-  'state/released-rules/version-10.ts': [
-    'alerting/answers/interactive.ts',
-    'sources/conditions/(formula|input-patterns).ts',
+  'fold/state/released-rules/version-10.ts': [
+    'fold/alerting/answers/interactive.ts',
+    'fold/sources/conditions/(formula|input-patterns).ts',
   ],
   // Failed deliveries are a series, which checks can watch.
-  'alerting/notifications/failures.ts': ['sources/(conditions/compiled-checks|series/series).ts'],
+  'fold/alerting/notifications/failures.ts': [
+    'fold/sources/(conditions/compiled-checks|series/series).ts',
+  ],
   // The command that closes a page by hand also closes the alert of an intake.
-  'alerting/on-call/pages.ts': ['sources/intakes/events.ts'],
+  'fold/alerting/on-call/pages.ts': ['fold/sources/intakes/events.ts'],
   // A person who is deleted, and not renamed, is signed out.
-  'alerting/reload/renames.ts': ['admin/cluster/sessions.ts'],
+  'fold/alerting/reload/renames.ts': ['fold/admin/cluster/sessions.ts'],
 };
 
 /** For each folder of src/io, the folders that it may import beside `base`. These are always earlier folders. */

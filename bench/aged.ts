@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { NODE_NAME } from '../src/io/tools/sample/installation.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 

@@ -20,9 +20,9 @@ import {
 } from '../src/log/codec.ts';
 import { GENESIS } from '../src/log/entry.ts';
 import { encodeGroup } from '../src/log/group.ts';
-import { Projection } from '../src/projections/projection.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { Projection } from '../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../src/projections/fold/state/initial.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { configCommand } from '../test/io/daemon/node/world.ts';
 import { config, route } from '../test/support/scenario-config.ts';
 

@@ -15,17 +15,17 @@ import { parseArgs } from 'node:util';
 import type { Command } from '../src/commands/command.ts';
 import { timesField, type Observe } from '../src/commands/input/observe.ts';
 import { encodeBatch, encodeCanonical } from '../src/log/codec.ts';
-import { Projection } from '../src/projections/projection.ts';
-import { expressionChecksOf } from '../src/projections/sources/conditions/compiled-checks.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../src/projections/state/reducers.ts';
+import { Projection } from '../src/projections/fold/projection.ts';
+import { expressionChecksOf } from '../src/projections/fold/sources/conditions/compiled-checks.ts';
+import { INITIAL_STATE } from '../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../src/projections/fold/state/reducers.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../src/projections/state/store/interruptible.ts';
-import { hasDue } from '../src/projections/state/store/timers.ts';
-import { pagesOf, storedPage } from '../src/projections/state/tables/snapshot-pages.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+} from '../src/projections/fold/state/store/interruptible.ts';
+import { hasDue } from '../src/projections/fold/state/store/timers.ts';
+import { pagesOf, storedPage } from '../src/projections/fold/state/tables/snapshot-pages.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { worstTrackBytes } from '../src/projections/views/memory/track-bytes.ts';
 import {
   check,

@@ -11,10 +11,10 @@ import type { PushedAlert } from '../src/commands/input/alerts.ts';
 import { labelsFrom } from '../src/commands/labels.ts';
 import { nextCronTime } from '../src/io/base/lib/time/cron.ts';
 import { nextCommands } from '../src/projections/decisions/next-commands.ts';
-import { Projection } from '../src/projections/projection.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../src/projections/state/reducers.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { Projection } from '../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../src/projections/fold/state/reducers.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { check, config, receiver, route } from '../test/support/scenario-config.ts';
 
 const SERIES = 100_000;

@@ -15,7 +15,7 @@ import { DAY_MS } from '../src/io/base/lib/time/durations.ts';
 import { timeText } from '../src/io/base/lib/time/time-text.ts';
 import { listJournal } from '../src/io/replay/journal/files.ts';
 import type { AgedOptions, Installation } from '../src/io/tools/sample/installation.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 import { inScratch, percentile } from './cluster/process.ts';

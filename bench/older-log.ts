@@ -16,7 +16,7 @@ import path from 'node:path';
 import { OLDER_LOG_FOLDER } from '../src/io/replay/recording/older-log.ts';
 import type { HistoryReach } from '../src/io/service/api/status.ts';
 import { NODE_NAME, readInstallation } from '../src/io/tools/sample/installation.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 import { startNode, type Member } from './cluster/members.ts';

@@ -21,12 +21,12 @@ import { nodeDigest } from '../src/io/storage/disk/digest.ts';
 import { createRealDisk } from '../src/io/storage/disk/real-disk.ts';
 import { encodeBatch } from '../src/log/codec.ts';
 import { openLog } from '../src/log/open-log.ts';
-import { Projection } from '../src/projections/projection.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
-import { configOf } from '../src/projections/state/match/routing.ts';
-import { REDUCERS_MAX } from '../src/projections/state/reducers.ts';
-import { runToCompletion } from '../src/projections/state/store/interruptible.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { Projection } from '../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../src/projections/fold/state/initial.ts';
+import { configOf } from '../src/projections/fold/state/match/routing.ts';
+import { REDUCERS_MAX } from '../src/projections/fold/state/reducers.ts';
+import { runToCompletion } from '../src/projections/fold/state/store/interruptible.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { check, config } from '../test/support/scenario-config.ts';
 
 const SERIES = 100;

@@ -11,7 +11,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { inScratch, progress } from './cluster/process.ts';
 import { BUSY_AT, STORM_OVER_AT, writeEntries, writeStorm, writeWeeks } from './record/stores.ts';
 import { runTool, type ToolFigures } from './record/tool.ts';

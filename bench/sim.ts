@@ -13,7 +13,7 @@ import { SeededRandom } from '../src/io/base/lib/seeded-random.ts';
 import type { NodeObserver } from '../src/io/base/ports/node.ts';
 import type { Logger } from '../src/io/base/ports/system.ts';
 import { nodeDigest } from '../src/io/storage/disk/digest.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { openSnapshots, startProcess, type Process } from '../test/support/simulator/process.ts';
 import { Receivers } from '../test/support/simulator/receivers.ts';
 import { FIRST_ACTIONS } from '../test/support/simulator/schedule.ts';

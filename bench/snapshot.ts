@@ -17,9 +17,9 @@ import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config/config.ts';
 import type { SnapshotStore, SnapshotWritten } from '../src/io/base/ports/snapshots.ts';
 import { openSnapshotStore } from '../src/io/storage/snapshots/open.ts';
-import { Projection } from '../src/projections/projection.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
-import { REDUCER_VERSION } from '../src/projections/state/tables/reducers.ts';
+import { Projection } from '../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../src/projections/fold/state/initial.ts';
+import { REDUCER_VERSION } from '../src/projections/fold/state/tables/reducers.ts';
 import { EMPTY_CONFIG } from '../src/raft/confchange.ts';
 import { check, config } from '../test/support/scenario-config.ts';
 

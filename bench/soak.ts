@@ -14,7 +14,7 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 import { DAY_MS, MINUTE_MS } from '../src/io/base/lib/time/durations.ts';
 import { readInstallation } from '../src/io/tools/sample/installation.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 import { cpuSeconds, inScratch, pause } from './cluster/process.ts';

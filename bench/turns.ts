@@ -15,17 +15,17 @@ import { webhookPayload } from '../src/io/connectors/notify/webhook/payload.ts';
 import { alertList, groupList } from '../src/io/daemon/http/alertmanager/alert-rows.ts';
 import type { AlertQuery } from '../src/io/daemon/http/alertmanager/query.ts';
 import { countsInterruptibly } from '../src/io/daemon/metrics/state-counts.ts';
-import { notifiedAlert } from '../src/projections/alerting/notifications/contents.ts';
 import { decide } from '../src/projections/decisions/decide.ts';
-import { Projection } from '../src/projections/projection.ts';
-import { INITIAL_STATE } from '../src/projections/state/initial.ts';
-import type { NotifiedAlert } from '../src/projections/state/state.ts';
+import { notifiedAlert } from '../src/projections/fold/alerting/notifications/contents.ts';
+import { Projection } from '../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../src/projections/fold/state/initial.ts';
+import type { NotifiedAlert } from '../src/projections/fold/state/state.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../src/projections/state/store/interruptible.ts';
-import { entries } from '../src/projections/state/store/table.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+} from '../src/projections/fold/state/store/interruptible.ts';
+import { entries } from '../src/projections/fold/state/store/table.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { notification } from '../test/io/connectors/notify/notifications.ts';
 import { configCommand, pushed, silence } from '../test/io/daemon/node/world.ts';
 import { config, inhibit, route } from '../test/support/scenario-config.ts';

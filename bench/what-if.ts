@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { localTimeIn } from '../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../src/log/entry.ts';
-import { freezeStates } from '../src/projections/state/transaction.ts';
+import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { nullWhatIf } from '../test/io/replay/null-what-if.ts';
 import { predictShadow } from '../test/io/replay/shadow-oracle.ts';
 import { simulate } from '../test/support/simulator/simulation.ts';

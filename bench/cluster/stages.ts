@@ -21,8 +21,8 @@ import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { GENESIS } from '../../src/log/entry.ts';
 import { encodeGroup } from '../../src/log/group.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
 import { check, config, route } from '../../test/support/scenario-config.ts';
 
 const SERIES = 100_000;

@@ -21,7 +21,7 @@ const STAGES: readonly (readonly [stage: string, calls: RegExp])[] = [
   ['decode', /^(decodeBatch|decodeCommands) /],
   ['encode', /^(encodeBatch|encodeCommands|joinBatch) /],
   ['log and disk', /dist\/(log|io\/storage\/disk)\//],
-  ['fold', /dist\/projections\/projection\./],
+  ['fold', /dist\/projections\/fold\/projection\./],
   ['decide', /dist\/(io\/daemon\/node\/delivery\/decider|projections\/decisions\/next-commands)\./],
   ['events for the web interface', /dist\/io\/daemon\/http\/tocsin\/event-feed\./],
   [

@@ -19,10 +19,10 @@ import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import type { State } from '../../src/projections/state/state.ts';
-import { freezeStates } from '../../src/projections/state/transaction.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
+import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 
 const START = Date.parse('2026-01-05T00:00:00Z');

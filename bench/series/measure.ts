@@ -5,10 +5,10 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import type { Config } from '../../src/commands/config/config.ts';
-import type * as Projections from '../../src/projections/projection.ts';
-import type * as Initial from '../../src/projections/state/initial.ts';
-import type * as Reducers from '../../src/projections/state/reducers.ts';
-import type * as Transactions from '../../src/projections/state/transaction.ts';
+import type * as Projections from '../../src/projections/fold/projection.ts';
+import type * as Initial from '../../src/projections/fold/state/initial.ts';
+import type * as Reducers from '../../src/projections/fold/state/reducers.ts';
+import type * as Transactions from '../../src/projections/fold/state/transaction.ts';
 import { importFromBuild } from '../../test/released/modules.ts';
 import { check, config } from '../../test/support/scenario-config.ts';
 import { coreMs } from '../turns/pieces.ts';
@@ -32,10 +32,10 @@ export interface Costs {
 
 export async function loadFold(dist: string): Promise<Fold> {
   const fold = await importFromBuild<Fold>(dist, [
-    'projections/projection',
-    'projections/state/initial',
-    'projections/state/reducers',
-    'projections/state/transaction',
+    'projections/fold/projection',
+    'projections/fold/state/initial',
+    'projections/fold/state/reducers',
+    'projections/fold/state/transaction',
   ]);
   fold.freezeStates(false);
   return fold;

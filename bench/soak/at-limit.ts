@@ -38,7 +38,7 @@ import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
-import type { State } from '../../src/projections/state/state.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
 
 export interface FilledDirectory {
   /** The value of `--retention` with which the directory is at its size limit. */

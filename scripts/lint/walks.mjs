@@ -14,7 +14,7 @@ const MODULES = /\/(?:table|pages|timers|table-changes)\.ts$/;
 const SMALL = new Set(['members', 'requests', 'audit']);
 
 const message =
-  'A table may have millions of rows: walk it in a generator that pauses (projections/state/store/interruptible.ts).';
+  'A table may have millions of rows: walk it in a generator that pauses (projections/fold/state/store/interruptible.ts).';
 
 const interruptible = {
   create(context) {

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
-import { get } from '../../src/projections/state/store/table.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
+import { get } from '../../src/projections/fold/state/store/table.ts';
 import { check, config, matchers, route } from '../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../support/scenario-fold.ts';
 import { Scenario } from '../support/scenario.ts';

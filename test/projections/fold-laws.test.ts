@@ -9,12 +9,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { hasRule } from '../../src/projections/state/fold-rules.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
-import { rowsOf } from '../../src/projections/state/store/paged-table.ts';
-import { sizesOf, stateFrom } from '../../src/projections/state/tables/snapshot-pages.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { hasRule } from '../../src/projections/fold/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
+import { rowsOf } from '../../src/projections/fold/state/store/paged-table.ts';
+import { sizesOf, stateFrom } from '../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';
 import {

@@ -4,9 +4,9 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 const built = (file) => import(new URL(`../../dist/${file}.js`, import.meta.url).href);
 const { decodeBatch, encodeCanonical } = await built('log/codec');
-const { INITIAL_STATE } = await built('projections/state/initial');
-const { Projection } = await built('projections/projection');
-const { pagesOf, storedPage } = await built('projections/state/tables/snapshot-pages');
+const { INITIAL_STATE } = await built('projections/fold/state/initial');
+const { Projection } = await built('projections/fold/projection');
+const { pagesOf, storedPage } = await built('projections/fold/state/tables/snapshot-pages');
 
 const projection = new Projection(INITIAL_STATE);
 for (const [i, bytes] of workerData.entries()) projection.apply(i + 1, decodeBatch(bytes));

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { Group, Notification, State } from '../../src/projections/state/state.ts';
-import { changedTable, entries, type Table } from '../../src/projections/state/store/table.ts';
+import type { Group, Notification, State } from '../../src/projections/fold/state/state.ts';
+import { changedTable, entries, type Table } from '../../src/projections/fold/state/store/table.ts';
 import { checkState } from '../support/invariants/state.ts';
 import { check, config, route } from '../support/scenario-config.ts';
 import { Scenario } from '../support/scenario.ts';

@@ -1,8 +1,8 @@
 /** The maps of a large entry and of all names are spread over several: they behave as one. */
 
 import { expect, test } from 'vitest';
-import { LargeMap } from '../../src/projections/state/store/large-map.ts';
-import { NameIndex } from '../../src/projections/state/store/name-index.ts';
+import { LargeMap } from '../../src/projections/fold/state/store/large-map.ts';
+import { NameIndex } from '../../src/projections/fold/state/store/name-index.ts';
 
 const COUNT = 100_000;
 

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { decide } from '../../src/projections/decisions/decide.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { Scenario } from '../support/scenario.ts';
 

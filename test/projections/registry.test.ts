@@ -1,22 +1,22 @@
 /** Every table of the registry is stored in snapshots; and rows change by recipes. */
 
 import { describe, expect, it, test } from 'vitest';
-import { FOLD_RULES } from '../../src/projections/state/fold-rules.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { RULES_UP_TO_8 } from '../../src/projections/state/released-rules/up-to-8.ts';
-import { RULES_OF_9 } from '../../src/projections/state/released-rules/version-9.ts';
-import { RULES_OF_10 } from '../../src/projections/state/released-rules/version-10.ts';
-import { RULES_OF_11 } from '../../src/projections/state/released-rules/version-11.ts';
-import { IdSet } from '../../src/projections/state/store/id-set.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
-import { NameIndex } from '../../src/projections/state/store/name-index.ts';
-import { rowsOfPage } from '../../src/projections/state/store/page-rows.ts';
-import { changedPages } from '../../src/projections/state/store/paged-table.ts';
-import { changedTable, emptyTable } from '../../src/projections/state/store/table.ts';
-import { changedTimers } from '../../src/projections/state/store/timers.ts';
-import { TABLES, type State, type TableName } from '../../src/projections/state/tables.ts';
-import { pagesOf } from '../../src/projections/state/tables/snapshot-pages.ts';
-import { Transaction } from '../../src/projections/state/transaction.ts';
+import { FOLD_RULES } from '../../src/projections/fold/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import { RULES_UP_TO_8 } from '../../src/projections/fold/state/released-rules/up-to-8.ts';
+import { RULES_OF_9 } from '../../src/projections/fold/state/released-rules/version-9.ts';
+import { RULES_OF_10 } from '../../src/projections/fold/state/released-rules/version-10.ts';
+import { RULES_OF_11 } from '../../src/projections/fold/state/released-rules/version-11.ts';
+import { IdSet } from '../../src/projections/fold/state/store/id-set.ts';
+import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
+import { NameIndex } from '../../src/projections/fold/state/store/name-index.ts';
+import { rowsOfPage } from '../../src/projections/fold/state/store/page-rows.ts';
+import { changedPages } from '../../src/projections/fold/state/store/paged-table.ts';
+import { changedTable, emptyTable } from '../../src/projections/fold/state/store/table.ts';
+import { changedTimers } from '../../src/projections/fold/state/store/timers.ts';
+import { TABLES, type State, type TableName } from '../../src/projections/fold/state/tables.ts';
+import { pagesOf } from '../../src/projections/fold/state/tables/snapshot-pages.ts';
+import { Transaction } from '../../src/projections/fold/state/transaction.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 
 test('no fold rule takes the name of a released rule', () => {

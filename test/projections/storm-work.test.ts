@@ -11,11 +11,11 @@ import {
   inhibitionRulesOf,
 } from '../../src/projections/decisions/suppressors/inhibition-rules.ts';
 import { sourcesOf } from '../../src/projections/decisions/suppressors/inhibition-sources.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { IndexPart, MatcherIndex } from '../../src/projections/state/match/matcher-index.ts';
-import { matchesAll } from '../../src/projections/state/match/matching.ts';
-import { routesOf, routingOf } from '../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { IndexPart, MatcherIndex } from '../../src/projections/fold/state/match/matcher-index.ts';
+import { matchesAll } from '../../src/projections/fold/state/match/matching.ts';
+import { routesOf, routingOf } from '../../src/projections/fold/state/match/routing.ts';
+import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
 import { check, config, inhibit, matchers, route } from '../support/scenario-config.ts';
 import { NEW_CLUSTER } from '../support/scenario-fold.ts';
 import { Scenario } from '../support/scenario.ts';

@@ -8,15 +8,15 @@ import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
 import { decodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { hasRule } from '../../src/projections/state/fold-rules.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import type { State } from '../../src/projections/state/state.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { hasRule } from '../../src/projections/fold/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
 import {
   pagesOf,
   storedPage,
   type StatePage,
-} from '../../src/projections/state/tables/snapshot-pages.ts';
+} from '../../src/projections/fold/state/tables/snapshot-pages.ts';
 import * as edits from '../projections/definitions/histories.ts';
 import { ruleMonitors } from '../support/rule-groups.ts';
 import { expressionCheck, heartbeat } from '../support/scenario-config.ts';
@@ -58,9 +58,9 @@ type Entry = Pick<LogEntry, 'index' | 'data'>;
 
 const MODULES = [
   'log/codec',
-  'projections/projection',
-  'projections/state/initial',
-  'projections/state/tables/snapshot-pages',
+  'projections/fold/projection',
+  'projections/fold/state/initial',
+  'projections/fold/state/tables/snapshot-pages',
 ];
 
 async function foldOf(release: Release, skip: TestContext['skip']): Promise<ReleasedFold> {

@@ -3,11 +3,11 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
-import { FOLD_RULES, type FoldRule } from '../../src/projections/state/fold-rules.ts';
+import { FOLD_RULES, type FoldRule } from '../../src/projections/fold/state/fold-rules.ts';
 import { FOLD_MODULES, loadFold, type Fold } from './pinned-logs.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const RULES_MODULE = 'projections/state/fold-rules';
+const RULES_MODULE = 'projections/fold/state/fold-rules';
 
 /** This text is appended to the copy of `rules.js`. */
 const PROBE = `

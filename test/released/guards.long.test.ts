@@ -8,7 +8,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
-import { FOLD_RULES, type FoldRule } from '../../src/projections/state/fold-rules.ts';
+import { FOLD_RULES, type FoldRule } from '../../src/projections/fold/state/fold-rules.ts';
 import { scratch } from '../system/blackbox/program.ts';
 import { guardedFold, type GuardedFold } from './guarded-fold.ts';
 import {

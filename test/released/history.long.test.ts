@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import type { NodeStatusAnswer } from '../../src/io/service/api/status.ts';
 import type { Stories } from '../../src/io/service/api/stories.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
 import {
   isReady,
   leaderOf,

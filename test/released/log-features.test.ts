@@ -2,9 +2,9 @@
 
 import path from 'node:path';
 import { assert, expect, it } from 'vitest';
-import { routeOfGroup } from '../../src/projections/state/match/routing.ts';
-import type { State } from '../../src/projections/state/state.ts';
-import { entries as rowsOf } from '../../src/projections/state/store/table.ts';
+import { routeOfGroup } from '../../src/projections/fold/state/match/routing.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
+import { entries as rowsOf } from '../../src/projections/fold/state/store/table.ts';
 import { LOGS, readLogs, rootsOf, statesOf } from './pinned-logs.ts';
 
 /** Features of reducer version 10, each with a file of logs that uses it, and with the trace that it leaves in a state. */

@@ -10,9 +10,9 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { COMMAND_KINDS } from '../../src/commands/command.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import type { FoldRuleDefinition } from '../../src/projections/state/fold-rule-definition.ts';
-import { FOLD_RULES } from '../../src/projections/state/fold-rules.ts';
-import { entries as rowsOf } from '../../src/projections/state/store/table.ts';
+import type { FoldRuleDefinition } from '../../src/projections/fold/state/fold-rule-definition.ts';
+import { FOLD_RULES } from '../../src/projections/fold/state/fold-rules.ts';
+import { entries as rowsOf } from '../../src/projections/fold/state/store/table.ts';
 import { RELEASES } from './from-git.ts';
 import { LOGS, pinnedFiles, readLogs, rootsOf, statesOf } from './pinned-logs.ts';
 

@@ -10,14 +10,15 @@ const RELEASED_PATHS: Readonly<Record<string, readonly string[]>> = {
   'io/daemon/node/storage/open': ['io/node/storage/open'],
   'io/storage/snapshots/root': ['io/snapshots/root'],
   'io/storage/snapshots/store': ['io/snapshots/store'],
-  'projections/state/initial': ['projections/initial'],
-  'projections/state/reducers': ['projections/reducers'],
-  'projections/state/tables/snapshot-pages': [
+  'projections/fold/projection': ['projections/projection'],
+  'projections/fold/state/initial': ['projections/initial'],
+  'projections/fold/state/reducers': ['projections/reducers'],
+  'projections/fold/state/tables/snapshot-pages': [
     'projections/snapshot-pages',
     'projections/store/snapshot-pages',
     'projections/tables/snapshot-pages',
   ],
-  'projections/state/transaction': ['projections/transaction'],
+  'projections/fold/state/transaction': ['projections/transaction'],
 };
 
 /** Returns the exports of all named modules of the build in `dist`, in one object. Name each module by today's path. */

@@ -10,9 +10,9 @@ import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { pack, unpack } from 'msgpackr/pack';
 import { PageHashes, rootOf } from '../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import type { State } from '../../src/projections/state/state.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 import { importFromBuild } from './modules.ts';
 
@@ -26,8 +26,8 @@ export type Fold = typeof TODAY;
 export const FOLD_MODULES = [
   'io/storage/snapshots/root',
   'log/codec',
-  'projections/state/initial',
-  'projections/projection',
+  'projections/fold/state/initial',
+  'projections/fold/projection',
 ];
 
 /** Loads the fold of another build from its folder `dist`. */

@@ -19,7 +19,7 @@ import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { Scenario } from '../support/scenario.ts';
 import { Checker } from '../support/simulator/checker.ts';
@@ -38,7 +38,7 @@ const [release, name] = vi.hoisted(
   () => (process.env['TOCSIN_RECORD_LOGS'] ?? '').split('/') as [Release, string?],
 );
 
-vi.mock('../../src/projections/state/reducers.ts', async (original) => {
+vi.mock('../../src/projections/fold/state/reducers.ts', async (original) => {
   const { reducers } = (await import('./from-git.ts')).RELEASES[release];
   const newest = { REDUCERS_MAX: reducers, THIS_BUILD: { reducersMax: reducers } };
   return { ...(await original<object>()), ...newest };

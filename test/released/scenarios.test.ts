@@ -5,8 +5,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { FOLD_RULES, type FoldRule } from '../../src/projections/state/fold-rules.ts';
-import { entries } from '../../src/projections/state/store/table.ts';
+import { FOLD_RULES, type FoldRule } from '../../src/projections/fold/state/fold-rules.ts';
+import { entries } from '../../src/projections/fold/state/store/table.ts';
 import { CALL, critical, edited, FILE, hook, PUSH, Site } from '../projections/reload/site.ts';
 import { Watch } from '../projections/steps/watch.ts';
 import { override } from '../support/schedules.ts';

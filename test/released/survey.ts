@@ -6,7 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { GAP_MS } from '../../src/projections/state/time/gaps.ts';
+import { GAP_MS } from '../../src/projections/fold/state/time/gaps.ts';
 import { lasting } from '../support/ports.ts';
 import {
   command,

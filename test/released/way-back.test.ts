@@ -2,7 +2,7 @@
 
 import { appendFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
 import { thorough } from '../support/thorough.ts';
 import {
   command,

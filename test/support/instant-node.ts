@@ -24,13 +24,13 @@ import type { Clock } from '../../src/io/base/ports/system.ts';
 import type { Trouble } from '../../src/io/base/ports/troubles.ts';
 import { decide } from '../../src/projections/decisions/decide.ts';
 import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
-import { hasRule } from '../../src/projections/state/fold-rules.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
-import type { Transition } from '../../src/projections/state/transitions.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { seriesGenerationOf } from '../../src/projections/fold/sources/series/series-ids.ts';
+import { hasRule } from '../../src/projections/fold/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
+import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
+import type { Transition } from '../../src/projections/fold/state/transitions.ts';
 import { reloaded } from './scenario-fold.ts';
 
 export class InstantNode implements NodeHandle {

@@ -4,9 +4,9 @@ import type { Config } from '../../src/commands/config/config.ts';
 import type { RuleGroup } from '../../src/commands/config/rule-groups.ts';
 import type { Evaluation } from '../../src/commands/input/evaluation.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import { indexRules } from '../../src/projections/sources/prometheus/definitions.ts';
-import type { State } from '../../src/projections/state/state.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
+import { indexRules } from '../../src/projections/fold/sources/prometheus/definitions.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
 import {
   evaluationCommands,
   type RuleOutcome,

@@ -1,16 +1,16 @@
 /** Folding a scenario's log again, and comparing states by the bytes that a snapshot would store. */
 
 import { decodeBatch, decodeCanonical, encodeCanonical } from '../../src/log/codec.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
-import type { State } from '../../src/projections/state/state.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
 import {
   pagesOf,
   restoredPage,
   stateFrom,
   storedPage,
-} from '../../src/projections/state/tables/snapshot-pages.ts';
+} from '../../src/projections/fold/state/tables/snapshot-pages.ts';
 
 /** The state with which a new cluster begins: empty, and at the newest reducer version. */
 export const NEW_CLUSTER: State = { ...INITIAL_STATE, reducers: { version: REDUCERS_MAX } };

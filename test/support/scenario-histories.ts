@@ -6,7 +6,7 @@
 
 import fc from 'fast-check';
 import type { Config } from '../../src/commands/config/config.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
 import { openAttempts } from '../../src/projections/views/views.ts';
 import { check, config, inhibit, receiver, route } from './scenario-config.ts';
 import { Scenario, type Answer } from './scenario.ts';

@@ -1,8 +1,8 @@
 /** The invariants of a state, and of its index: each name of a series is stored under its id. */
 
-import type { Projection } from '../../src/projections/projection.ts';
-import type { State } from '../../src/projections/state/state.ts';
-import { rowsOf } from '../../src/projections/state/store/paged-table.ts';
+import type { Projection } from '../../src/projections/fold/projection.ts';
+import type { State } from '../../src/projections/fold/state/state.ts';
+import { rowsOf } from '../../src/projections/fold/state/store/paged-table.ts';
 import { checkState } from './invariants/state.ts';
 
 export function checkInvariants(state: State, projection: Projection): void {

@@ -18,23 +18,23 @@ import { UNREADABLE_STATUS, type Receipt } from '../../src/commands/notification
 import { nextCronTime } from '../../src/io/base/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { messageOfAttempt } from '../../src/projections/alerting/bundles/bundles.ts';
-import { receiptFor } from '../../src/projections/alerting/notifications/notifications.ts';
-import { keyOf } from '../../src/projections/alerting/notifications/uncertain-deliveries.ts';
 import { decide } from '../../src/projections/decisions/decide.ts';
 import { nextCommands, nextWakeAt } from '../../src/projections/decisions/next-commands.ts';
 import { Suppressions } from '../../src/projections/decisions/suppressors/suppressions.ts';
-import { Projection } from '../../src/projections/projection.ts';
-import { seriesGenerationOf } from '../../src/projections/sources/series/series-ids.ts';
-import { hasRule } from '../../src/projections/state/fold-rules.ts';
-import { INITIAL_STATE } from '../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../src/projections/state/reducers.ts';
-import { DEFAULT_STATE_LIMITS } from '../../src/projections/state/state-limits.ts';
-import type { NotifiedAlert, State } from '../../src/projections/state/state.ts';
-import { runToCompletion } from '../../src/projections/state/store/interruptible.ts';
-import { entries } from '../../src/projections/state/store/table.ts';
-import { nextTimer } from '../../src/projections/state/store/timers.ts';
-import type { Transition } from '../../src/projections/state/transitions.ts';
+import { messageOfAttempt } from '../../src/projections/fold/alerting/bundles/bundles.ts';
+import { receiptFor } from '../../src/projections/fold/alerting/notifications/notifications.ts';
+import { keyOf } from '../../src/projections/fold/alerting/notifications/uncertain-deliveries.ts';
+import { Projection } from '../../src/projections/fold/projection.ts';
+import { seriesGenerationOf } from '../../src/projections/fold/sources/series/series-ids.ts';
+import { hasRule } from '../../src/projections/fold/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
+import { DEFAULT_STATE_LIMITS } from '../../src/projections/fold/state/state-limits.ts';
+import type { NotifiedAlert, State } from '../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
+import { entries } from '../../src/projections/fold/state/store/table.ts';
+import { nextTimer } from '../../src/projections/fold/state/store/timers.ts';
+import type { Transition } from '../../src/projections/fold/state/transitions.ts';
 import {
   alertView,
   isFiring,

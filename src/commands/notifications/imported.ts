@@ -7,7 +7,7 @@
 import { LIMITS } from '../limits.ts';
 import { hexText, list, record, text, time, type TypeOf } from '../schema.ts';
 
-/** Hashes of label sets, each with 16 hexadecimal digits; see `projections/alerting/notifications/label-hash.ts`. */
+/** Hashes of label sets, each with 16 hexadecimal digits; see `projections/fold/alerting/notifications/label-hash.ts`. */
 const hashes = list(hexText(16), LIMITS.alertsPerGroup);
 
 export const importedSchema = record({

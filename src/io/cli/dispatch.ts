@@ -2,7 +2,7 @@
 
 import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
-import { freezeStates } from '../../projections/state/transaction.ts';
+import { freezeStates } from '../../projections/fold/state/transaction.ts';
 import { EXIT } from '../base/exit.ts';
 import { FULL_VERSION } from '../base/version.ts';
 import { PRIVATE_UMASK } from '../storage/disk/private-files.ts';

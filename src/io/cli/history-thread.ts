@@ -8,7 +8,7 @@
 import { setPriority } from 'node:os';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { freezeStates } from '../../projections/state/transaction.ts';
+import { freezeStates } from '../../projections/fold/state/transaction.ts';
 import { pastRoutesOf } from '../daemon/app/history/past-routes-of.ts';
 import { Past, refused, type QueryContext } from '../daemon/app/history/past.ts';
 import {

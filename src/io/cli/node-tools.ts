@@ -5,7 +5,7 @@
 
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError } from 'commander';
-import { tableOf } from '../../projections/state/tables/snapshot-pages.ts';
+import { tableOf } from '../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../base/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';
 import type { ToolLine } from '../service/api/history.ts';

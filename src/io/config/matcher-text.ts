@@ -7,9 +7,9 @@
  */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import { matches } from '../../projections/state/match/matching.ts';
-import { regexpFault, listFault } from '../../projections/state/match/regexps.ts';
-import { compareStrings } from '../../projections/state/store/compare-strings.ts';
+import { matches } from '../../projections/fold/state/match/matching.ts';
+import { regexpFault, listFault } from '../../projections/fold/state/match/regexps.ts';
+import { compareStrings } from '../../projections/fold/state/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../base/lib/parsed.ts';
 
 /** Parses a list of matchers. With `classicNames`, only the classic parser is used. */

@@ -14,6 +14,7 @@ import {
   type OnCallSchedule,
   type Rotation,
 } from '../../commands/on-call/schedules.ts';
+import type { LocalTime, LocalTimeIn } from '../../projections/fold/alerting/muting/muting.ts';
 import {
   examineRotations,
   latestLocalTime,
@@ -21,8 +22,7 @@ import {
   peopleOfRotations,
   peopleOfShift,
   shiftNumber,
-} from '../../projections/alerting/on-call/schedules/schedules.ts';
-import type { LocalTime, LocalTimeIn } from '../../projections/alerting/suppressors/muting.ts';
+} from '../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import { DAY_MS, MINUTE_MS, SECOND_MS } from '../base/lib/time/durations.ts';
 import { localTimeIn } from '../base/lib/time/zone.ts';
 import type { Problem } from './problems.ts';

@@ -1,7 +1,7 @@
 /** Knows which fields of a parsed configuration can hold secrets. The journal and the snapshot tools mask these fields. */
 
-import type { Interruptible } from '../../projections/state/store/interruptible.ts';
-import type { Defined, MergedConfig } from '../../projections/state/tables/config.ts';
+import type { Interruptible } from '../../projections/fold/state/store/interruptible.ts';
+import type { Defined, MergedConfig } from '../../projections/fold/state/tables/config.ts';
 
 export interface ConfigMasks {
   /** Masks a whole value. The hash of a key is masked too, because a weak key could be guessed from its hash. */

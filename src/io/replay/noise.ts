@@ -9,10 +9,10 @@
 import type { Route } from '../../commands/config/config.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
 import { isNotice } from '../../commands/notifications/decisions.ts';
-import { routesOfLabels, routingOf } from '../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../projections/state/state.ts';
-import { compareStrings } from '../../projections/state/store/compare-strings.ts';
-import { entries, get } from '../../projections/state/store/table.ts';
+import { routesOfLabels, routingOf } from '../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../projections/fold/state/state.ts';
+import { compareStrings } from '../../projections/fold/state/store/compare-strings.ts';
+import { entries, get } from '../../projections/fold/state/store/table.ts';
 import { checkOfAlert, isPlain } from '../../projections/views/conditions/check-of-alert.ts';
 import { HOUR_MS } from '../base/lib/time/durations.ts';
 import { offsetAt } from '../base/lib/time/zone.ts';

@@ -9,15 +9,15 @@
 import { senderOf } from '../../commands/input/senders.ts';
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import type { Cause } from '../../commands/notifications/causes.ts';
-import { limitReached } from '../alerting/alerts/deferrals.ts';
-import { valueOf } from '../alerting/alerts/values.ts';
 import type { Suppressions } from '../decisions/suppressors/suppressions.ts';
-import type { Alert, AlertingState, Notification, State } from '../state/state.ts';
-import { runToCompletion, type Interruptible } from '../state/store/interruptible.ts';
-import { entries, existing } from '../state/store/table.ts';
-import type { Origin } from '../state/tables/alerts.ts';
-import { logTimeOf } from '../state/time/client-time.ts';
-import type { AlertLimit } from '../state/transitions.ts';
+import { limitReached } from '../fold/alerting/alerts/deferrals.ts';
+import { valueOf } from '../fold/alerting/alerts/values.ts';
+import type { Alert, AlertingState, Notification, State } from '../fold/state/state.ts';
+import { runToCompletion, type Interruptible } from '../fold/state/store/interruptible.ts';
+import { entries, existing } from '../fold/state/store/table.ts';
+import type { Origin } from '../fold/state/tables/alerts.ts';
+import { logTimeOf } from '../fold/state/time/client-time.ts';
+import type { AlertLimit } from '../fold/state/transitions.ts';
 import { waitingAlertsInterruptibly } from './sources/registry.ts';
 import type { WaitingAlert } from './sources/source.ts';
 

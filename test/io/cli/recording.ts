@@ -18,10 +18,10 @@ import type { Disk } from '../../../src/log/disk.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import type { Log } from '../../../src/log/log.ts';
 import { openLog } from '../../../src/log/open-log.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { reducerVersionOf } from '../../../src/projections/state/reducers.ts';
-import type { State } from '../../../src/projections/state/state.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { reducerVersionOf } from '../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
 import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
 
 export async function temporaryFolder(): Promise<string> {

@@ -13,8 +13,8 @@ import { parseAlertQuery, type AlertQuery } from '../../../src/io/replay/timelin
 import type { TimelineEvent } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { openSnapshotStore } from '../../../src/io/storage/snapshots/open.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { changedPages } from '../../../src/projections/state/store/paged-table.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { changedPages } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { PageHashes, rootOf } from '../../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { IntervalPart } from '../../../src/commands/config/config.ts';
 import { integrationKey } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../src/projections/fold/state/state-limits.ts';
 import { hasTool } from '../../support/tools.ts';
 import { BASE, configOf, warningsOf } from './reading.ts';
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Route } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../src/projections/fold/state/state-limits.ts';
 
 const file = 'examples/tocsin.yml';
 const source = readFileSync(file, 'utf8');

@@ -5,7 +5,7 @@ import { redactedConfig } from '../../../src/io/cli/snapshot/snapshot-redact.ts'
 import { readConfig } from '../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../src/io/config/redact.ts';
 import { shareableConfig } from '../../../src/io/tools/pipeline-test/shareable-config.ts';
-import type { AppliedConfig } from '../../../src/projections/state/state.ts';
+import type { AppliedConfig } from '../../../src/projections/fold/state/state.ts';
 import { BASE, configOf, warningsOf } from './reading.ts';
 
 const graphite = (keys: string): string => `${BASE}monitors: [{name: g, graphite: {${keys}}}]\n`;

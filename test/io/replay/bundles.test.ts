@@ -11,7 +11,7 @@ import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { storm, stormScenario } from '../../projections/bundles/storm-scenario.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, configOf } from './incident.ts';

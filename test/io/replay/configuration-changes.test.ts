@@ -9,7 +9,7 @@ import {
   changesBetween,
   type Applied,
 } from '../../../src/io/replay/timeline/configuration-changes.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../src/projections/fold/state/state-limits.ts';
 import {
   check,
   config,

@@ -7,7 +7,7 @@ import type { Command } from 'commander';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { createSimulatedDisk } from '../../support/simulator/simulated-disk.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';

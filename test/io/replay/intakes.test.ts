@@ -16,7 +16,7 @@ import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { BASE, Tools, ZABBIX } from '../../projections/intakes/tools.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { temporaryFolder } from '../cli/recording.ts';

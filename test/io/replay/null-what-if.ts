@@ -10,7 +10,7 @@ import { delivering } from '../../../src/io/replay/what-if/outcome-models.ts';
 import { SecondFold } from '../../../src/io/replay/what-if/second-fold/second-fold.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
 import { stateChecksum } from '../../support/simulator/end-state.ts';
 
 /** Entries between two comparisons of the whole states. */

@@ -10,7 +10,7 @@ import { minutesIn } from '../../../src/io/replay/readings/segment-readings.ts';
 import { identityOf } from '../../../src/io/replay/readings/series-identity.ts';
 import { openRecording, type Recording } from '../../../src/io/replay/recording/recording.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { flipByte, record, temporaryFolder } from '../cli/recording.ts';
 
 const BEGIN = 1_700_000_000_000 - (1_700_000_000_000 % 60_000);

@@ -11,9 +11,9 @@ import { limitedTo, openRecording } from '../../../src/io/replay/recording/recor
 import type { Preview } from '../../../src/io/service/api/preview.ts';
 import { previewQueryOf } from '../../../src/io/service/queries/checks/preview-query.ts';
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import {
   check,
   config,

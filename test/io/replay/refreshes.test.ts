@@ -19,7 +19,7 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../src/io/replay/recording/state-at.ts';
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { EPOCH_MS } from '../../support/simulator/cluster.ts';
 import { threeMembers } from '../../system/sim/cluster-by-hand.ts';

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { report, type ReportArgs } from '../../../src/io/cli/history/report.ts';
 import { reportSchema } from '../../../src/io/service/api/report.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { stagedIncident } from '../../support/staged-incident.ts';

@@ -3,8 +3,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { COMMANDS, Fold } from '../../../src/io/replay/recording/fold.ts';
 import { PageHashes, rootOf } from '../../../src/io/storage/snapshots/root.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { scenarioWith, FILE } from './incident.ts';
 
 const CHECKS = `

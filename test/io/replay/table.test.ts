@@ -5,7 +5,7 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { toolLineSchema } from '../../../src/io/service/api/history.ts';
-import { configOf } from '../../../src/projections/state/match/routing.ts';
+import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { override } from '../../support/schedules.ts';
 import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';

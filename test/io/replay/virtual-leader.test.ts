@@ -17,10 +17,10 @@ import {
 } from '../../../src/io/replay/what-if/outcome-models.ts';
 import { EntryLimitReached, VirtualLeader } from '../../../src/io/replay/what-if/virtual-leader.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
-import type { Transition } from '../../../src/projections/state/transitions.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
+import type { Transition } from '../../../src/projections/fold/state/transitions.ts';
 import {
   check,
   config,

@@ -5,7 +5,7 @@ import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
-import { freezeStates, notificationId } from '../../../src/projections/state/transaction.ts';
+import { freezeStates, notificationId } from '../../../src/projections/fold/state/transaction.ts';
 import { longIt } from '../../support/long.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';

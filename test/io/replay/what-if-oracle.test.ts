@@ -1,7 +1,7 @@
 /** What-ifs predict what a shadow with another configuration decides on the same input. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { thorough } from '../../support/thorough.ts';
 import { predictShadow } from './shadow-oracle.ts';
 

@@ -12,7 +12,7 @@ import {
   waitsUntil,
 } from '../../../src/io/service/queries/why-not/blocker.ts';
 import { firstBlocker } from '../../../src/io/service/queries/why-not/first-blocker.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ask, scenarioWith, FILE, recorded } from './incident.ts';
 

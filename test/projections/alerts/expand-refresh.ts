@@ -1,9 +1,9 @@
 /** Turns a refresh back into a push, so that a test can compare the two. */
 
 import type { PushAlerts, RefreshAlerts } from '../../../src/commands/input/alerts.ts';
-import { acceptsRefresh, pushOf } from '../../../src/projections/alerting/alerts/refreshes.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { acceptsRefresh, pushOf } from '../../../src/projections/fold/alerting/alerts/refreshes.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 
 /**
  * Returns the full push that a refresh stands for, without the alerts that the fold ignores.

@@ -1,8 +1,8 @@
 /** The pace of version 8 against that of Alertmanager: ticks that fall into a send, and retries. */
 
 import { describe, expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { openAttempts } from '../../../src/projections/views/views.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Scenario, type Answer } from '../../support/scenario.ts';

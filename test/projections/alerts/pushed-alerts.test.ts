@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { RESOLVED_KEEP_MS } from '../../../src/projections/alerting/alerts/alerts.ts';
-import type { Alert } from '../../../src/projections/state/state.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { RESOLVED_KEEP_MS } from '../../../src/projections/fold/alerting/alerts/alerts.ts';
+import type { Alert } from '../../../src/projections/fold/state/state.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

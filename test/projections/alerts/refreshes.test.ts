@@ -11,12 +11,15 @@ import {
   type EntryInFlight,
 } from '../../../src/io/daemon/node/proposals/copies.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { isRefreshOf, refreshEndOf } from '../../../src/projections/alerting/alerts/refreshes.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import {
+  isRefreshOf,
+  refreshEndOf,
+} from '../../../src/projections/fold/alerting/alerts/refreshes.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { expandRefresh } from './expand-refresh.ts';
 
 const START = 1_700_000_000_000;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { labelValue } from '../../../src/commands/labels.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { ack, end, fingerprintOf, MINUTE } from '../on-call/scenario.ts';
 import {

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';
 import { ack, end, MINUTE } from '../on-call/scenario.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { longIt } from '../../support/long.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import type { Scenario } from '../../support/scenario.ts';

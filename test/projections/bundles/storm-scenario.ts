@@ -2,7 +2,7 @@
 
 import type { Config, Integration, Receiver } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { MINUTE } from '../on-call/scenario.ts';

@@ -7,13 +7,13 @@ import { batchToWire, type Batch, type Command } from '../../../src/commands/com
 import { LIMITS } from '../../../src/commands/limits.ts';
 import type { SetSilence } from '../../../src/commands/notifications/silences.ts';
 import { readableCommands, without } from '../../../src/projections/decisions/readable-commands.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { auditEvents, oldestAudited } from '../../../src/projections/state/audit.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { pagesOf, stateFrom } from '../../../src/projections/state/tables/snapshot-pages.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { auditEvents, oldestAudited } from '../../../src/projections/fold/state/audit.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { pagesOf, stateFrom } from '../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { batches } from '../../commands/arbitraries.ts';
 import { config } from '../../support/scenario-config.ts';
 

@@ -3,21 +3,21 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
 import {
   UnsupportedReducerVersion,
   REDUCERS_MAX,
   reducerVersionOf,
-} from '../../../src/projections/state/reducers.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { compareStrings } from '../../../src/projections/state/store/compare-strings.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+} from '../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { compareStrings } from '../../../src/projections/fold/state/store/compare-strings.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import {
   pagesOf,
   sizesOf,
   stateFrom,
-} from '../../../src/projections/state/tables/snapshot-pages.ts';
+} from '../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -8,12 +8,12 @@ import {
   type SignIn,
 } from '../../../src/commands/actor.ts';
 import type { Command } from '../../../src/commands/command.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { changedTable, entries, get } from '../../../src/projections/state/store/table.ts';
-import { dueTimers } from '../../../src/projections/state/store/timers.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { changedTable, entries, get } from '../../../src/projections/fold/state/store/table.ts';
+import { dueTimers } from '../../../src/projections/fold/state/store/timers.ts';
 
 const EMPTY: State = { ...INITIAL_STATE, reducers: { version: REDUCERS_MAX } };
 const USER = { issuer: 'https://login.example.com', email: null, groups: [], endsAt: 0 };

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { valueOf } from '../../../src/projections/alerting/alerts/values.ts';
 import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { valueOf } from '../../../src/projections/fold/alerting/alerts/values.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { readingConditionsOf } from '../../../src/projections/views/conditions/reading-conditions.ts';
 import {
   check,

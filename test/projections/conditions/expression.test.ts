@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EXPRESSION_LENGTH_MAX } from '../../../src/commands/config/expression-checks.ts';
-import { compileFormula } from '../../../src/projections/sources/conditions/formula.ts';
+import { compileFormula } from '../../../src/projections/fold/sources/conditions/formula.ts';
 import { config, expressionCheck } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

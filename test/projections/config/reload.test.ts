@@ -1,7 +1,7 @@
 /** A new configuration: rules change, and what was notified stays notified. */
 
 import { describe, expect, it } from 'vitest';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

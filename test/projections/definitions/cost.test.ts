@@ -7,7 +7,7 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
 import { checkStatuses } from '../../../src/io/service/queries/checks/check-status.ts';
 import { inhibitionRulesOf } from '../../../src/projections/decisions/suppressors/inhibition-rules.ts';
-import { Projection } from '../../../src/projections/projection.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
 import {
   alertCountOf,
   alertCounts,
@@ -16,25 +16,25 @@ import {
   checksWatching,
   seriesCountOf,
   seriesCounts,
-} from '../../../src/projections/sources/conditions/check-census.ts';
-import { summarizeFullPages } from '../../../src/projections/sources/series/name-summaries.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { checksOf } from '../../../src/projections/state/match/checks.ts';
-import { GlobIndex } from '../../../src/projections/state/match/glob-index.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
+} from '../../../src/projections/fold/sources/conditions/check-census.ts';
+import { summarizeFullPages } from '../../../src/projections/fold/sources/series/name-summaries.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { checksOf } from '../../../src/projections/fold/state/match/checks.ts';
+import { GlobIndex } from '../../../src/projections/fold/state/match/glob-index.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/fold/state/match/own-routes.ts';
 import {
   allRoutes,
   configOf,
   routeAt,
   routesOf,
   routingOf,
-} from '../../../src/projections/state/match/routing.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { listChanges } from '../../../src/projections/state/store/list-changes.ts';
-import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+} from '../../../src/projections/fold/state/match/routing.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { listChanges } from '../../../src/projections/fold/state/store/list-changes.ts';
+import { rowsVisited } from '../../../src/projections/fold/state/store/visited.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { BreachCount } from '../../../src/projections/views/memory/breach-bytes.ts';
 import { growthBy, growthByDefine } from '../../../src/projections/views/memory/reload-growth.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import type { WrittenRoute } from '../../../src/commands/config/definitions.ts';
-import { fileConfigOf } from '../../../src/projections/state/config/lists.ts';
-import { routeLabelsOf } from '../../../src/projections/state/match/route-labels.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { fileConfigOf } from '../../../src/projections/fold/state/config/lists.ts';
+import { routeLabelsOf } from '../../../src/projections/fold/state/match/route-labels.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import {
   check,
   config,

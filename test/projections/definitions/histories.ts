@@ -8,8 +8,8 @@ import type {
   DefinitionKind,
   WrittenRoute,
 } from '../../../src/commands/config/definitions.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import {
   check,
   config,

@@ -12,8 +12,8 @@ import {
   type DefinitionKind,
 } from '../../../src/commands/config/definitions.ts';
 import { comingOf, readDefinition } from '../../../src/io/config/definitions/read.ts';
-import { keysOfUse, usesOf } from '../../../src/projections/admin/definitions/references.ts';
-import { LATER_LISTS, LIST_NAMES } from '../../../src/projections/state/config/lists.ts';
+import { keysOfUse, usesOf } from '../../../src/projections/fold/admin/definitions/references.ts';
+import { LATER_LISTS, LIST_NAMES } from '../../../src/projections/fold/state/config/lists.ts';
 import { config } from '../../support/scenario-config.ts';
 
 const INTERVALS =

@@ -6,8 +6,8 @@ import type { DefinitionKind } from '../../../src/commands/config/definitions.ts
 import type { WantedChange } from '../../../src/io/base/ports/definitions.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { planSuccession } from '../../../src/io/daemon/http/tocsin/renaming.ts';
-import { configOf } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, hook, Site } from '../reload/site.ts';

@@ -6,7 +6,7 @@ import type { Command } from '../../../src/commands/command.ts';
 import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { configOf as appliedIn } from '../../../src/projections/state/match/routing.ts';
+import { configOf as appliedIn } from '../../../src/projections/fold/state/match/routing.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -6,10 +6,10 @@ import type { DefinitionKind } from '../../../src/commands/config/definitions.ts
 import { comingOf, readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
 import { planRename } from '../../../src/io/daemon/http/tocsin/renaming.ts';
-import { fileConfigOf } from '../../../src/projections/state/config/lists.ts';
-import { configOf } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { fileConfigOf } from '../../../src/projections/fold/state/config/lists.ts';
+import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { edited, FILE, hook, modelOf, PAGING_ROUTE, Site } from '../reload/site.ts';
 

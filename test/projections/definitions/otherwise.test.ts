@@ -10,8 +10,8 @@ import {
   groupOf,
   routesOfAlert,
   routingOf,
-} from '../../../src/projections/state/match/routing.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+} from '../../../src/projections/fold/state/match/routing.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { thorough } from '../../support/thorough.ts';
 import { critical, edited, FILE, PAGING_ROUTE, Site } from '../reload/site.ts';

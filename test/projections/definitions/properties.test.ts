@@ -7,27 +7,27 @@ import type { Config, Route } from '../../../src/commands/config/config.ts';
 import type { Define } from '../../../src/commands/config/definitions.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { deferredCount } from '../../../src/projections/alerting/alerts/deferrals.ts';
-import { firingSuccessors } from '../../../src/projections/alerting/life-cycle/successors.ts';
-import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
-import { Projection } from '../../../src/projections/projection.ts';
+import { deferredCount } from '../../../src/projections/fold/alerting/alerts/deferrals.ts';
+import { firingSuccessors } from '../../../src/projections/fold/alerting/life-cycle/successors.ts';
+import { recipientOf } from '../../../src/projections/fold/alerting/on-call/directory.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
 import {
   alertCounts,
   seriesCounts,
-} from '../../../src/projections/sources/conditions/check-census.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
+} from '../../../src/projections/fold/sources/conditions/check-census.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/fold/state/match/own-routes.ts';
 import {
   configOf,
   groupOf,
   routesOf,
   routingOf,
-} from '../../../src/projections/state/match/routing.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { entries, existing, get } from '../../../src/projections/state/store/table.ts';
-import { dueTimers } from '../../../src/projections/state/store/timers.ts';
-import type { DefinedRoute } from '../../../src/projections/state/tables/config.ts';
+} from '../../../src/projections/fold/state/match/routing.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { entries, existing, get } from '../../../src/projections/fold/state/store/table.ts';
+import { dueTimers } from '../../../src/projections/fold/state/store/timers.ts';
+import type { DefinedRoute } from '../../../src/projections/fold/state/tables/config.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { DEFINITION_KINDS, isOwnable, KINDS } from '../../../src/commands/config/definitions.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
-import { teamOf } from '../../../src/projections/admin/definitions/teams.ts';
-import { configOf } from '../../../src/projections/state/match/routing.ts';
+import { teamOf } from '../../../src/projections/fold/admin/definitions/teams.ts';
+import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { edited, FILE, PAGING_ROUTE, Site } from '../reload/site.ts';
 

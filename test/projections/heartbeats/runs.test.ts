@@ -8,10 +8,10 @@ import {
   recentPingsOf,
 } from '../../../src/io/service/queries/sources/heartbeats.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
-import { durationReading } from '../../../src/projections/sources/heartbeats/heartbeats.ts';
-import { withRecentPing } from '../../../src/projections/sources/heartbeats/recent-pings.ts';
-import { OPEN_RUNS_MAX } from '../../../src/projections/sources/heartbeats/runs.ts';
-import type { RecentPing } from '../../../src/projections/state/tables/heartbeats.ts';
+import { durationReading } from '../../../src/projections/fold/sources/heartbeats/heartbeats.ts';
+import { withRecentPing } from '../../../src/projections/fold/sources/heartbeats/recent-pings.ts';
+import { OPEN_RUNS_MAX } from '../../../src/projections/fold/sources/heartbeats/runs.ts';
+import type { RecentPing } from '../../../src/projections/fold/state/tables/heartbeats.ts';
 import { config, heartbeat, type HeartbeatSketch } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { labelValue } from '../../../src/commands/labels.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { edited } from '../reload/site.ts';
 import { BASE, KEY, Tools, ZABBIX } from './tools.ts';
 

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { labelValue } from '../../../src/commands/labels.ts';
-import { auditEvents } from '../../../src/projections/state/audit.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { deferredAlerts } from '../../../src/projections/views/sources/registry.ts';
 import { edited, modelOf } from '../reload/site.ts';
 import { BASE, KEY, Tools, ZABBIX } from './tools.ts';

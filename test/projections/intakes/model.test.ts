@@ -6,7 +6,7 @@ import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { RANKED_SEVERITIES, type IntakeEvent } from '../../../src/commands/input/intakes.ts';
 import { fingerprint, labelsFrom, labelValue } from '../../../src/commands/labels.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';
 import { KEY, Tools } from './tools.ts';

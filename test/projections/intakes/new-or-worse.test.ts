@@ -7,8 +7,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { translate } from '../../../src/io/connectors/intakes/translate.ts';
-import { intakesOf } from '../../../src/projections/state/config/intakes.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { intakesOf } from '../../../src/projections/fold/state/config/intakes.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { RULES } from '../../io/connectors/intakes/fixtures.ts';
 import {
   FORMATS,

@@ -10,8 +10,8 @@ import {
   labelValue,
 } from '../../../src/commands/labels.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
-import { configOf } from '../../../src/projections/state/match/routing.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { define, remove } from '../../support/scenario-definitions.ts';
 import { edited, FILE, PAGING_ROUTE, Site } from '../reload/site.ts';
 

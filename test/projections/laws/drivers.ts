@@ -11,10 +11,10 @@ import { instancesOfCheck } from '../../../src/io/service/queries/checks/instanc
 import { senderRows } from '../../../src/io/service/queries/shards/senders.ts';
 import { heartbeatStatus } from '../../../src/io/service/queries/sources/heartbeats.ts';
 import { rulesText } from '../../../src/io/service/queries/sources/rules.ts';
-import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { checksNamed } from '../../../src/projections/sources/conditions/check-census.ts';
-import { ruleIndexOf } from '../../../src/projections/sources/prometheus/definitions.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { overridesOf } from '../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
+import { checksNamed } from '../../../src/projections/fold/sources/conditions/check-census.ts';
+import { ruleIndexOf } from '../../../src/projections/fold/sources/prometheus/definitions.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { evaluationCommands } from '../../../src/projections/views/prometheus/changes.ts';
 import type { SourceKind } from '../../../src/projections/views/sources/source.ts';
 import { span } from '../../support/scenario-config.ts';

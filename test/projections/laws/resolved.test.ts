@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { ALERT_SOURCES } from '../../../src/projections/views/sources/registry.ts';
 import { thorough } from '../../support/thorough.ts';
 import { concerns, DRIVERS, SOURCE_DRIVERS } from './drivers.ts';

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Evaluator } from '../../../src/io/service/queries/checks/evaluations.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
 import {
   config,

@@ -2,11 +2,11 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { withPoint } from '../../../src/projections/sources/legacy/points.ts';
-import { Stragglers } from '../../../src/projections/sources/legacy/stragglers.ts';
-import { emptyPoints } from '../../../src/projections/sources/windows/layout.ts';
-import { pointWithoutTime } from '../../../src/projections/sources/windows/point.ts';
-import type { Samples } from '../../../src/projections/sources/windows/samples.ts';
+import { withPoint } from '../../../src/projections/fold/sources/legacy/points.ts';
+import { Stragglers } from '../../../src/projections/fold/sources/legacy/stragglers.ts';
+import { emptyPoints } from '../../../src/projections/fold/sources/windows/layout.ts';
+import { pointWithoutTime } from '../../../src/projections/fold/sources/windows/point.ts';
+import type { Samples } from '../../../src/projections/fold/sources/windows/samples.ts';
 import { config, expressionCheck, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -1,7 +1,7 @@
 /** An edit of a check or a heartbeat is no recovery. */
 
 import { describe, expect, it } from 'vitest';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { check } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';

@@ -4,12 +4,19 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
-import { branchesOf, toCaseless } from '../../../src/projections/state/match/branches.ts';
-import { IndexPart, MatcherIndex } from '../../../src/projections/state/match/matcher-index.ts';
-import { matchesAll } from '../../../src/projections/state/match/matching.ts';
-import { compileRegexp, regexpFault } from '../../../src/projections/state/match/regexps.ts';
-import { routesOf, routingOf, type Routing } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { branchesOf, toCaseless } from '../../../src/projections/fold/state/match/branches.ts';
+import {
+  IndexPart,
+  MatcherIndex,
+} from '../../../src/projections/fold/state/match/matcher-index.ts';
+import { matchesAll } from '../../../src/projections/fold/state/match/matching.ts';
+import { compileRegexp, regexpFault } from '../../../src/projections/fold/state/match/regexps.ts';
+import {
+  routesOf,
+  routingOf,
+  type Routing,
+} from '../../../src/projections/fold/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { config, matchers, route } from '../../support/scenario-config.ts';
 
 const LONG = 'abcdefghijklmnopqrs';

@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 import type { Observe } from '../../../src/commands/input/observe.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { GlobIndex } from '../../../src/projections/state/match/glob-index.ts';
-import { parseGlob } from '../../../src/projections/state/match/glob.ts';
-import { NODES_PER_ROW, rowsVisited } from '../../../src/projections/state/store/visited.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { GlobIndex } from '../../../src/projections/fold/state/match/glob-index.ts';
+import { parseGlob } from '../../../src/projections/fold/state/match/glob.ts';
+import { NODES_PER_ROW, rowsVisited } from '../../../src/projections/fold/state/store/visited.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

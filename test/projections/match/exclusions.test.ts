@@ -14,9 +14,9 @@ import { checkStatuses } from '../../../src/io/service/queries/checks/check-stat
 import {
   checksNamed,
   type AnyCheck,
-} from '../../../src/projections/sources/conditions/check-census.ts';
-import { configOf as appliedIn } from '../../../src/projections/state/match/routing.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+} from '../../../src/projections/fold/sources/conditions/check-census.ts';
+import { configOf as appliedIn } from '../../../src/projections/fold/state/match/routing.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { Captured, temporaryFolder } from '../../io/cli/recording.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';

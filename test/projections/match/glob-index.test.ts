@@ -2,8 +2,12 @@
 
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { GlobIndex } from '../../../src/projections/state/match/glob-index.ts';
-import { globMatches, parseGlob, type Glob } from '../../../src/projections/state/match/glob.ts';
+import { GlobIndex } from '../../../src/projections/fold/state/match/glob-index.ts';
+import {
+  globMatches,
+  parseGlob,
+  type Glob,
+} from '../../../src/projections/fold/state/match/glob.ts';
 import { thorough } from '../../support/thorough.ts';
 
 function globOf(text: string): Glob {

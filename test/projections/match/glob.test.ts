@@ -7,7 +7,7 @@ import {
   globProblem,
   parseGlob,
   type Glob,
-} from '../../../src/projections/state/match/glob.ts';
+} from '../../../src/projections/fold/state/match/glob.ts';
 
 function globOf(text: string): Glob {
   const parsed = parseGlob(text);

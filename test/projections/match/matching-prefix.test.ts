@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { matches } from '../../../src/projections/state/match/matching.ts';
-import { compileRegexp, regexpFault } from '../../../src/projections/state/match/regexps.ts';
+import { matches } from '../../../src/projections/fold/state/match/matching.ts';
+import { compileRegexp, regexpFault } from '../../../src/projections/fold/state/match/regexps.ts';
 
 const VALUES = ['', 'a', 'b', 'A', 'aa', 'ab', 'ba', 'Ab', 'bb', 'aab', 'a\n'];
 const unit = fc.constantFrom('a', 'b', '.', '.*', '[ab]', '|', '*', '?', '{0}', '(?i)');

@@ -5,12 +5,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import { matches } from '../../../src/projections/state/match/matching.ts';
+import { matches } from '../../../src/projections/fold/state/match/matching.ts';
 import {
   regexpFault,
   listFault,
   writtenOutSize,
-} from '../../../src/projections/state/match/regexps.ts';
+} from '../../../src/projections/fold/state/match/regexps.ts';
 
 const HOSTS = Array.from({ length: 500 }, (_, i) => `db-${(i * 7919) % 9973}.eu`).join('|');
 const FEW = HOSTS.split('|').slice(0, 20).join('|');

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Route } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { groupOf, routesOf, routingOf } from '../../../src/projections/state/match/routing.ts';
+import { groupOf, routesOf, routingOf } from '../../../src/projections/fold/state/match/routing.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

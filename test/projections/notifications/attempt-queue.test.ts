@@ -5,15 +5,18 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sendLimits } from '../../../src/projections/decisions/next-commands.ts';
 import {
   AttemptQueue,
   type DueAttemptsOptions,
-} from '../../../src/projections/alerting/notifications/attempt-queue.ts';
-import { sendLimits } from '../../../src/projections/decisions/next-commands.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import type { Failure, Notification, State } from '../../../src/projections/state/state.ts';
-import { changedTable, entries } from '../../../src/projections/state/store/table.ts';
-import { changedTimers, type TimerChange } from '../../../src/projections/state/store/timers.ts';
+} from '../../../src/projections/fold/alerting/notifications/attempt-queue.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import type { Failure, Notification, State } from '../../../src/projections/fold/state/state.ts';
+import { changedTable, entries } from '../../../src/projections/fold/state/store/table.ts';
+import {
+  changedTimers,
+  type TimerChange,
+} from '../../../src/projections/fold/state/store/timers.ts';
 import { notification } from '../../io/connectors/notify/notifications.ts';
 import { thorough } from '../../support/thorough.ts';
 

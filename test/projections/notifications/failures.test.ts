@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { OWN_FAULT_STATUS } from '../../../src/commands/notifications/delivery.ts';
 import { failingChannel } from '../../../src/io/service/queries/alerts/alert-details.ts';
-import { deliveries } from '../../../src/projections/alerting/notifications/deliveries.ts';
-import { mayForget } from '../../../src/projections/sources/series/series-forgetting.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { deliveries } from '../../../src/projections/fold/alerting/notifications/deliveries.ts';
+import { mayForget } from '../../../src/projections/fold/sources/series/series-forgetting.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { BASE, configOf } from '../../io/config/reading.ts';
 import { config, receiver } from '../../support/scenario-config.ts';
 import { Scenario, type Answer } from '../../support/scenario.ts';

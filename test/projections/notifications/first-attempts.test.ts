@@ -6,18 +6,18 @@ import type { Command } from '../../../src/commands/command.ts';
 import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import {
-  AttemptQueue,
-  type SendLimits,
-} from '../../../src/projections/alerting/notifications/attempt-queue.ts';
-import {
   firstAttempts,
   nextCommands,
   sendLimits,
 } from '../../../src/projections/decisions/next-commands.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
-import { nextTimer } from '../../../src/projections/state/store/timers.ts';
+import {
+  AttemptQueue,
+  type SendLimits,
+} from '../../../src/projections/fold/alerting/notifications/attempt-queue.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
+import { nextTimer } from '../../../src/projections/fold/state/store/timers.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import { Scenario, type Answer } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import type { Imported } from '../../../src/commands/notifications/imported.ts';
-import { labelHash } from '../../../src/projections/alerting/notifications/label-hash.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { labelHash } from '../../../src/projections/fold/alerting/notifications/label-hash.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../src/projections/views/views.ts';
 import { configCommand, pushed } from '../../io/daemon/node/world.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';

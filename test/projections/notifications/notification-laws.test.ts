@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import type { NotifiedAlert } from '../../../src/projections/state/state.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import type { NotifiedAlert } from '../../../src/projections/fold/state/state.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import {
   calm,
   histories,

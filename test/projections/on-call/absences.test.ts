@@ -5,14 +5,14 @@ import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { ABSENCES, type SetOverride } from '../../../src/commands/on-call/overrides.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { storedIn } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
+import { storedIn } from '../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   peopleAt,
   rosterOf,
-} from '../../../src/projections/alerting/on-call/schedules/shifts.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+} from '../../../src/projections/fold/alerting/on-call/schedules/shifts.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
-import { ACK_HOLDS_MAX } from '../../../src/projections/alerting/on-call/ack-holds.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { ACK_HOLDS_MAX } from '../../../src/projections/fold/alerting/on-call/ack-holds.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { receiver, route } from '../../support/scenario-config.ts';
 import { pageBytes } from '../../support/scenario-fold.ts';
 import { Scenario } from '../../support/scenario.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { ackUrlOf } from '../../../src/io/base/lib/ack-links.ts';
-import { GROUPS_APART_MAX } from '../../../src/projections/alerting/notifications/ack-notices.ts';
-import { existing } from '../../../src/projections/state/store/table.ts';
+import { GROUPS_APART_MAX } from '../../../src/projections/fold/alerting/notifications/ack-notices.ts';
+import { existing } from '../../../src/projections/fold/state/store/table.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { A, ack, B, scenarioOf, end, fingerprintOf, MINUTE, onCall, person } from './scenario.ts';

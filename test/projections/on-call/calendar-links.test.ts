@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import { CALENDAR_LINKS_MAX } from '../../../src/commands/on-call/schedules.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
-import { auditEvents } from '../../../src/projections/state/audit.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { calendarLink, PEOPLE } from '../../support/schedules.ts';

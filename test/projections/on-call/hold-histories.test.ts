@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { check, route } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';

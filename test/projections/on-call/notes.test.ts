@@ -1,8 +1,11 @@
 /** Notes on alerts: how long they last, and their limits. */
 
 import { expect, it } from 'vitest';
-import { NOTES_SIZE_MAX, notesOf } from '../../../src/projections/alerting/on-call/work/notes.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import {
+  NOTES_SIZE_MAX,
+  notesOf,
+} from '../../../src/projections/fold/alerting/on-call/work/notes.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import {
   A,

@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overrides.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { peopleOnCall } from '../../../src/projections/alerting/on-call/schedules/on-call-now.ts';
-import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { auditEvents } from '../../../src/projections/state/audit.ts';
+import { peopleOnCall } from '../../../src/projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { overridesOf } from '../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
+import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
 import { config, route, span } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { lacksLinkKey } from '../../../src/projections/alerting/on-call/acks.ts';
+import { lacksLinkKey } from '../../../src/projections/fold/alerting/on-call/acks.ts';
 import { longIt } from '../../support/long.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import type { Scenario } from '../../support/scenario.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config, Receiver, Route } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { entries, existing } from '../../../src/projections/state/store/table.ts';
+import { entries, existing } from '../../../src/projections/fold/state/store/table.ts';
 import { openAttempts } from '../../../src/projections/views/views.ts';
 import { config, matchers, receiver, route, span } from '../../support/scenario-config.ts';
 import { Scenario, type Answer } from '../../support/scenario.ts';

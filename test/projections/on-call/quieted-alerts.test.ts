@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { quietedAlertWarnings } from '../../../src/io/service/queries/on-call/quieted-alerts.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { A, ack } from './scenario.ts';
 

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { A, ack, fingerprintOf, MINUTE, onCall, START } from './scenario.ts';

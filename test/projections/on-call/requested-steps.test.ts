@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { nextSteps } from '../../../src/io/service/queries/on-call/next-steps.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import {

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import type { Rotation } from '../../../src/commands/on-call/schedules.ts';
-import { periodText } from '../../../src/projections/alerting/on-call/schedules/period-text.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { periodText } from '../../../src/projections/fold/alerting/on-call/schedules/period-text.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { define, put } from '../../support/scenario-definitions.ts';

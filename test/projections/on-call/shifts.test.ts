@@ -5,16 +5,16 @@ import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { Rotation, Turn } from '../../../src/commands/on-call/schedules.ts';
 import { localTimeIn, offsetAt } from '../../../src/io/base/lib/time/zone.ts';
-import { peopleOnCall } from '../../../src/projections/alerting/on-call/schedules/on-call-now.ts';
-import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
+import type { LocalTimeIn } from '../../../src/projections/fold/alerting/muting/muting.ts';
+import { peopleOnCall } from '../../../src/projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { overridesOf } from '../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   partsOf,
   uncutStart,
   type Roster,
-} from '../../../src/projections/alerting/on-call/schedules/shifts.ts';
-import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+} from '../../../src/projections/fold/alerting/on-call/schedules/shifts.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { config, interval, span } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';

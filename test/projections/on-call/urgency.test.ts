@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { isUrgent } from '../../../src/io/connectors/notify/urgency.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { A, ack, end, escalateCommand } from './scenario.ts';
 

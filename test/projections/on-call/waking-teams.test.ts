@@ -1,8 +1,8 @@
 /** An alert is left to a team only while that team can wake somebody. */
 
 import { describe, expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { trigger } from '../../support/intake-commands.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, hook, Site } from '../reload/site.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { waitingSets } from '../../../src/projections/views/prometheus/views.ts';
 import { checkState } from '../../support/invariants/state.ts';
 import {

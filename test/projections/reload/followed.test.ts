@@ -1,8 +1,8 @@
 /** Reloads while a service has accepted a message and has not reported its end. */
 
 import { expect, it } from 'vitest';
-import { confirmedAlerts } from '../../../src/projections/alerting/notifications/followed.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { confirmedAlerts } from '../../../src/projections/fold/alerting/notifications/followed.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { nameHash } from '../../../src/io/base/lib/ack-links.ts';
 import { coverageOf } from '../../../src/io/daemon/answers/coverage.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 

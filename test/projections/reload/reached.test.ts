@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { notifiedAndTried } from '../../../src/io/service/queries/on-call/acks.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { critical, edited, FILE, hook, PUSH, Site } from './site.ts';
 
 const [OLD, NEW] = [critical('A', { pod: 'old' }), critical('A', { pod: 'new' })];

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { strandedOverrideWarnings } from '../../../src/io/daemon/app/config/stranded-overrides.ts';
-import { overridesOf } from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { overridesOf } from '../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { define, put, remove } from '../../support/scenario-definitions.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import {

@@ -5,9 +5,9 @@
 
 import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { recipientOf } from '../../../src/projections/alerting/on-call/directory.ts';
-import { configOf } from '../../../src/projections/state/match/routing.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { recipientOf } from '../../../src/projections/fold/alerting/on-call/directory.ts';
+import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { Scenario, type ReceivedNotification } from '../../support/scenario.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 

@@ -1,7 +1,7 @@
 /** A message that a service has only accepted, while its alert dips or is muted, or a reload respells its destination. */
 
 import { describe, expect, it } from 'vitest';
-import { destinationOf } from '../../../src/projections/alerting/reload/destinations.ts';
+import { destinationOf } from '../../../src/projections/fold/alerting/reload/destinations.ts';
 import { CALL, critical, edited, FILE, hook, modelOf, PUSH, Site } from './site.ts';
 
 const A = critical('A');

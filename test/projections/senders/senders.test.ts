@@ -6,8 +6,8 @@ import type { SenderSignal, SenderTerms } from '../../../src/commands/input/send
 import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
 import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
 import { heldText, senderRows } from '../../../src/io/service/queries/shards/senders.ts';
-import { auditEvents } from '../../../src/projections/state/audit.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

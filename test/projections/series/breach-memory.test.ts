@@ -1,8 +1,8 @@
 /** What a breach takes of the heap does not depend on the place of its check in the configuration. */
 
 import { expect, it } from 'vitest';
-import { Projection } from '../../../src/projections/projection.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { collectGarbage } from '../../support/garbage.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { reloaded } from '../../support/scenario-fold.ts';

@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deferredCount } from '../../../src/projections/alerting/alerts/deferrals.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { nextTimer } from '../../../src/projections/state/store/timers.ts';
-import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
+import { deferredCount } from '../../../src/projections/fold/alerting/alerts/deferrals.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { nextTimer } from '../../../src/projections/fold/state/store/timers.ts';
+import { rowsVisited } from '../../../src/projections/fold/state/store/visited.ts';
 import { pendingAlerts } from '../../../src/projections/views/views.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';

@@ -4,8 +4,8 @@
  */
 
 import { expect, it } from 'vitest';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { check, config, receiver } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -1,9 +1,9 @@
 /** Times in which no node listened, as the fold counts them from reducer version 2 on. */
 
 import { describe, expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { nextTimer } from '../../../src/projections/state/store/timers.ts';
-import { hasPending } from '../../../src/projections/state/time/gaps.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { nextTimer } from '../../../src/projections/fold/state/store/timers.ts';
+import { hasPending } from '../../../src/projections/fold/state/time/gaps.ts';
 import { pendingAlerts } from '../../../src/projections/views/views.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';

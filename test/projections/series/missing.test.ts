@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { nextTimer } from '../../../src/projections/state/store/timers.ts';
+import { nextTimer } from '../../../src/projections/fold/state/store/timers.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -1,8 +1,8 @@
 /** Plain checks and points that arrive in another order than their times. */
 
 import { describe, expect, it } from 'vitest';
-import { valueOfBreach } from '../../../src/projections/alerting/alerts/values.ts';
-import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { valueOfBreach } from '../../../src/projections/fold/alerting/alerts/values.ts';
+import { rowAt, rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Scenario, type Point } from '../../support/scenario.ts';
 

@@ -1,7 +1,7 @@
 /** After a long gap a wait for input has the time left that it had, and senders get time to return. */
 
 import { describe, expect, it } from 'vitest';
-import { gapsSince, listenedSince } from '../../../src/projections/state/time/gaps.ts';
+import { gapsSince, listenedSince } from '../../../src/projections/fold/state/time/gaps.ts';
 import { configOf } from '../../io/config/reading.ts';
 import { World } from '../../io/daemon/node/world.ts';
 import { span } from '../../support/scenario-config.ts';

@@ -3,12 +3,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import { NOTIFICATIONS_KEPT } from '../../../src/projections/alerting/notifications/notifications.ts';
 import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
-import { seriesTotal } from '../../../src/projections/sources/series/series-ids.ts';
-import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
-import { sizesOf } from '../../../src/projections/state/tables/snapshot-pages.ts';
+import { NOTIFICATIONS_KEPT } from '../../../src/projections/fold/alerting/notifications/notifications.ts';
+import { seriesTotal } from '../../../src/projections/fold/sources/series/series-ids.ts';
+import { rowAt, rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
+import { sizesOf } from '../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Check } from '../../../src/commands/config/config.ts';
 import { stateChanges } from '../../../src/io/daemon/http/tocsin/state-changes.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { pendingAlerts } from '../../../src/projections/views/views.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';

@@ -3,11 +3,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
-import { unmatchedChecks } from '../../../src/projections/sources/conditions/check-census.ts';
-import { owns } from '../../../src/projections/state/match/ownership.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { dueTimers } from '../../../src/projections/state/store/timers.ts';
+import { unmatchedChecks } from '../../../src/projections/fold/sources/conditions/check-census.ts';
+import { owns } from '../../../src/projections/fold/state/match/ownership.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { dueTimers } from '../../../src/projections/fold/state/store/timers.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { BASE, configOf } from '../../io/config/reading.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

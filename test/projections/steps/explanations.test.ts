@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { Watch } from './watch.ts';
 
 const PLAIN_AND_EXPRESSION = ['series: a', 'series: a, value: series', 'series: {x: a}, value: x'];

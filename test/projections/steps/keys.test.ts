@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { withoutKeptValues } from '../../../src/projections/state/config/written-stale-after.ts';
+import { withoutKeptValues } from '../../../src/projections/fold/state/config/written-stale-after.ts';
 import { BASE } from '../../io/config/reading.ts';
 
 const read = (keys: string) =>

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
-import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
+import { expressionChecksOf } from '../../../src/projections/fold/sources/conditions/compiled-checks.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { worstTrackBytes } from '../../../src/projections/views/memory/track-bytes.ts';
 import { SEED } from '../../support/seed.ts';
 import { pagesOf } from './run.ts';

@@ -4,9 +4,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { evaluationLines } from '../../../src/io/base/lib/text/evaluation-text.ts';
 import { Evaluator } from '../../../src/io/service/queries/checks/evaluations.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { rowsVisited } from '../../../src/projections/fold/state/store/visited.ts';
 import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
 import {
   config,

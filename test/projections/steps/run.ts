@@ -3,10 +3,10 @@
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { timesField } from '../../../src/commands/input/observe.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
-import { nextTimer } from '../../../src/projections/state/store/timers.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { nextTimer } from '../../../src/projections/fold/state/store/timers.ts';
 import { config, expressionCheck, type ExpressionSketch } from '../../support/scenario-config.ts';
 
 /** All times are seconds since the start of the life. */

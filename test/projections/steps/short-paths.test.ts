@@ -2,16 +2,16 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { stepEndAt } from '../../../src/projections/sources/steps/closing.ts';
+import { stepEndAt } from '../../../src/projections/fold/sources/steps/closing.ts';
 import {
   isPunctual,
   STAMP,
   timeOf,
   withPoint,
-} from '../../../src/projections/sources/steps/points.ts';
-import { emptyPoints, newestTime } from '../../../src/projections/sources/windows/layout.ts';
-import type { Point } from '../../../src/projections/sources/windows/point.ts';
-import type { Samples, Window } from '../../../src/projections/sources/windows/samples.ts';
+} from '../../../src/projections/fold/sources/steps/points.ts';
+import { emptyPoints, newestTime } from '../../../src/projections/fold/sources/windows/layout.ts';
+import type { Point } from '../../../src/projections/fold/sources/windows/point.ts';
+import type { Samples, Window } from '../../../src/projections/fold/sources/windows/samples.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const WINDOWS: readonly Window[] = [{ name: 'avg', ms: 300_000, slot: 0 }];

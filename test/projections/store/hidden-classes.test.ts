@@ -3,9 +3,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { entries, type Table } from '../../../src/projections/state/store/table.ts';
-import { namesOf } from '../../../src/projections/state/tables.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { entries, type Table } from '../../../src/projections/fold/state/store/table.ts';
+import { namesOf } from '../../../src/projections/fold/state/tables.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import {
   keyOf,
   reusableKey,
-} from '../../../src/projections/alerting/notifications/uncertain-deliveries.ts';
-import type { Notification, NotifiedAlert } from '../../../src/projections/state/state.ts';
+} from '../../../src/projections/fold/alerting/notifications/uncertain-deliveries.ts';
+import type { Notification, NotifiedAlert } from '../../../src/projections/fold/state/state.ts';
 
 const MINUTE_MS = 60_000;
 

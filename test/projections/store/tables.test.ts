@@ -11,14 +11,14 @@ import {
   rowAt,
   rowsOf,
   type PagedTable,
-} from '../../../src/projections/state/store/paged-table.ts';
+} from '../../../src/projections/fold/state/store/paged-table.ts';
 import {
   changedTable,
   emptyTable,
   entries,
   get,
   type Table,
-} from '../../../src/projections/state/store/table.ts';
+} from '../../../src/projections/fold/state/store/table.ts';
 
 /** `null` removes. */
 const change = fc.option(fc.nat(9));

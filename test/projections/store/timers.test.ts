@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { hashOf, Rewrite } from '../../../src/projections/state/store/table.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { hashOf, Rewrite } from '../../../src/projections/fold/state/store/table.ts';
 import {
   allDue,
   changedTimers,
@@ -14,8 +14,8 @@ import {
   oldestDue,
   type Timer,
   type Timers,
-} from '../../../src/projections/state/store/timers.ts';
-import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
+} from '../../../src/projections/fold/state/store/timers.ts';
+import { rowsVisited } from '../../../src/projections/fold/state/store/visited.ts';
 
 const key = fc.constantFrom('alert:1', 'alert:2', 'pending:1:7', 'constructor', '12.0', '7');
 /** Around the borders of minutes, and far away. */

@@ -1,7 +1,7 @@
 /** Inhibition: a firing alert mutes others. */
 
 import { describe, expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { config, inhibit, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { intervalHolds } from '../../../src/projections/alerting/suppressors/muting.ts';
+import { intervalHolds } from '../../../src/projections/fold/alerting/muting/muting.ts';
 import { config, interval, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

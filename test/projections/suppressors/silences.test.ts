@@ -1,8 +1,8 @@
 /** Silences mute alerts on request (Alertmanager's `silence` package). */
 
 import { describe, expect, it } from 'vitest';
-import { silenceStatus } from '../../../src/projections/alerting/suppressors/silences.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { silenceStatus } from '../../../src/projections/fold/alerting/muting/silences.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 const down = (host: string) => ({ alertname: 'Down', host });

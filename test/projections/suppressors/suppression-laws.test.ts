@@ -8,13 +8,16 @@ import { describe, expect, it } from 'vitest';
 import { labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
-import { silenceStatus } from '../../../src/projections/alerting/suppressors/silences.ts';
 import { Suppressions } from '../../../src/projections/decisions/suppressors/suppressions.ts';
-import { IndexPart, MatcherIndex } from '../../../src/projections/state/match/matcher-index.ts';
-import { matchesAll } from '../../../src/projections/state/match/matching.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { silenceStatus } from '../../../src/projections/fold/alerting/muting/silences.ts';
+import {
+  IndexPart,
+  MatcherIndex,
+} from '../../../src/projections/fold/state/match/matcher-index.ts';
+import { matchesAll } from '../../../src/projections/fold/state/match/matching.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { config, inhibit } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -11,8 +11,8 @@ import {
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { decideGroups } from '../../../src/projections/decisions/decide.ts';
 import { matchingSilences } from '../../../src/projections/decisions/suppressors/silence.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { config, inhibit, interval, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 

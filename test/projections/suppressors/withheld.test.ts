@@ -1,9 +1,9 @@
 /** What each silence has withheld, as the state counts it from reducer version 5 on. */
 
 import { describe, expect, it } from 'vitest';
-import { EXPIRED_KEEP_MS } from '../../../src/projections/alerting/suppressors/silences.ts';
-import { WITHHELD_NAMED } from '../../../src/projections/alerting/suppressors/withheld.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { EXPIRED_KEEP_MS } from '../../../src/projections/fold/alerting/muting/silences.ts';
+import { WITHHELD_NAMED } from '../../../src/projections/fold/alerting/muting/withheld.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 const down = (host: string) => ({ alertname: 'Down', host });

@@ -11,7 +11,7 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { ALERTMANAGER_SECTIONS } from '../../../src/io/config/sections.ts';
 import { DELIVERY_KEYS } from '../../../src/io/config/sections/receivers.ts';
 import { readWebFile } from '../../../src/io/config/web.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state/state-limits.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../src/projections/fold/state/state-limits.ts';
 import { BASE } from '../../io/config/reading.ts';
 import { CASES, configWith } from '../../io/connectors/notify/alertmanager-cases.ts';
 import { thorough } from '../../support/thorough.ts';

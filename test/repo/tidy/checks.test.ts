@@ -109,12 +109,12 @@ describe('arrows: who may import whom', () => {
       ['log-imports-commands', 'src/log', '../raft/b.ts'],
       ['projections-imports-commands', 'src/projections', '../log/b.ts'],
       ['raft-imports-nothing', 'src/raft', '../io/base/ports/b.ts'],
-      ['order of state/', 'src/projections/state', '../alerting/b.ts'],
-      ['order of alerting/', 'src/projections/alerting', '../sources/b.ts'],
-      ['order of sources/', 'src/projections/sources', '../admin/b.ts'],
-      ['order of admin/', 'src/projections/admin', '../decisions/b.ts'],
+      ['order of fold/state/', 'src/projections/fold/state', '../alerting/b.ts'],
+      ['order of fold/alerting/', 'src/projections/fold/alerting', '../sources/b.ts'],
+      ['order of fold/sources/', 'src/projections/fold/sources', '../admin/b.ts'],
+      ['order of fold/admin/', 'src/projections/fold/admin', '../../decisions/b.ts'],
       ['order of decisions/', 'src/projections/decisions', '../views/b.ts'],
-      ['every-folder-is-listed', 'src/projections/extra', '../state/b.ts'],
+      ['every-folder-is-listed', 'src/projections/extra', '../fold/state/b.ts'],
       ['io-daemon', 'src/io/daemon/app', '../../web/b.ts'],
       ['web-runs-in-a-browser', 'src/io/web', '../base/lib/b.ts'],
       ['raft-packages', 'src/raft', 'immer'],
@@ -169,8 +169,11 @@ describe('arrows: who may import whom', () => {
 
   it('neither the top of the fold nor a file with an exception may import a view', () => {
     plant('src/projections/views/b.ts', 'export const b = 1;');
-    plant('src/projections/projection.ts', "export { b } from './views/b.ts';");
-    plant('src/projections/alerting/on-call/pages.ts', "export { b } from '../../views/b.ts';");
+    plant('src/projections/fold/projection.ts', "export { b } from '../views/b.ts';");
+    plant(
+      'src/projections/fold/alerting/on-call/pages.ts',
+      "export { b } from '../../../views/b.ts';",
+    );
     expect(checkArrows(scratch).output).toContain(' 2 forbidden imports');
   });
 

@@ -12,9 +12,9 @@ import type { Define } from '../../../src/commands/config/definitions.ts';
 import type { IntakeEvent } from '../../../src/commands/input/intakes.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch, encodeCanonical } from '../../../src/log/codec.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { triedCode } from '../../support/schedules.ts';
 
 /** Any day will do, as long as it is not today. */

@@ -13,26 +13,26 @@ import {
   checkWithId,
   expressionChecksOf,
   labelsOfLevel,
-} from '../../../src/projections/sources/conditions/compiled-checks.ts';
+} from '../../../src/projections/fold/sources/conditions/compiled-checks.ts';
 import {
   instanceKey,
   rowOfSeries,
   sharedRowsOf,
-} from '../../../src/projections/sources/conditions/instance-rows.ts';
-import { rowsOfState } from '../../../src/projections/sources/conditions/instance-series.ts';
-import { waitsForSharedRow } from '../../../src/projections/sources/conditions/named-instances.ts';
-import { offsetOfWindow } from '../../../src/projections/sources/legacy/buckets.ts';
-import { HOLES } from '../../../src/projections/sources/legacy/header.ts';
+} from '../../../src/projections/fold/sources/conditions/instance-rows.ts';
+import { rowsOfState } from '../../../src/projections/fold/sources/conditions/instance-series.ts';
+import { waitsForSharedRow } from '../../../src/projections/fold/sources/conditions/named-instances.ts';
+import { offsetOfWindow } from '../../../src/projections/fold/sources/legacy/buckets.ts';
+import { HOLES } from '../../../src/projections/fold/sources/legacy/header.ts';
 import {
   endOfSection,
   hasPointTimes,
   pointsAt,
-} from '../../../src/projections/sources/windows/layout.ts';
-import type { Samples } from '../../../src/projections/sources/windows/samples.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { itemsOf } from '../../../src/projections/state/store/sorted-list.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+} from '../../../src/projections/fold/sources/windows/layout.ts';
+import type { Samples } from '../../../src/projections/fold/sources/windows/samples.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { itemsOf } from '../../../src/projections/fold/state/store/sorted-list.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { instancesOf } from '../../../src/projections/views/conditions/views.ts';
 
 export function* faultsOfConditions(state: State): Generator<string> {

@@ -7,18 +7,18 @@
 /* oxlint-disable walks/interruptible -- Tests and the simulator call this, and no node does. */
 
 import { DEFINITION_KINDS, definitionKey } from '../../../src/commands/config/definitions.ts';
-import { referenceTestOf } from '../../../src/projections/admin/definitions/references.ts';
-import { expressionCheckKey } from '../../../src/projections/sources/conditions/compiled-checks.ts';
+import { referenceTestOf } from '../../../src/projections/fold/admin/definitions/references.ts';
+import { expressionCheckKey } from '../../../src/projections/fold/sources/conditions/compiled-checks.ts';
 import {
   definedOfKind,
   fileConfigOf,
   isInFile,
-} from '../../../src/projections/state/config/lists.ts';
-import { checkKey } from '../../../src/projections/state/match/checks.ts';
-import { positionsOf } from '../../../src/projections/state/match/own-routes.ts';
-import { routeAt, routingOf } from '../../../src/projections/state/match/routing.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+} from '../../../src/projections/fold/state/config/lists.ts';
+import { checkKey } from '../../../src/projections/fold/state/match/checks.ts';
+import { positionsOf } from '../../../src/projections/fold/state/match/own-routes.ts';
+import { routeAt, routingOf } from '../../../src/projections/fold/state/match/routing.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 
 /** Yields one message for each violation. */
 export function* faultsOfDefinitions(state: State): Generator<string> {

@@ -1,11 +1,14 @@
 /** Checks that no alert stays held after its hold has gone. */
 
 import { labelPairs, labelValue, type Labels } from '../../../src/commands/labels.ts';
-import { escalatesIn, policyOfGroup } from '../../../src/projections/alerting/on-call/directory.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
-import type { Ack } from '../../../src/projections/state/tables/on-call/acks.ts';
+import {
+  escalatesIn,
+  policyOfGroup,
+} from '../../../src/projections/fold/alerting/on-call/directory.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
+import type { Ack } from '../../../src/projections/fold/state/tables/on-call/acks.ts';
 
 const ENVIRONMENT = ['env', 'environment', 'stage', 'cluster', 'namespace', 'region'];
 

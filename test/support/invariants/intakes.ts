@@ -1,10 +1,10 @@
 /** The invariant of intakes. */
 
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { intakeOriginOf } from '../../../src/projections/alerting/life-cycle/shared-alerts.ts';
-import { intakesOf, openAlertKey } from '../../../src/projections/state/config/intakes.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { intakeOriginOf } from '../../../src/projections/fold/alerting/life-cycle/shared-alerts.ts';
+import { intakesOf, openAlertKey } from '../../../src/projections/fold/state/config/intakes.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 
 /** 21. Only a configured intake has rows. It counts its open alerts, and each of them fires its own alert or is deferred. */
 export function* faultsOfIntakes(state: State): Generator<string> {

@@ -10,9 +10,9 @@
 /* oxlint-disable walks/interruptible -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { isOver } from '../../../src/projections/alerting/life-cycle/successors.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
+import { isOver } from '../../../src/projections/fold/alerting/life-cycle/successors.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { ALERT_SOURCES } from '../../../src/projections/views/sources/registry.ts';
 
 export function* faultsOfSuccessors({ alerts }: State): Generator<string> {

@@ -11,36 +11,42 @@ import { SESSION_MS } from '../../../src/commands/actor.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { CODE_WINDOW_MS } from '../../../src/commands/on-call/channel-codes.ts';
-import { sessionTimer } from '../../../src/projections/admin/cluster/sessions.ts';
-import { deferredCount, limitReached } from '../../../src/projections/alerting/alerts/deferrals.ts';
-import { IMPORTED_NOTIFICATION_ID } from '../../../src/projections/alerting/notifications/imported.ts';
-import { ackTimer, isOccurrenceBefore } from '../../../src/projections/alerting/on-call/acks.ts';
-import { digestTimer } from '../../../src/projections/alerting/on-call/digest-windows.ts';
+import { sessionTimer } from '../../../src/projections/fold/admin/cluster/sessions.ts';
+import {
+  deferredCount,
+  limitReached,
+} from '../../../src/projections/fold/alerting/alerts/deferrals.ts';
+import { IMPORTED_NOTIFICATION_ID } from '../../../src/projections/fold/alerting/notifications/imported.ts';
+import {
+  ackTimer,
+  isOccurrenceBefore,
+} from '../../../src/projections/fold/alerting/on-call/acks.ts';
+import { digestTimer } from '../../../src/projections/fold/alerting/on-call/digest-windows.ts';
 import {
   firstForgetAt,
   overridesTimer,
-} from '../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { sizeOf } from '../../../src/projections/alerting/on-call/work/notes.ts';
-import { heartbeatsOf } from '../../../src/projections/sources/heartbeats/definitions.ts';
+} from '../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
+import { sizeOf } from '../../../src/projections/fold/alerting/on-call/work/notes.ts';
+import { heartbeatsOf } from '../../../src/projections/fold/sources/heartbeats/definitions.ts';
 import {
   expectsPings,
   heartbeatTimer,
-} from '../../../src/projections/sources/heartbeats/heartbeats.ts';
-import { intakeTimer } from '../../../src/projections/sources/intakes/open-alerts.ts';
-import { ruleIndexOf } from '../../../src/projections/sources/prometheus/definitions.ts';
-import { ruleTimer } from '../../../src/projections/sources/prometheus/evaluations.ts';
-import { senderTimer } from '../../../src/projections/sources/senders/senders.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/state/match/own-routes.ts';
-import { routeOfGroup } from '../../../src/projections/state/match/routing.ts';
-import { offTickAt, offTickTimer } from '../../../src/projections/state/off-ticks.ts';
-import type { Group, Notification, State } from '../../../src/projections/state/state.ts';
-import { rowAt, rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import type { KeysAndRows } from '../../../src/projections/state/store/row-page.ts';
-import { entries, get, type Table } from '../../../src/projections/state/store/table.ts';
-import { dueTimers, type Timers } from '../../../src/projections/state/store/timers.ts';
-import { namesOf } from '../../../src/projections/state/tables.ts';
-import { isDeferred } from '../../../src/projections/state/tables/series.ts';
+} from '../../../src/projections/fold/sources/heartbeats/heartbeats.ts';
+import { intakeTimer } from '../../../src/projections/fold/sources/intakes/open-alerts.ts';
+import { ruleIndexOf } from '../../../src/projections/fold/sources/prometheus/definitions.ts';
+import { ruleTimer } from '../../../src/projections/fold/sources/prometheus/evaluations.ts';
+import { senderTimer } from '../../../src/projections/fold/sources/senders/senders.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/fold/state/match/own-routes.ts';
+import { routeOfGroup } from '../../../src/projections/fold/state/match/routing.ts';
+import { offTickAt, offTickTimer } from '../../../src/projections/fold/state/off-ticks.ts';
+import type { Group, Notification, State } from '../../../src/projections/fold/state/state.ts';
+import { rowAt, rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import type { KeysAndRows } from '../../../src/projections/fold/state/store/row-page.ts';
+import { entries, get, type Table } from '../../../src/projections/fold/state/store/table.ts';
+import { dueTimers, type Timers } from '../../../src/projections/fold/state/store/timers.ts';
+import { namesOf } from '../../../src/projections/fold/state/tables.ts';
+import { isDeferred } from '../../../src/projections/fold/state/tables/series.ts';
 import { faultsOfConditions } from './conditions.ts';
 import { faultsOfDefinitions } from './definitions.ts';
 import { isHeldByGroups } from './holds.ts';

@@ -8,7 +8,10 @@
 
 import type { Command, CommandKind } from '../../../src/commands/command.ts';
 import { FRAMES_LEVEL } from '../../../src/io/daemon/node/consensus/wire.ts';
-import { THIS_BUILD as THIS_CODE, type Build } from '../../../src/projections/state/reducers.ts';
+import {
+  THIS_BUILD as THIS_CODE,
+  type Build,
+} from '../../../src/projections/fold/state/reducers.ts';
 
 interface SimulatedBuild extends Build {
   /** The version string of the program. */

@@ -5,7 +5,7 @@ import { NO_TIME, timesField } from '../../../src/commands/input/observe.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
 

@@ -17,7 +17,7 @@ import { isEarlierStart } from '../../../src/io/daemon/node/storage/latest-start
 import { encodeBatch } from '../../../src/log/codec.ts';
 import type { Digest } from '../../../src/log/disk.ts';
 import { VOTE_RECORD_FILE } from '../../../src/log/vote-record.ts';
-import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../../src/projections/fold/alerting/muting/muting.ts';
 import { buildAt, FINALIZE_AFTER_MS, isBeforeFinalizing, NEWEST_BUILD } from './builds.ts';
 import type { SimulatedHeap } from './heap.ts';
 import {

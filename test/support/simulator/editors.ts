@@ -22,10 +22,10 @@ import {
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
-import { wasDefined } from '../../../src/projections/admin/definitions/define.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { wasDefined } from '../../../src/projections/fold/admin/definitions/define.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 

@@ -6,9 +6,9 @@
 
 import { encodeCanonical } from '../../../src/log/codec.ts';
 import type { Digest } from '../../../src/log/disk.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { pagesOf, storedPage } from '../../../src/projections/state/tables/snapshot-pages.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { pagesOf, storedPage } from '../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { checkState } from '../invariants/state.ts';
 import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';

@@ -4,7 +4,7 @@
  */
 
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import type { SimulatedCluster } from './cluster.ts';
 
 const PAUSE_MS_MAX = 10_000;

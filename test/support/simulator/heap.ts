@@ -1,6 +1,6 @@
 /** Simulates how full the heaps of a cluster's members are. */
 
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import { buildAt } from './builds.ts';
 
 export interface SimulatedHeap {

@@ -10,7 +10,7 @@
 import type { Heartbeat, Ping } from '../../../src/commands/input/heartbeats.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Listening } from './listening.ts';

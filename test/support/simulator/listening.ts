@@ -8,10 +8,10 @@
 
 import { fingerprint, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
-import { expressionChecksOf } from '../../../src/projections/sources/conditions/compiled-checks.ts';
-import { traitsOf } from '../../../src/projections/sources/steps/traits.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../src/projections/state/state.ts';
+import { expressionChecksOf } from '../../../src/projections/fold/sources/conditions/compiled-checks.ts';
+import { traitsOf } from '../../../src/projections/fold/sources/steps/traits.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
 import { LawBroken } from './checker.ts';
 
 /**

@@ -9,7 +9,7 @@ import {
   membersOf,
   monitorsOf,
   needsPollers,
-} from '../../../src/projections/state/config/placement.ts';
+} from '../../../src/projections/fold/state/config/placement.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 

@@ -22,8 +22,8 @@ import { openStoreIn } from '../../../src/io/storage/snapshots/store.ts';
 import type { Compressor, Digest, Disk } from '../../../src/log/disk.ts';
 import type { LogIdentity } from '../../../src/log/entry.ts';
 import type { Log } from '../../../src/log/log.ts';
-import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
-import type { Build } from '../../../src/projections/state/reducers.ts';
+import type { LocalTimeIn } from '../../../src/projections/fold/alerting/muting/muting.ts';
+import type { Build } from '../../../src/projections/fold/state/reducers.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 export interface ProcessOptions extends Omit<

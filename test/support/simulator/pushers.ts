@@ -13,11 +13,14 @@ import type { PushedAlert } from '../../../src/commands/input/alerts.ts';
 import { fingerprint, labelsFrom, sameLabels } from '../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
-import { END_AHEAD_MS, NEAR_END_MS } from '../../../src/projections/alerting/alerts/pushed-ends.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import type { Alert, State } from '../../../src/projections/state/state.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
-import { logTimeOf } from '../../../src/projections/state/time/client-time.ts';
+import {
+  END_AHEAD_MS,
+  NEAR_END_MS,
+} from '../../../src/projections/fold/alerting/alerts/pushed-ends.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import type { Alert, State } from '../../../src/projections/fold/state/state.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
+import { logTimeOf } from '../../../src/projections/fold/state/time/client-time.ts';
 import { expandRefresh } from '../../projections/alerts/expand-refresh.ts';
 import { LawBroken, RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';

@@ -18,7 +18,7 @@ import type {
   Notifier,
 } from '../../../src/io/base/ports/notifier.ts';
 import type { Clock } from '../../../src/io/base/ports/system.ts';
-import { hashOf } from '../../../src/projections/state/store/table.ts';
+import { hashOf } from '../../../src/projections/fold/state/store/table.ts';
 import { ReceiverConnections } from './receiver-connections.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

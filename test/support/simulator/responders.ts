@@ -15,7 +15,7 @@ import {
 } from '../../../src/commands/labels.ts';
 import { renamedTurn } from '../../../src/commands/on-call/schedules.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
-import { interactiveIntegrations } from '../../../src/projections/alerting/answers/interactive.ts';
+import { interactiveIntegrations } from '../../../src/projections/fold/alerting/answers/interactive.ts';
 import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { Answers } from './on-call/answers.ts';

@@ -16,9 +16,9 @@ import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import {
   indexRules,
   type RuleIndex,
-} from '../../../src/projections/sources/prometheus/definitions.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+} from '../../../src/projections/fold/sources/prometheus/definitions.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import {
   evaluationCommands,
   type RuleOutcome,

@@ -14,12 +14,12 @@ import { senderOf, withSender, type SenderSignal } from '../../../src/commands/i
 import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry, NodeHandle } from '../../../src/io/base/ports/node.ts';
-import { SHARD_DOWN } from '../../../src/projections/sources/senders/senders.ts';
-import { owns, shardOf } from '../../../src/projections/state/match/ownership.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { rowsOf } from '../../../src/projections/state/store/paged-table.ts';
-import { entries, get } from '../../../src/projections/state/store/table.ts';
-import type { Transition } from '../../../src/projections/state/transitions.ts';
+import { SHARD_DOWN } from '../../../src/projections/fold/sources/senders/senders.ts';
+import { owns, shardOf } from '../../../src/projections/fold/state/match/ownership.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
+import type { Transition } from '../../../src/projections/fold/state/transitions.ts';
 import { LawBroken, RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 

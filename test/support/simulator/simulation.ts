@@ -14,11 +14,11 @@ import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
 import { BELIEF_MS } from '../../../src/io/daemon/node/time/log-clock.ts';
 import type { Digest } from '../../../src/log/disk.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
-import type { LocalTimeIn } from '../../../src/projections/alerting/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../../src/projections/fold/alerting/muting/muting.ts';
 import {
   REDUCERS_MAX,
   UnsupportedReducerVersion,
-} from '../../../src/projections/state/reducers.ts';
+} from '../../../src/projections/fold/state/reducers.ts';
 import type { Effect, Entry } from '../../../src/raft/types.ts';
 import { buildAt, canRead, founderFor } from './builds.ts';
 import { Checker, LawBroken } from './checker.ts';

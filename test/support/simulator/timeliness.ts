@@ -4,13 +4,13 @@
  */
 
 import type { Batch } from '../../../src/commands/command.ts';
-import { hasMissedTick } from '../../../src/projections/alerting/alerts/missed-ticks.ts';
-import { valueOfBreach } from '../../../src/projections/alerting/alerts/values.ts';
-import { seriesGenerationOf } from '../../../src/projections/sources/series/series-ids.ts';
-import { hasRule } from '../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../src/projections/state/state.ts';
-import { rowAt } from '../../../src/projections/state/store/paged-table.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { hasMissedTick } from '../../../src/projections/fold/alerting/alerts/missed-ticks.ts';
+import { valueOfBreach } from '../../../src/projections/fold/alerting/alerts/values.ts';
+import { seriesGenerationOf } from '../../../src/projections/fold/sources/series/series-ids.ts';
+import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../src/projections/fold/state/state.ts';
+import { rowAt } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { LawBroken } from './checker.ts';
 import type { Host } from './host.ts';
 

@@ -8,7 +8,7 @@ import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import type { Node } from '../../../src/io/daemon/node/node.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { members } from '../../../src/raft/confchange.ts';
 import { config, route } from '../scenario-config.ts';
 import { Checker, LawBroken } from './checker.ts';

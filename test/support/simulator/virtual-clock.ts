@@ -7,7 +7,7 @@
  */
 
 import type { Clock } from '../../../src/io/base/ports/system.ts';
-import { rowsVisited } from '../../../src/projections/state/store/visited.ts';
+import { rowsVisited } from '../../../src/projections/fold/state/store/visited.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** The longest delay of a timer. Node.js fires a timer with a longer delay at once. */

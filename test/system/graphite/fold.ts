@@ -6,8 +6,8 @@ import { instancesOfCheck } from '../../../src/io/service/queries/checks/instanc
 import {
   checksNamed,
   type AnyCheck,
-} from '../../../src/projections/sources/conditions/check-census.ts';
-import { runToCompletion } from '../../../src/projections/state/store/interruptible.ts';
+} from '../../../src/projections/fold/sources/conditions/check-census.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { BASE } from '../../io/config/reading.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { STEP_SECONDS, type Delivery } from './points.ts';

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { globMatches, parseGlob } from '../../../src/projections/state/match/glob.ts';
+import { globMatches, parseGlob } from '../../../src/projections/fold/state/match/glob.ts';
 import { BASE, warningsOf } from '../../io/config/reading.ts';
 import { readPage } from '../../repo/reference/markdown.ts';
 import { closedStepOf, deliver, scenarioWith, valuesOf } from './fold.ts';

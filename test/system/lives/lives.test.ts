@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { SEED } from '../../support/seed.ts';
 import { thorough } from '../../support/thorough.ts';
 import { lifeOf } from './generate.ts';

@@ -1,7 +1,7 @@
 /** One short life, with an absence, a hold, a storm and a team without a night shift. `lives.test.ts` has whole lives. */
 
 import { expect, test } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { SEED } from '../../support/seed.ts';
 import { fourEpisodes, lifeOf } from './generate.ts';
 import { Oracle } from './oracle.ts';

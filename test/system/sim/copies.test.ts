@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { PushedAlert } from '../../../src/commands/input/alerts.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { Host } from '../../support/simulator/host.ts';
 import { threeMembers } from './cluster-by-hand.ts';

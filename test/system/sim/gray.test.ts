@@ -8,7 +8,7 @@ import {
   FAILED_TRANSFER_PAUSE_MS,
   TRANSFER_PAUSE_MS,
 } from '../../../src/io/daemon/node/cluster/fitness.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';

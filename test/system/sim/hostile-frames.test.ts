@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Wire } from '../../../src/commands/schema.ts';
 import { encodeFrame } from '../../../src/io/daemon/node/consensus/wire.ts';
 import { decodeCanonical, encodeWire } from '../../../src/log/codec.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { EPOCH_MS } from '../../support/simulator/cluster.ts';
 import { thorough } from '../../support/thorough.ts';
 import {

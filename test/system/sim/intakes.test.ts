@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { LogEntry } from '../../../src/log/entry.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { nullWhatIf } from '../../io/replay/null-what-if.ts';
 import { thorough } from '../../support/thorough.ts';
 import { runIntakes } from './intakes.ts';

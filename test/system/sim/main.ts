@@ -5,7 +5,7 @@
  * trace is printed with the seed.
  */
 
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { Coverage } from '../../support/simulator/coverage.ts';
 import type { SimulationResult } from '../../support/simulator/simulation.ts';
 import { runIntakes } from './intakes.ts';

@@ -1,7 +1,7 @@
 /** Acknowledgements, holds, escalations, a fallback and a digest in clusters under random faults. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { thorough } from '../../support/thorough.ts';
 import { hasBundles, hasHolds, hasLowUrgency, hasNotices, hasSms, runOnCall } from './on-call.ts';
 

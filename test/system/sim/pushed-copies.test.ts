@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { PushedAlert } from '../../../src/commands/input/alerts.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
-import { get } from '../../../src/projections/state/store/table.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { Host } from '../../support/simulator/host.ts';
 import { threeMembers } from './cluster-by-hand.ts';

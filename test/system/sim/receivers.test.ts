@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { Coverage } from '../../support/simulator/coverage.ts';
 import { RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';

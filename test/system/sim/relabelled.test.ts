@@ -1,7 +1,7 @@
 /** Edits and second sources under random faults: no receiver is told that all is clear before the data recovers. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { thorough } from '../../support/thorough.ts';
 import { runRelabelled } from './relabelled.ts';
 

@@ -1,7 +1,7 @@
 /** The operator's sequences with many seeds, most of them with faults. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { runRollout, SEQUENCE_NAMES } from './rollouts.ts';
 
 beforeAll(() => freezeStates(false));

@@ -3,8 +3,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Departures } from '../../../src/io/daemon/node/cluster/departures.ts';
 import { PeerList } from '../../../src/io/daemon/node/peer-list/peer-list.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { RolloutLaws } from '../../support/simulator/rollouts/laws.ts';
 import type { Pod } from '../../support/simulator/rollouts/pod.ts';
 import type { Rollout } from '../../support/simulator/rollouts/rollout.ts';

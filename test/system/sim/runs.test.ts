@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { SEED } from '../../support/seed.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { Coverage } from '../../support/simulator/coverage.ts';

@@ -1,7 +1,7 @@
 /** Shards that live, pause, die and retire while the notifying cluster has random faults. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { thorough } from '../../support/thorough.ts';
 import { runCluster } from './runs.ts';

@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { freezeStates } from '../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { runStorm, stormOf } from './storms.ts';
 
 beforeAll(() => freezeStates(false));

@@ -1,8 +1,8 @@
 /** When a cluster switches to a newer reducer version, and that no member is locked out by it. */
 
 import { expect, test } from 'vitest';
-import { auditEvents } from '../../../src/projections/state/audit.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { config } from '../../support/scenario-config.ts';
 import { FINALIZE_AFTER_MS, NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';

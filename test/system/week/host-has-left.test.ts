@@ -9,9 +9,9 @@ import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
 import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
-import { notifiedAlert } from '../../../src/projections/alerting/notifications/contents.ts';
-import type { Notification } from '../../../src/projections/state/state.ts';
-import { entries } from '../../../src/projections/state/store/table.ts';
+import { notifiedAlert } from '../../../src/projections/fold/alerting/notifications/contents.ts';
+import type { Notification } from '../../../src/projections/fold/state/state.ts';
+import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { Captured, record, temporaryFolder } from '../../io/cli/recording.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import {

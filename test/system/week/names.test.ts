@@ -13,9 +13,9 @@ import {
 import { alertName } from '../../../src/io/web/components/notifications/alert-names.ts';
 import { titleOf } from '../../../src/io/web/components/notifications/alert-title.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { Projection } from '../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../src/projections/state/reducers.ts';
+import { Projection } from '../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { record, temporaryFolder } from '../../io/cli/recording.ts';
 import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { ask } from '../../io/replay/incident.ts';

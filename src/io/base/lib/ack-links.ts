@@ -9,9 +9,9 @@
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
-import type { Notification, State } from '../../../projections/state/state.ts';
-import { notificationId } from '../../../projections/state/transaction.ts';
+import { linkKeyOf } from '../../../projections/fold/alerting/on-call/acks.ts';
+import type { Notification, State } from '../../../projections/fold/state/state.ts';
+import { notificationId } from '../../../projections/fold/state/transaction.ts';
 
 export const ACK_PATH = '/ack';
 

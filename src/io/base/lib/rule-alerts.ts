@@ -18,7 +18,7 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import type { RuleAlert } from '../../../projections/views/prometheus/changes.ts';
 import { Budget } from '../template/budget.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';

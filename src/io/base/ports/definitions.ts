@@ -5,8 +5,8 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import type { Definition, DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { DefinitionRefusal } from '../../../projections/admin/definitions/refusals.ts';
-import type { State } from '../../../projections/state/state.ts';
+import type { DefinitionRefusal } from '../../../projections/fold/admin/definitions/refusals.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import type { Providers } from './forms.ts';
 import type { Proposed } from './ingest.ts';
 import type { Principal } from './principal.ts';

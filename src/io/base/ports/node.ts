@@ -3,8 +3,8 @@
 import type { Actor } from '../../../commands/actor.ts';
 import type { Admin } from '../../../commands/cluster/admin.ts';
 import type { Batch } from '../../../commands/command.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import type { Effect } from '../../../raft/types.ts';
 import type { Ingest, Proposed } from './ingest.ts';
 import type { MembershipAnswer, MembershipChange } from './membership.ts';

@@ -4,7 +4,7 @@ import type { Config, TemplateFile } from '../../../commands/config/config.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import type { Receipt } from '../../../commands/notifications/delivery.ts';
 import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
-import type { Notification, NotifiedAlert, State } from '../../../projections/state/state.ts';
+import type { Notification, NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
 import type { HandOver } from '../../../projections/views/shard-hand-over.ts';
 import type { Interaction, Interactive } from './answers.ts';
 import type { Cancellation } from './cancellation.ts';

@@ -6,9 +6,9 @@ import type {
   DefinitionChange,
   ReferredKind,
 } from '../../../commands/config/definitions.ts';
-import { compileFormula } from '../../../projections/sources/conditions/formula.ts';
-import { globOfCheck } from '../../../projections/state/match/exclusions.ts';
-import type { Glob } from '../../../projections/state/match/glob.ts';
+import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
+import { globOfCheck } from '../../../projections/fold/state/match/exclusions.ts';
+import type { Glob } from '../../../projections/fold/state/match/glob.ts';
 
 export const PREVIEW_LIMITS = {
   /** The most series that the check may select. */

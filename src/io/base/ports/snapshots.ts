@@ -1,6 +1,6 @@
 /** Declares the port of the snapshot store, which serves startup, housekeeping and transfers to other members. */
 
-import type { State } from '../../../projections/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import type { ConfigAt } from '../../../raft/types.ts';
 
 /** The metadata of a snapshot, and the list of its chunks. */

@@ -4,7 +4,7 @@
  * This file is pure: it uses no process, clock or stream.
  */
 
-import { groupBy } from '../../../projections/state/store/collections.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import type { FaultKind } from './faults.ts';

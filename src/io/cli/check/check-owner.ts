@@ -2,8 +2,8 @@
 
 import { Command } from 'commander';
 import { normalizeDots } from '../../../commands/input/series-path.ts';
-import { intakesIn } from '../../../projections/state/config/intakes.ts';
-import { ownerOf } from '../../../projections/state/match/ownership.ts';
+import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
+import { ownerOf } from '../../../projections/fold/state/match/ownership.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';

@@ -15,7 +15,7 @@ import {
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../projections/state/match/routing.ts';
+} from '../../../projections/fold/state/match/routing.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { curlLine } from '../../base/lib/text/curl-line.ts';
 import { durationText } from '../../base/lib/time/durations.ts';

@@ -9,7 +9,7 @@ import { Command } from 'commander';
 import { z } from 'zod';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { durationText } from '../../base/lib/time/durations.ts';

@@ -8,7 +8,7 @@
 import { Command } from 'commander';
 import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
+import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';
 import { shellQuoted } from '../../base/lib/text/text.ts';

@@ -1,6 +1,6 @@
 /** Splits an import into requests that are small enough for a node, and sends them to `POST /tocsin/v1/import`. */
 
-import { groupBy } from '../../../projections/state/store/collections.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { importedSchema, type ImportAnswer, type ImportRequest } from '../../service/api/import.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';

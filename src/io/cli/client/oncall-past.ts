@@ -1,7 +1,7 @@
 /** `tocsin oncall who --at TIME` shows who was on call at a past time, also in schedules that were deleted since. */
 
 import { z } from 'zod';
-import { isSameList } from '../../../projections/state/store/collections.ts';
+import { isSameList } from '../../../projections/fold/state/store/collections.ts';
 import { EXIT } from '../../base/exit.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { HISTORY_PATHS } from '../../service/api/history.ts';

@@ -5,8 +5,8 @@
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import type { Roster } from '../../../projections/alerting/on-call/schedules/shifts.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import type { Roster } from '../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { DAY_MS } from '../../base/lib/time/durations.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';

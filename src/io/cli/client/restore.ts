@@ -8,7 +8,7 @@
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { Command } from 'commander';
-import type { StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
+import type { StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { unlessMissing } from '../../base/lib/missing-files.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';

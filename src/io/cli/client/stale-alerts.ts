@@ -3,7 +3,7 @@
  * used.
  */
 
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { rulesSchema, type RuleAnswer } from '../../service/api/rules.ts';
 import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 

@@ -8,8 +8,8 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { shardText } from '../../../projections/state/match/ownership.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { shardText } from '../../../projections/fold/state/match/ownership.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';

@@ -2,7 +2,7 @@
 
 import { stringify } from 'yaml';
 import { definitionKey, singular } from '../../../commands/config/definitions.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
+import { isSameData } from '../../../projections/fold/state/store/collections.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import {
   definitionsIn,

@@ -4,7 +4,7 @@
  */
 
 import { Command } from 'commander';
-import { globMatches, parseGlob } from '../../../projections/state/match/glob.ts';
+import { globMatches, parseGlob } from '../../../projections/fold/state/match/glob.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';

@@ -7,9 +7,9 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { definitionKey } from '../../../commands/config/definitions.ts';
-import { isWaitingForBundle } from '../../../projections/alerting/bundles/bundles.ts';
-import type { Notification, State } from '../../../projections/state/state.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
+import { isWaitingForBundle } from '../../../projections/fold/alerting/bundles/bundles.ts';
+import type { Notification, State } from '../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { RenderedMessage } from '../../base/ports/notifier.ts';

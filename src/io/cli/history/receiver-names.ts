@@ -3,7 +3,7 @@
  */
 
 import { integrationKey } from '../../../commands/config/config.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
 
 /**
  * Returns an error message if `asked` names neither a receiver nor an integration in the configuration of any of

@@ -3,7 +3,7 @@
 import { isIPv6 } from 'node:net';
 import { posix } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { regexpFault } from '../../../projections/state/match/regexps.ts';
+import { regexpFault } from '../../../projections/fold/state/match/regexps.ts';
 import type { Parsed } from '../../base/lib/parsed.ts';
 import { parseDuration } from '../../base/lib/time/durations.ts';
 import { parseHttpUrl } from '../../base/schema/urls.ts';

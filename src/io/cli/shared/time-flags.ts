@@ -4,7 +4,7 @@
  */
 
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { firstInstantAtLocalTime } from '../../../projections/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import { DAY_MS } from '../../base/lib/time/durations.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import {

@@ -3,7 +3,7 @@
  * is reported as a single line.
  */
 
-import { groupBy } from '../../../projections/state/store/collections.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 
 /** The pages of one snapshot that were lost to one cause. This is the shape used in JSON output. */

@@ -6,7 +6,7 @@
 import { labelsText } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { isSameData } from '../../../log/codec.ts';
-import type { Instance, Track } from '../../../projections/state/tables/conditions.ts';
+import type { Instance, Track } from '../../../projections/fold/state/tables/conditions.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Column } from '../shared/render-table.ts';

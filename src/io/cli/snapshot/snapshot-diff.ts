@@ -5,15 +5,15 @@
 
 import { createReadStream } from 'node:fs';
 import { isSameData } from '../../../log/codec.ts';
-import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
-import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
+import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
+import { rowsOfPage, type StateRow } from '../../../projections/fold/state/store/page-rows.ts';
+import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
+import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
 import {
   pagesOf,
   stateFrom,
   type StatePage,
-} from '../../../projections/state/tables/snapshot-pages.ts';
+} from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';

@@ -9,24 +9,24 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { labelsOfLevel } from '../../../projections/sources/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../projections/sources/conditions/instance-rows.ts';
-import { alertLabels, checksOf } from '../../../projections/state/match/checks.ts';
-import { IndexPart, MatcherIndex } from '../../../projections/state/match/matcher-index.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
-import type { Notification, State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { rowsOfPage, type StateRow } from '../../../projections/state/store/page-rows.ts';
-import { rowAt, rowsOf } from '../../../projections/state/store/paged-table.ts';
-import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
-import { entries } from '../../../projections/state/store/table.ts';
-import type { TableName } from '../../../projections/state/tables.ts';
+import { labelsOfLevel } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '../../../projections/fold/sources/conditions/instance-rows.ts';
+import { alertLabels, checksOf } from '../../../projections/fold/state/match/checks.ts';
+import { IndexPart, MatcherIndex } from '../../../projections/fold/state/match/matcher-index.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import type { Notification, State } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import { rowsOfPage, type StateRow } from '../../../projections/fold/state/store/page-rows.ts';
+import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
+import type { KeysAndRows } from '../../../projections/fold/state/store/row-page.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
+import type { TableName } from '../../../projections/fold/state/tables.ts';
 import {
   pagesOf,
   stateFrom,
   tableOf,
   type StatePage,
-} from '../../../projections/state/tables/snapshot-pages.ts';
+} from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { instancesOf } from '../../../projections/views/conditions/views.ts';
 import { shellQuoted } from '../../base/lib/text/text.ts';
 import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';

@@ -2,15 +2,15 @@
 
 import { labelPairs, labelsText, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { integrationOfTimer } from '../../../projections/alerting/on-call/digest-windows.ts';
-import { expressionChecksOf } from '../../../projections/sources/conditions/compiled-checks.ts';
-import { indexRules } from '../../../projections/sources/prometheus/definitions.ts';
-import { checksOf } from '../../../projections/state/match/checks.ts';
-import { groupOfTimer } from '../../../projections/state/off-ticks.ts';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import type { State, TableName } from '../../../projections/state/tables.ts';
-import type { Names, TimeText } from '../../../projections/state/tables/layout.ts';
+import { integrationOfTimer } from '../../../projections/fold/alerting/on-call/digest-windows.ts';
+import { expressionChecksOf } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { indexRules } from '../../../projections/fold/sources/prometheus/definitions.ts';
+import { checksOf } from '../../../projections/fold/state/match/checks.ts';
+import { groupOfTimer } from '../../../projections/fold/state/off-ticks.ts';
+import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import type { State, TableName } from '../../../projections/fold/state/tables.ts';
+import type { Names, TimeText } from '../../../projections/fold/state/tables/layout.ts';
 import { headlineOf } from '../../base/lib/text/alert-title.ts';
 import { listText, oneLine } from '../../base/lib/text/message-words.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';

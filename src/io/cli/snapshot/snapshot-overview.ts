@@ -1,10 +1,10 @@
 /** The default text of `tocsin snapshot show`: what fires, who has taken it, who is on call, and what is silenced. */
 
-import { peopleOnCall } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import { TABLES, type State } from '../../../projections/state/tables.ts';
-import type { SectionRows } from '../../../projections/state/tables/layout.ts';
-import { sizesOf } from '../../../projections/state/tables/snapshot-pages.ts';
+import { peopleOnCall } from '../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import { TABLES, type State } from '../../../projections/fold/state/tables.ts';
+import type { SectionRows } from '../../../projections/fold/state/tables/layout.ts';
+import { sizesOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type { StateNames } from './snapshot-names.ts';
 import { sectionLines } from './snapshot-tables.ts';

@@ -4,19 +4,19 @@ import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import {
   expressionChecksOf,
   labelsOfLevel,
-} from '../../../projections/sources/conditions/compiled-checks.ts';
-import { alertLabels, checksOf } from '../../../projections/state/match/checks.ts';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
-import type { State } from '../../../projections/state/tables.ts';
-import type { Alert } from '../../../projections/state/tables/alerts.ts';
+} from '../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { alertLabels, checksOf } from '../../../projections/fold/state/match/checks.ts';
+import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
+import type { State } from '../../../projections/fold/state/tables.ts';
+import type { Alert } from '../../../projections/fold/state/tables/alerts.ts';
 import type {
   Instance,
   NamedInstance,
   Track,
-} from '../../../projections/state/tables/conditions.ts';
-import type { OpenAlert } from '../../../projections/state/tables/intakes.ts';
-import type { LabelSet } from '../../../projections/state/tables/prometheus.ts';
-import { isDeferred, type Breach } from '../../../projections/state/tables/series.ts';
+} from '../../../projections/fold/state/tables/conditions.ts';
+import type { OpenAlert } from '../../../projections/fold/state/tables/intakes.ts';
+import type { LabelSet } from '../../../projections/fold/state/tables/prometheus.ts';
+import { isDeferred, type Breach } from '../../../projections/fold/state/tables/series.ts';
 import type { Change } from './snapshot-change.ts';
 
 type Phase = readonly [labels: Labels, phase: string];

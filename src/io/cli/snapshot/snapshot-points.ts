@@ -4,7 +4,7 @@
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
-import { GAP_MS, leaderBegan } from '../../../projections/state/time/gaps.ts';
+import { GAP_MS, leaderBegan } from '../../../projections/fold/state/time/gaps.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import { outageText } from '../../replay/reader/outages.ts';

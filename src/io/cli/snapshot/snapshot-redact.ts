@@ -3,12 +3,12 @@
  * integrations and monitors.
  */
 
-import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import type { KeysAndRows } from '../../../projections/state/store/row-page.ts';
-import { changedTable, entries, get } from '../../../projections/state/store/table.ts';
-import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
-import { LINK_KEY, type Secret } from '../../../projections/state/tables/secrets.ts';
+import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import type { KeysAndRows } from '../../../projections/fold/state/store/row-page.ts';
+import { changedTable, entries, get } from '../../../projections/fold/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
+import { LINK_KEY, type Secret } from '../../../projections/fold/state/tables/secrets.ts';
 import { maskedConfig } from '../../replay/masked-config.ts';
 
 export const HIDDEN_SECRET: Secret = { value: '<secret>' };

@@ -3,8 +3,8 @@
  * found, and derives the exit code from it.
  */
 
-import type { State } from '../../../projections/state/state.ts';
-import { stateFrom, tableOf } from '../../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { stateFrom, tableOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';

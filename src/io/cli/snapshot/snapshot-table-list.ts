@@ -1,6 +1,6 @@
 /** Says what each table of the state holds, and finds the tables that a user may mean by a word. */
 
-import { TABLES, type TableName } from '../../../projections/state/tables.ts';
+import { TABLES, type TableName } from '../../../projections/fold/state/tables.ts';
 import { nearestName } from '../../base/lib/text/edit-distance.ts';
 import { terminalLines } from '../shared/render-table.ts';
 

@@ -1,9 +1,13 @@
 /** Prints a state as text tables, such as its series, firing alerts, notifications and timers. */
 
-import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
-import { TABLES, type State, type TableName } from '../../../projections/state/tables.ts';
-import type { SectionRows } from '../../../projections/state/tables/layout.ts';
-import { pagesOf, sizesOf, tableOf } from '../../../projections/state/tables/snapshot-pages.ts';
+import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
+import { TABLES, type State, type TableName } from '../../../projections/fold/state/tables.ts';
+import type { SectionRows } from '../../../projections/fold/state/tables/layout.ts';
+import {
+  pagesOf,
+  sizesOf,
+  tableOf,
+} from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import type { ConfState } from '../../../raft/types.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
 import { bytesText, cellText, terminalLines, type Column } from '../shared/render-table.ts';

@@ -6,9 +6,9 @@ import {
   type DefinitionKind,
   type WrittenRoute,
 } from '../../../commands/config/definitions.ts';
-import { targetsOf, usesOf } from '../../../projections/admin/definitions/references.ts';
-import type { AppliedConfig } from '../../../projections/state/state.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
+import { targetsOf, usesOf } from '../../../projections/fold/admin/definitions/references.ts';
+import type { AppliedConfig } from '../../../projections/fold/state/state.ts';
+import { isSameData } from '../../../projections/fold/state/store/collections.ts';
 import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
 import { comingOf, readDefinition } from '../../config/definitions/read.ts';
 import { withEdit, type Edit } from '../../config/edits.ts';

@@ -1,7 +1,7 @@
 /** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
 import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
-import { withLists } from '../../../projections/state/config/lists.ts';
+import { withLists } from '../../../projections/fold/state/config/lists.ts';
 import { allChecks } from '../../../projections/views/conditions/check-of-alert.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';

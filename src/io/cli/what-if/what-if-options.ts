@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { fileCommandOf } from '../../../projections/state/config/lists.ts';
-import { entries } from '../../../projections/state/store/table.ts';
+import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
 import { problemText } from '../../config/problems.ts';

@@ -11,7 +11,10 @@ import {
 } from '../../../commands/config/expression-checks.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { compileFormula, type Formula } from '../../../projections/sources/conditions/formula.ts';
+import {
+  compileFormula,
+  type Formula,
+} from '../../../projections/fold/sources/conditions/formula.ts';
 import { SECOND_MS } from '../../base/lib/time/durations.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';

@@ -6,8 +6,8 @@
 import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/config/expression-checks.ts';
 import { normalizeDots } from '../../../commands/input/series-path.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { compileFormula } from '../../../projections/sources/conditions/formula.ts';
-import { globMatches, globProblem, parseGlob } from '../../../projections/state/match/glob.ts';
+import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
+import { globMatches, globProblem, parseGlob } from '../../../projections/fold/state/match/glob.ts';
 import {
   scalarText,
   isFields,

@@ -7,7 +7,7 @@ import {
   expansionFault,
   parseGlob,
   type Glob,
-} from '../../../projections/state/match/glob.ts';
+} from '../../../projections/fold/state/match/glob.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';

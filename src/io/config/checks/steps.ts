@@ -1,6 +1,6 @@
 /** Checks the keys `step` and `delay`, which only a check with a window or with named inputs can have. */
 
-import type { Formula } from '../../../projections/sources/conditions/formula.ts';
+import type { Formula } from '../../../projections/fold/sources/conditions/formula.ts';
 import { DAY_MS, durationText, SECOND_MS } from '../../base/lib/time/durations.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';

@@ -14,7 +14,7 @@ import {
   keysOfUse,
   referenceTestOf,
   usesOf,
-} from '../../../projections/admin/definitions/references.ts';
+} from '../../../projections/fold/admin/definitions/references.ts';
 import type { ReadPreviewed, WrittenPreview } from '../../base/ports/preview.ts';
 import { pathText } from '../problems.ts';
 import {

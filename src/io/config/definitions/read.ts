@@ -24,10 +24,13 @@ import { MalformedCommand } from '../../../commands/schema.ts';
 import {
   kindOfNamesake,
   type DefinitionName,
-} from '../../../projections/admin/definitions/references.ts';
-import { isOfKind, itemsIn } from '../../../projections/state/config/lists.ts';
-import { instructionCountOf, writtenOutSize } from '../../../projections/state/match/regexps.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
+} from '../../../projections/fold/admin/definitions/references.ts';
+import { isOfKind, itemsIn } from '../../../projections/fold/state/config/lists.ts';
+import {
+  instructionCountOf,
+  writtenOutSize,
+} from '../../../projections/fold/state/match/regexps.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/fold/state/state-limits.ts';
 import { keyHashOf } from '../../base/lib/key-hash.ts';
 import { isObject, jsonObject } from '../../base/lib/text/json-values.ts';
 import { storedNumber } from '../../base/lib/text/pasted-number.ts';

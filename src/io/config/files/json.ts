@@ -1,6 +1,6 @@
 /** Converts settings to JSON with sorted keys, so that equal settings are equal strings in the log. */
 
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
 
 /** Returns JSON in which the keys of every object are sorted by their UTF-16 units. */

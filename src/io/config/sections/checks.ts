@@ -11,7 +11,10 @@ import {
   type ExpressionCheck,
 } from '../../../commands/config/expression-checks.ts';
 import { annotationsFrom, labelsFrom, withLabel } from '../../../commands/labels.ts';
-import { SPREAD_HINT, whySpread } from '../../../projections/sources/conditions/check-placement.ts';
+import {
+  SPREAD_HINT,
+  whySpread,
+} from '../../../projections/fold/sources/conditions/check-placement.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';

@@ -8,11 +8,11 @@
 import type { Check, Config } from '../../../commands/config/config.ts';
 import { annotationsFrom, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { isForward } from '../../../projections/alerting/notifications/forwards.ts';
+import { isForward } from '../../../projections/fold/alerting/notifications/forwards.ts';
 import {
   FAILURES_ALERT_NAME,
   FAILURES_SERIES,
-} from '../../../projections/state/tables/failures.ts';
+} from '../../../projections/fold/state/tables/failures.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { duration, fields, maybe, name, text } from '../../base/schema/fields.ts';
 import { isFields, Scalar } from '../../base/schema/tree.ts';

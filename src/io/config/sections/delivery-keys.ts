@@ -4,7 +4,7 @@
 
 import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import type { Integration, Receiver } from '../../../commands/config/config.ts';
-import { isForward } from '../../../projections/alerting/notifications/forwards.ts';
+import { isForward } from '../../../projections/fold/alerting/notifications/forwards.ts';
 import type { Fields, Path } from '../../base/schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';

@@ -11,7 +11,7 @@ import { parentOfIntakeRoutes } from '../../../commands/config/route-inheritance
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { groupBy } from '../../../projections/state/store/collections.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
 import type { Path, Value } from '../../base/schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { RouteTree } from './routes.ts';

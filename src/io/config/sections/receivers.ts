@@ -15,9 +15,9 @@ import {
   quietIntegrations,
   sendsMessages,
   takesNotices,
-} from '../../../projections/alerting/notifications/notices.ts';
-import { serves } from '../../../projections/alerting/on-call/urgency.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+} from '../../../projections/fold/alerting/notifications/notices.ts';
+import { serves } from '../../../projections/fold/alerting/on-call/urgency.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { asObject, fields, flag, list, maybe, name } from '../../base/schema/fields.ts';
 import { withFilesIn } from '../../base/schema/http-config.ts';
 import { jsonSchemaOf, writtenAs } from '../../base/schema/json-schema.ts';

@@ -6,8 +6,8 @@
  */
 
 import { SHARDS_MAX, type Config } from '../../../commands/config/config.ts';
-import { ownerOf } from '../../../projections/state/match/ownership.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { ownerOf } from '../../../projections/fold/state/match/ownership.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { fields, flag, leaf, list, maybe } from '../../base/schema/fields.ts';
 import type { Reader } from '../reader.ts';

@@ -6,8 +6,8 @@
 
 import type { Config, StateLimits } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { compileFormula } from '../../../projections/sources/conditions/formula.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
+import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/fold/state/state-limits.ts';
 import { durationText, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { duration, maybe, whole } from '../../base/schema/fields.ts';
 import type { Reader } from '../reader.ts';

@@ -7,7 +7,7 @@
  */
 
 import { writtenMatcher, type Matcher } from '../../../commands/matchers.ts';
-import { addToList } from '../../../projections/state/store/collections.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
 import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
 import { scalarText, isFields, Scalar, type Fields } from '../../base/schema/tree.ts';
 import type { PlacedCheck } from './placement.ts';

@@ -10,8 +10,8 @@
  */
 
 import type { Monitor } from '../../../commands/config/config.ts';
-import { pathOf } from '../../../projections/sources/conditions/check-placement.ts';
-import { FAILURES_SERIES } from '../../../projections/state/tables/failures.ts';
+import { pathOf } from '../../../projections/fold/sources/conditions/check-placement.ts';
+import { FAILURES_SERIES } from '../../../projections/fold/state/tables/failures.ts';
 import { scalarText, isFields, type Fields } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import { ProducedPaths } from './series-paths.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import type { Operator } from '../../../projections/sources/conditions/expression.ts';
-import type { Formula, Term } from '../../../projections/sources/conditions/formula.ts';
+import type { Operator } from '../../../projections/fold/sources/conditions/expression.ts';
+import type { Formula, Term } from '../../../projections/fold/sources/conditions/formula.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';

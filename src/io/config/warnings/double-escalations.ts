@@ -9,8 +9,8 @@
 import type { Config, Route } from '../../../commands/config/config.ts';
 import { labelsText } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { exampleAlert } from '../../../projections/state/match/example-alerts.ts';
-import { routesOf, routingOf } from '../../../projections/state/match/routing.ts';
+import { exampleAlert } from '../../../projections/fold/state/match/example-alerts.ts';
+import { routesOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';

@@ -9,10 +9,10 @@ import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import {
   directoryOf,
   policiesOfCriticalAlert,
-} from '../../../projections/alerting/on-call/directory.ts';
-import { serves } from '../../../projections/alerting/on-call/urgency.ts';
-import { matches } from '../../../projections/state/match/matching.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
+} from '../../../projections/fold/alerting/on-call/directory.ts';
+import { serves } from '../../../projections/fold/alerting/on-call/urgency.ts';
+import { matches } from '../../../projections/fold/state/match/matching.ts';
+import { routingOf } from '../../../projections/fold/state/match/routing.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';

@@ -2,7 +2,7 @@
 
 import type { Monitor } from '../../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import type { Formula } from '../../../projections/sources/conditions/formula.ts';
+import type { Formula } from '../../../projections/fold/sources/conditions/formula.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { fromMsOf, spanMsOf, withGraphiteMinutes } from '../../base/lib/time/graphite-spans.ts';
 import type { Path } from '../../base/schema/tree.ts';

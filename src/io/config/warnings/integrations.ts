@@ -3,7 +3,7 @@
  * setting, because it may be a secret.
  */
 
-import { phoneNumber } from '../../../projections/alerting/reload/phone-number.ts';
+import { phoneNumber } from '../../../projections/fold/alerting/reload/phone-number.ts';
 import { lengthProblem } from '../../base/lib/text/pasted-number.ts';
 import { NUMBER_KEYS } from '../../base/schema/providers.ts';
 import { scalarText, isFields, type Path, type Value } from '../../base/schema/tree.ts';

@@ -6,8 +6,8 @@
 import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import type { Integration, Receiver } from '../../../commands/config/config.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { destinationOf } from '../../../projections/alerting/reload/destinations.ts';
-import { matches } from '../../../projections/state/match/matching.ts';
+import { destinationOf } from '../../../projections/fold/alerting/reload/destinations.ts';
+import { matches } from '../../../projections/fold/state/match/matching.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 

@@ -16,7 +16,7 @@ import {
   type OnCallSchedule,
   type Rotation,
 } from '../../../commands/on-call/schedules.ts';
-import { partsOf } from '../../../projections/alerting/on-call/schedules/shifts.ts';
+import { partsOf } from '../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import { durationText, HOUR_MS, YEAR_MS } from '../../base/lib/time/durations.ts';
 import { localTimeIn, offsetAt } from '../../base/lib/time/zone.ts';
 import type { Problem } from '../problems.ts';

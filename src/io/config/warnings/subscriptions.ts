@@ -9,16 +9,16 @@
 import type { Config, Route } from '../../../commands/config/config.ts';
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
-import { routingWithDrafts } from '../../../projections/state/match/draft-subscriptions.ts';
-import { exampleAlert, matchersTo } from '../../../projections/state/match/example-alerts.ts';
-import { sourceOfRoute } from '../../../projections/state/match/own-routes.ts';
+import { routingWithDrafts } from '../../../projections/fold/state/match/draft-subscriptions.ts';
+import { exampleAlert, matchersTo } from '../../../projections/fold/state/match/example-alerts.ts';
+import { sourceOfRoute } from '../../../projections/fold/state/match/own-routes.ts';
 import {
   integrationsOf,
   routesOf,
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../projections/state/match/routing.ts';
+} from '../../../projections/fold/state/match/routing.ts';
 import type { Reader } from '../reader.ts';
 import type { WrittenSubscription } from '../sections/subscriptions.ts';
 import { mayBeActiveTogether } from './double-escalations.ts';

@@ -6,15 +6,19 @@
 
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
-import { teamOf } from '../../../projections/admin/definitions/teams.ts';
-import { FINALIZE_COMMAND, hasRule } from '../../../projections/state/fold-rules.ts';
+import { teamOf } from '../../../projections/fold/admin/definitions/teams.ts';
+import { FINALIZE_COMMAND, hasRule } from '../../../projections/fold/state/fold-rules.ts';
 import {
   draftsIn,
   routingWithDrafts,
-} from '../../../projections/state/match/draft-subscriptions.ts';
-import { exampleAlert } from '../../../projections/state/match/example-alerts.ts';
-import { configOf, routingOf, type RouteNode } from '../../../projections/state/match/routing.ts';
-import type { State } from '../../../projections/state/state.ts';
+} from '../../../projections/fold/state/match/draft-subscriptions.ts';
+import { exampleAlert } from '../../../projections/fold/state/match/example-alerts.ts';
+import {
+  configOf,
+  routingOf,
+  type RouteNode,
+} from '../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 
 /** The most subscriptions that are compared with the saved subscription. */

@@ -6,7 +6,7 @@
  * hash table as a form even if the script says `application/json`.
  */
 
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import { inUtf8 } from './charsets.ts';
 import { encodedFields, multipartFields, percentDecoded, type FormField } from './forms.ts';

@@ -22,7 +22,7 @@ import {
 } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
-import { rankOfSeverity } from '../../../projections/alerting/alerts/severity-ranks.ts';
+import { rankOfSeverity } from '../../../projections/fold/alerting/alerts/severity-ranks.ts';
 import { cutText, fewerPairs, valueLengthFor } from '../../base/lib/text/cut-labels.ts';
 import { firstText, textOf, type Draft, type Fields } from './draft.ts';
 import { withoutKey } from './hidden-key.ts';

@@ -12,7 +12,7 @@
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../projections/state/store/interruptible.ts';
+} from '../../../projections/fold/state/store/interruptible.ts';
 import { isObject, jsonValue } from '../../base/lib/text/json-values.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 

@@ -5,7 +5,7 @@
 
 import type { Intake, IntakeEvent, IntakeFormat } from '../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import { timeZones } from '../../base/lib/time/template-zones.ts';
 import { bodyRenderer } from '../../base/template/body-texts.ts';

@@ -10,9 +10,9 @@ import {
   POLL_RESULTS_MAX,
   type ReportedPoll,
 } from '../../../commands/input/polls.ts';
-import { pollChange } from '../../../projections/sources/monitors/polls.ts';
-import { hasRule } from '../../../projections/state/fold-rules.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { pollChange } from '../../../projections/fold/sources/monitors/polls.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Clock } from '../../base/ports/system.ts';

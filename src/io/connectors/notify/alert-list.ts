@@ -10,7 +10,7 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
-import type { NotifiedAlert } from '../../../projections/state/state.ts';
+import type { NotifiedAlert } from '../../../projections/fold/state/state.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import type { KeyValues } from '../../base/template/data.ts';

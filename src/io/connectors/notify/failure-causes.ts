@@ -4,13 +4,13 @@
  */
 
 import { annotationsFrom, labelPairs, labelValue } from '../../../commands/labels.ts';
-import { countsAsFailing } from '../../../projections/alerting/notifications/deliveries.ts';
-import type { NotifiedAlert, State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { countsAsFailing } from '../../../projections/fold/alerting/notifications/deliveries.ts';
+import type { NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import {
   FAILURES_ALERT_NAME,
   integrationOfSeries,
-} from '../../../projections/state/tables/failures.ts';
+} from '../../../projections/fold/state/tables/failures.ts';
 import { oneLine } from '../../base/lib/text/message-words.ts';
 import { firstObstacleWords } from '../../base/lib/text/obstacle-text.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import { byCodePoint } from '../../../commands/labels.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 
 /** Returns the JSON document, including the final line break. */
 export function goJson(value: unknown): string {

@@ -6,9 +6,9 @@
  */
 
 import { annotationsFrom, labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import { ID_ANNOTATION, literal } from '../../../projections/sources/conditions/composites.ts';
-import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { ID_ANNOTATION, literal } from '../../../projections/fold/sources/conditions/composites.ts';
+import type { Notification, NotifiedAlert } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { MESSAGE_TEXT, RELEASED_MESSAGE_TEXT } from '../../base/lib/channel-texts.ts';
 import { alertTexts } from '../../base/template/alert-texts.ts';
 

@@ -6,13 +6,13 @@
 
 import { integrationKey } from '../../../commands/config/config.ts';
 import { senderName } from '../../../commands/input/senders.ts';
-import { valueOf } from '../../../projections/alerting/alerts/values.ts';
-import { notifiedAlert } from '../../../projections/alerting/notifications/contents.ts';
-import { receiptFor } from '../../../projections/alerting/notifications/notifications.ts';
-import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
-import type { Notification, NotifiedAlert, State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
+import { notifiedAlert } from '../../../projections/fold/alerting/notifications/contents.ts';
+import { receiptFor } from '../../../projections/fold/alerting/notifications/notifications.ts';
+import { routeLabelsOf } from '../../../projections/fold/state/match/route-labels.ts';
+import type { Notification, NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { previewAckUrl } from '../../base/lib/ack-links.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../../base/ports/notifier.ts';

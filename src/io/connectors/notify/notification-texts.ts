@@ -6,9 +6,9 @@
  */
 
 import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { isSilent } from '../../../projections/alerting/on-call/urgency.ts';
-import type { NotifiedAlert } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { isSilent } from '../../../projections/fold/alerting/on-call/urgency.ts';
+import type { NotifiedAlert } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
 import { runInSlices, turnToRender } from '../../base/lib/long-work.ts';
 import { cutText } from '../../base/lib/text/cut-labels.ts';

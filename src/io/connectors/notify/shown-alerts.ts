@@ -5,8 +5,8 @@
 
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { quotedLabelText } from '../../../commands/matchers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import type { Delivery } from '../../base/ports/notifier.ts';
 import type { ShownAlerts } from '../../base/template/on-call-data.ts';
 import { escapeQuery } from '../../base/template/quoting.ts';

@@ -7,14 +7,14 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import type { Notification, NotifiedAlert } from '../../../projections/state/state.ts';
+import type { Notification, NotifiedAlert } from '../../../projections/fold/state/state.ts';
 import {
   runToCompletion,
   sortInterruptibly,
   type Interruptible,
-} from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
-import type { ShiftNotice } from '../../../projections/state/tables/notifications.ts';
+} from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
+import type { ShiftNotice } from '../../../projections/fold/state/tables/notifications.ts';
 import { byAlertLabels } from '../../../projections/views/alert-order.ts';
 import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
 import {

@@ -14,13 +14,13 @@ import { senderName } from '../../../commands/input/senders.ts';
 import { fingerprint, labelsFrom, labelsText } from '../../../commands/labels.ts';
 import { UNDELIVERED_DETAIL } from '../../../commands/notifications/delivery.ts';
 import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
-import { downConnections } from '../../../projections/alerting/answers/connections.ts';
+import { downConnections } from '../../../projections/fold/alerting/answers/connections.ts';
 import {
   interactiveIntegrations,
   isInteractive,
-} from '../../../projections/alerting/answers/interactive.ts';
-import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
-import type { Notification, State } from '../../../projections/state/state.ts';
+} from '../../../projections/fold/alerting/answers/interactive.ts';
+import { routeLabelsOf } from '../../../projections/fold/state/match/route-labels.ts';
+import type { Notification, State } from '../../../projections/fold/state/state.ts';
 import { HttpClientError } from '../../base/http-client/errors.ts';
 import type { Interactive } from '../../base/ports/answers.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../../base/ports/notifier.ts';

@@ -5,11 +5,11 @@ import {
   integrationOfMessage,
   interactiveIntegrations,
   isForKnownPeopleOnly,
-} from '../../../projections/alerting/answers/interactive.ts';
-import { configOf, routingOf } from '../../../projections/state/match/routing.ts';
-import type { Notification, State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
+} from '../../../projections/fold/alerting/answers/interactive.ts';
+import { configOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { Notification, State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
 import { RECIPIENT_HAS_LEFT } from '../../service/actions/may-act.ts';
 

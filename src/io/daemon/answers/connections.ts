@@ -8,13 +8,13 @@ import {
   CONNECTIONS_MAX,
   type ReportConnections,
 } from '../../../commands/notifications/delivery.ts';
-import type { InteractiveIntegration } from '../../../projections/alerting/answers/interactive.ts';
+import type { InteractiveIntegration } from '../../../projections/fold/alerting/answers/interactive.ts';
 import {
   obstacleKeysOf,
   obstaclesOf,
-} from '../../../projections/alerting/notifications/obstacles.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+} from '../../../projections/fold/alerting/notifications/obstacles.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import type { Interactive } from '../../base/ports/answers.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Notifier } from '../../base/ports/notifier.ts';

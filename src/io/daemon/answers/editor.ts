@@ -11,19 +11,19 @@
  */
 
 import { EDITS_PER_COMMAND, type Edited } from '../../../commands/notifications/delivery.ts';
+import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import {
   integrationOfMessage,
   interactiveIntegrations,
   type InteractiveIntegration,
-} from '../../../projections/alerting/answers/interactive.ts';
-import { firingInMessage } from '../../../projections/alerting/answers/messages.ts';
-import { deliveriesInterruptibly } from '../../../projections/alerting/notifications/deliveries.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import { routeLabelsOf } from '../../../projections/state/match/route-labels.ts';
-import type { Notification, State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
+} from '../../../projections/fold/alerting/answers/interactive.ts';
+import { firingInMessage } from '../../../projections/fold/alerting/answers/messages.ts';
+import { deliveriesInterruptibly } from '../../../projections/fold/alerting/notifications/deliveries.ts';
+import { routeLabelsOf } from '../../../projections/fold/state/match/route-labels.ts';
+import type { Notification, State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import type { Message } from '../../../projections/fold/state/tables/on-call/answers.ts';
 import { ackUrlOf, nameHash, tokenOf, withoutToken } from '../../base/lib/ack-links.ts';
 import { buttonsOf } from '../../base/lib/buttons.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';

@@ -1,20 +1,20 @@
 /** Works out what a message with buttons must show now: who has its alerts, and whether they are over. */
 
+import type { MatchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import {
   firingInMessage,
   indexOfNotification,
-} from '../../../projections/alerting/answers/messages.ts';
-import { isOver } from '../../../projections/alerting/life-cycle/successors.ts';
-import { dipEndOf } from '../../../projections/alerting/on-call/dips.ts';
-import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
-import type { MatchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import { hasRule } from '../../../projections/state/fold-rules.ts';
-import type { Alert, State } from '../../../projections/state/state.ts';
-import { addToList } from '../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
-import type { Ack } from '../../../projections/state/tables/on-call/acks.ts';
-import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
+} from '../../../projections/fold/alerting/answers/messages.ts';
+import { isOver } from '../../../projections/fold/alerting/life-cycle/successors.ts';
+import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
+import { dipEndOf } from '../../../projections/fold/alerting/on-call/dips.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
+import type { Alert, State } from '../../../projections/fold/state/state.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
+import type { Ack } from '../../../projections/fold/state/tables/on-call/acks.ts';
+import type { Message } from '../../../projections/fold/state/tables/on-call/answers.ts';
 import { LINK_LIFETIME_MS } from '../../base/lib/ack-links.ts';
 import { isOfIntake } from '../../base/lib/text/alert-places.ts';
 import { endedBy, endingOf, type Ending } from '../../base/lib/text/endings.ts';

@@ -1,6 +1,6 @@
 /** Logs each channel that can no longer be reached, and the end of its obstacle. Every member logs the same lines. */
 
-import type { State } from '../../../projections/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Logger } from '../../base/ports/system.ts';

@@ -3,14 +3,14 @@
 import type { Command } from '../../../commands/command.ts';
 import { integrationKey, type Integration } from '../../../commands/config/config.ts';
 import type { Obstacle, ReportObstacle } from '../../../commands/notifications/obstacles.ts';
-import { missedPhone } from '../../../projections/alerting/notifications/failures.ts';
+import { missedPhone } from '../../../projections/fold/alerting/notifications/failures.ts';
 import {
   obstacleKeysOf,
   obstaclesOf,
-} from '../../../projections/alerting/notifications/obstacles.ts';
-import { hasRule } from '../../../projections/state/fold-rules.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+} from '../../../projections/fold/alerting/notifications/obstacles.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import type { Interactive, ObstacleNews, Reply } from '../../base/ports/answers.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import { answerKey } from './answer.ts';

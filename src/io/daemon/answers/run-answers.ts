@@ -4,8 +4,8 @@
  * it sets no timer.
  */
 
-import { interactiveIntegrations } from '../../../projections/alerting/answers/interactive.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { interactiveIntegrations } from '../../../projections/fold/alerting/answers/interactive.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { pause } from '../../base/lib/time/within.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Notifier } from '../../base/ports/notifier.ts';

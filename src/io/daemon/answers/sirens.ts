@@ -11,19 +11,23 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import { EDITS_PER_COMMAND } from '../../../commands/notifications/delivery.ts';
+import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import {
   integrationOfMessage,
   isInteractive,
   type InteractiveIntegration,
-} from '../../../projections/alerting/answers/interactive.ts';
-import { firingInMessage } from '../../../projections/alerting/answers/messages.ts';
-import { receiverOfKey } from '../../../projections/alerting/on-call/directory.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import { configOf, integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import type { Message } from '../../../projections/state/tables/on-call/answers.ts';
+} from '../../../projections/fold/alerting/answers/interactive.ts';
+import { firingInMessage } from '../../../projections/fold/alerting/answers/messages.ts';
+import { receiverOfKey } from '../../../projections/fold/alerting/on-call/directory.ts';
+import {
+  configOf,
+  integrationsOf,
+  routingOf,
+} from '../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import type { Message } from '../../../projections/fold/state/tables/on-call/answers.ts';
 import { sirenTagOf, tokenOf } from '../../base/lib/ack-links.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';
 import { HOUR_MS } from '../../base/lib/time/durations.ts';

@@ -5,17 +5,20 @@
  * counts the same wrong codes, and comes to the same verdict if it finds an SMS again.
  */
 
-import { ANSWERS_MAX } from '../../../projections/alerting/answers/answers.ts';
+import { ANSWERS_MAX } from '../../../projections/fold/alerting/answers/answers.ts';
 import {
   destinationOfNumber,
   hasDestination,
-} from '../../../projections/alerting/answers/interactive.ts';
-import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { addToList } from '../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import type { Message, TakenAnswer } from '../../../projections/state/tables/on-call/answers.ts';
+} from '../../../projections/fold/alerting/answers/interactive.ts';
+import { linkKeyOf } from '../../../projections/fold/alerting/on-call/acks.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import type {
+  Message,
+  TakenAnswer,
+} from '../../../projections/fold/state/tables/on-call/answers.ts';
 import { smsCodeOf, tokenOf } from '../../base/lib/ack-links.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';
 import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';

@@ -1,6 +1,6 @@
 /** Verifies the token that a link, a button or a call carries. */
 
-import { linkKeyOf } from '../../../projections/alerting/on-call/acks.ts';
+import { linkKeyOf } from '../../../projections/fold/alerting/on-call/acks.ts';
 import { LINK_LIFETIME_MS, readToken, type AckLink } from '../../base/lib/ack-links.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import { notificationOf } from './addressee.ts';

@@ -1,7 +1,7 @@
 /** Words that the replies to answers and the status lines of messages share. */
 
-import type { State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 import type { Coverage } from './coverage.ts';
 

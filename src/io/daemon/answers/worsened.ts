@@ -4,9 +4,9 @@
  */
 
 import type { AnswerChannel } from '../../../commands/actor.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { existing } from '../../../projections/state/store/table.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { existing } from '../../../projections/fold/state/store/table.ts';
 import type { AckLink } from '../../base/lib/ack-links.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { isPartOfRise } from '../../service/queries/why-not/replacement.ts';

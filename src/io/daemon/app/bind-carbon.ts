@@ -1,8 +1,8 @@
 /** Binds the carbon ports. Closes them with the daemon, and their TCP side while the node has no way to the log. */
 
-import { auditEvents } from '../../../projections/state/audit.ts';
-import { shardOf } from '../../../projections/state/match/ownership.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { auditEvents } from '../../../projections/fold/state/audit.ts';
+import { shardOf } from '../../../projections/fold/state/match/ownership.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Logger } from '../../base/ports/system.ts';
 import { listenCarbon, type CarbonListener } from '../../connectors/monitors/carbon/carbon.ts';

@@ -6,7 +6,7 @@
  * build that cannot read the command.
  */
 
-import { hasRule } from '../../../projections/state/fold-rules.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Clock } from '../../base/ports/system.ts';
 

@@ -6,7 +6,11 @@
  */
 
 import { asyncScheduler } from 'rxjs';
-import { monitorsOf, needsPollers, shareOf } from '../../../projections/state/config/placement.ts';
+import {
+  monitorsOf,
+  needsPollers,
+  shareOf,
+} from '../../../projections/fold/state/config/placement.ts';
 import { readingConditionsOf } from '../../../projections/views/conditions/reading-conditions.ts';
 import { parseAddress } from '../../base/lib/net/addresses.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';

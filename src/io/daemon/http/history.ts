@@ -6,8 +6,8 @@
  */
 
 import type { Context, MiddlewareHandler } from 'hono';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
-import type { TableName } from '../../../projections/state/tables.ts';
+import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
+import type { TableName } from '../../../projections/fold/state/tables.ts';
 import { hasScope } from '../../base/ports/principal.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { ALERTMANAGER_PAST, API, OPERATIONS } from '../../service/api/operations.ts';

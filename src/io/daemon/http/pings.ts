@@ -17,10 +17,10 @@ import {
 import {
   heartbeatsOf,
   heartbeatWithKey,
-} from '../../../projections/sources/heartbeats/definitions.ts';
-import { durationReading } from '../../../projections/sources/heartbeats/heartbeats.ts';
-import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
-import type { State } from '../../../projections/state/state.ts';
+} from '../../../projections/fold/sources/heartbeats/definitions.ts';
+import { durationReading } from '../../../projections/fold/sources/heartbeats/heartbeats.ts';
+import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { keyHashOf } from '../../base/lib/key-hash.ts';
 import { isPreflight } from './auth/auth.ts';
 import { ownPages } from './auth/origins.ts';

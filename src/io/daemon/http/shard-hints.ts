@@ -3,7 +3,7 @@
 import type { Context, MiddlewareHandler } from 'hono';
 import type { Command } from '../../../commands/command.ts';
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { State } from '../../../projections/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import {
   definitionWarnings,
   forwardingShardOf,

@@ -9,7 +9,7 @@
 import { Histogram } from 'prom-client';
 import { withoutPeople, type Route } from '../../../commands/config/config.ts';
 import { subscriptionOfReceiver } from '../../../commands/config/subscriptions.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import { samplesBy, type MetricSet, type ReadGauges } from './metric-set.ts';
 import type { StateCounts } from './state-counts.ts';

@@ -6,8 +6,8 @@
  * count.
  */
 
-import type { State } from '../../../projections/state/state.ts';
-import { entries } from '../../../projections/state/store/table.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
 import type { UnknownChecks } from '../../../projections/views/census/unknown.ts';
 import type { MonitorReport } from '../../base/ports/status.ts';
 import type { MetricSet } from './metric-set.ts';

@@ -6,7 +6,7 @@
 import {
   deliveries,
   type DeliveryView,
-} from '../../../projections/alerting/notifications/deliveries.ts';
+} from '../../../projections/fold/alerting/notifications/deliveries.ts';
 import { runInSlices } from '../../base/lib/long-work.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import { unreachableIn } from '../../service/queries/notifications/unreachable.ts';

@@ -8,10 +8,10 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../../commands/notifications/delivery.ts';
-import { downConnections } from '../../../projections/alerting/answers/connections.ts';
-import { deliveriesInterruptibly } from '../../../projections/alerting/notifications/deliveries.ts';
-import { unmatchedChecks } from '../../../projections/sources/conditions/check-census.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { downConnections } from '../../../projections/fold/alerting/answers/connections.ts';
+import { deliveriesInterruptibly } from '../../../projections/fold/alerting/notifications/deliveries.ts';
+import { unmatchedChecks } from '../../../projections/fold/sources/conditions/check-census.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { failingRuleNames } from '../../../projections/views/census/rules.ts';
 import { unknownChecks, type UnknownChecks } from '../../../projections/views/census/unknown.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';

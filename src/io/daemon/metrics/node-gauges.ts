@@ -3,8 +3,8 @@
  * state. They cost nothing between scrapes.
  */
 
-import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
-import { nextTimer } from '../../../projections/state/store/timers.ts';
+import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
+import { nextTimer } from '../../../projections/fold/state/store/timers.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { FitnessReport, Role } from '../../base/ports/status.ts';
 import { alertmanagerGauges } from './alertmanager-names.ts';

@@ -3,10 +3,10 @@
  * members show the same values.
  */
 
-import { ruleIndexOf } from '../../../projections/sources/prometheus/definitions.ts';
-import { isFailing } from '../../../projections/sources/prometheus/replicas.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { ruleIndexOf } from '../../../projections/fold/sources/prometheus/definitions.ts';
+import { isFailing } from '../../../projections/fold/sources/prometheus/replicas.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { ruleStatus } from '../../../projections/views/prometheus/views.ts';
 import { linkOf, urlsById } from '../../base/lib/replica-urls.ts';
 import type { MetricSet } from './metric-set.ts';

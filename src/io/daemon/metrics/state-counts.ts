@@ -5,25 +5,25 @@
  * state is.
  */
 
-import { canEscalate } from '../../../projections/alerting/on-call/directory.ts';
 import {
   silenceStatus,
   type SilenceStatus,
-} from '../../../projections/alerting/suppressors/silences.ts';
+} from '../../../projections/fold/alerting/muting/silences.ts';
+import { canEscalate } from '../../../projections/fold/alerting/on-call/directory.ts';
 import type {
   Alert,
   Notification,
   NotificationStatus,
   Silence,
   State,
-} from '../../../projections/state/state.ts';
+} from '../../../projections/fold/state/state.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../projections/state/store/interruptible.ts';
-import type { RowPage } from '../../../projections/state/store/row-page.ts';
-import { get, pagesOf, type Table } from '../../../projections/state/store/table.ts';
-import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+} from '../../../projections/fold/state/store/interruptible.ts';
+import type { RowPage } from '../../../projections/fold/state/store/row-page.ts';
+import { get, pagesOf, type Table } from '../../../projections/fold/state/store/table.ts';
+import { logTimeOf } from '../../../projections/fold/state/time/client-time.ts';
 import { waitingCounts } from '../../../projections/views/sources/registry.ts';
 import { isFiring } from '../../../projections/views/views.ts';
 

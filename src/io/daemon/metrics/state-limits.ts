@@ -2,8 +2,8 @@
 
 import { type Counter, Gauge } from 'prom-client';
 import { DEFINITION_KINDS, DEFINITIONS_MAX } from '../../../commands/config/definitions.ts';
-import { definedOfKind } from '../../../projections/state/config/lists.ts';
-import { stateLimitsOf } from '../../../projections/state/state-limits.ts';
+import { definedOfKind } from '../../../projections/fold/state/config/lists.ts';
+import { stateLimitsOf } from '../../../projections/fold/state/state-limits.ts';
 import type { NodeHandle, StateLimitName } from '../../base/ports/node.ts';
 import type { MetricSet } from './metric-set.ts';
 

@@ -10,8 +10,8 @@
  */
 
 import type { LogPoint } from '../../../log/entry.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { Turns } from '../../base/lib/turns.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';

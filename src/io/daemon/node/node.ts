@@ -16,7 +16,7 @@ import type { Admin } from '../../../commands/cluster/admin.ts';
 import type { Command } from '../../../commands/command.ts';
 import type { Observe } from '../../../commands/input/observe.ts';
 import { isLaterEpoch } from '../../../log/epoch.ts';
-import { hasPending } from '../../../projections/state/time/gaps.ts';
+import { hasPending } from '../../../projections/fold/state/time/gaps.ts';
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
 import { lagText } from '../../base/lib/text/lag-text.ts';
 import { clockDetail } from '../../base/lib/time/clock-records.ts';

@@ -2,10 +2,10 @@
 
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import type { Log } from '../../../log/log.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import type { Build } from '../../../projections/state/reducers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
+import type { Build } from '../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import type { ServeJournal } from '../../base/ports/journal-copies.ts';
 import type { NodeObserver } from '../../base/ports/node.ts';
 import type { Notifier } from '../../base/ports/notifier.ts';

@@ -8,9 +8,9 @@
  */
 
 import { labelsText, type Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { addToList } from '../../../projections/state/store/collections.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import { contentKey, type Message, type Span } from '../messages/message.ts';
 import { labelsTextInKey } from '../recording/recorded-lookup.ts';
 import type { Replay } from '../recording/run.ts';

@@ -6,10 +6,10 @@
  * Only if neither neighbouring snapshot proves the name, the log is folded from the earlier snapshot.
  */
 
-import { seriesGenerationOf } from '../../../projections/sources/series/series-ids.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
-import type { TableName } from '../../../projections/state/tables.ts';
+import { seriesGenerationOf } from '../../../projections/fold/sources/series/series-ids.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
+import type { TableName } from '../../../projections/fold/state/tables.ts';
 import { PageHashes } from '../../storage/snapshots/root.ts';
 import { Fold } from '../recording/fold.ts';
 import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';

@@ -9,8 +9,8 @@
 import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { GENESIS } from '../../../log/entry.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { State } from '../../../projections/state/state.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { firstEntryIn } from '../recording/first-entry.ts';
 import { COMMANDS, Fold } from '../recording/fold.ts';

@@ -3,11 +3,11 @@
  * unknown part. Its memory holds the open incidents, and the incidents and pages of the last two days.
  */
 
-import { DIP_MS_MAX, dipEndOf } from '../../../projections/alerting/on-call/dips.ts';
-import { escalatingRoutesOf } from '../../../projections/alerting/on-call/directory.ts';
-import type { Alert, AlertingState } from '../../../projections/state/state.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import { hasTemplates } from '../../../projections/state/tables/alerts.ts';
+import { DIP_MS_MAX, dipEndOf } from '../../../projections/fold/alerting/on-call/dips.ts';
+import { escalatingRoutesOf } from '../../../projections/fold/alerting/on-call/directory.ts';
+import type { Alert, AlertingState } from '../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import { hasTemplates } from '../../../projections/fold/state/tables/alerts.ts';
 import { DAY_MS } from '../../base/lib/time/durations.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';

@@ -1,7 +1,7 @@
 /** Defines an incident: one firing of an alert, dips included, with what people did about it. Times are epoch milliseconds. */
 
 import type { Labels } from '../../../commands/labels.ts';
-import type { ResolvedCause } from '../../../projections/state/transitions.ts';
+import type { ResolvedCause } from '../../../projections/fold/state/transitions.ts';
 import type { AlertTexts } from '../../../projections/views/views.ts';
 import { alertTitle } from '../../base/lib/text/alert-title.ts';
 import { alertTexts } from '../../base/template/alert-texts.ts';

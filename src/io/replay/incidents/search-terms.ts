@@ -4,8 +4,8 @@ import { labelsFrom } from '../../../commands/labels.ts';
 import {
   broadLikenessOf,
   type Likeness,
-} from '../../../projections/alerting/on-call/held-alerts.ts';
-import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
+} from '../../../projections/fold/alerting/on-call/held-alerts.ts';
+import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { zoneNamed } from '../../base/lib/time/zone.ts';
 import { INCIDENT_ANSWERS } from '../../service/api/incidents.ts';

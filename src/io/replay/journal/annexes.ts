@@ -4,16 +4,16 @@
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { valueOf } from '../../../projections/alerting/alerts/values.ts';
-import { policyOfGroup } from '../../../projections/alerting/on-call/directory.ts';
-import type { PairedIntegration } from '../../../projections/alerting/reload/pairing.ts';
-import { pairingSince } from '../../../projections/alerting/reload/renames.ts';
-import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
 import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
+import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
+import { policyOfGroup } from '../../../projections/fold/alerting/on-call/directory.ts';
+import type { PairedIntegration } from '../../../projections/fold/alerting/reload/pairing.ts';
+import { pairingSince } from '../../../projections/fold/alerting/reload/renames.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { isSameData } from '../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
 import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';

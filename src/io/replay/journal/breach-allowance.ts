@@ -5,10 +5,13 @@
  */
 
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import { deferredCount, limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
-import { alertLabels } from '../../../projections/state/match/checks.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import {
+  deferredCount,
+  limitReached,
+} from '../../../projections/fold/alerting/alerts/deferrals.ts';
+import { alertLabels } from '../../../projections/fold/state/match/checks.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import { HOUR_MS } from '../../base/lib/time/durations.ts';

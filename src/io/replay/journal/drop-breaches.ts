@@ -8,7 +8,7 @@ import { fingerprint } from '../../../commands/labels.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../projections/state/store/interruptible.ts';
+} from '../../../projections/fold/state/store/interruptible.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { bodiesOf, ChunkBuilder, visitItems } from './chunks.ts';
 import type { EncodedItem, StoredSection } from './chunks.ts';

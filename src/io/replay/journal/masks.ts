@@ -10,14 +10,14 @@
 
 import { createHmac } from 'node:crypto';
 import type { Receiver } from '../../../commands/config/config.ts';
-import { obstacleKeysOf } from '../../../projections/alerting/notifications/obstacles.ts';
-import { settingsOf } from '../../../projections/state/config/settings.ts';
-import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { changedTable, emptyTable, get } from '../../../projections/state/store/table.ts';
-import type { DefinitionRow } from '../../../projections/state/tables/definitions.ts';
-import type { ObstacleRow } from '../../../projections/state/tables/on-call/obstacles.ts';
-import { LINK_KEY } from '../../../projections/state/tables/secrets.ts';
+import { obstacleKeysOf } from '../../../projections/fold/alerting/notifications/obstacles.ts';
+import { settingsOf } from '../../../projections/fold/state/config/settings.ts';
+import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { changedTable, emptyTable, get } from '../../../projections/fold/state/store/table.ts';
+import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
+import type { ObstacleRow } from '../../../projections/fold/state/tables/on-call/obstacles.ts';
+import { LINK_KEY } from '../../../projections/fold/state/tables/secrets.ts';
 import { shownDefinition } from '../../config/definitions/written.ts';
 import { redactSecrets, SECRET, withoutUrlSecrets } from '../../config/redact.ts';
 import { maskedConfig, maskedList } from '../masked-config.ts';

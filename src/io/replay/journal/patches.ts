@@ -3,8 +3,8 @@
  * configuration for each changed definition would cost the square of their number.
  */
 
-import { isSameData } from '../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { isSameData } from '../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 
 export type Patch =

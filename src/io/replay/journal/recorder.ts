@@ -7,12 +7,12 @@
 
 import { readingsIn } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
-import { STILL_SENDING } from '../../../projections/alerting/alerts/missed-ticks.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
+import { STILL_SENDING } from '../../../projections/fold/alerting/alerts/missed-ticks.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import { BLOCKING_REASONS } from '../../service/queries/why-not/blocker.ts';
 import type { Folded } from '../recording/fold.ts';

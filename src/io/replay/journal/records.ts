@@ -1,8 +1,12 @@
 /** Decodes the chunks of a journal file into records, and applies the rows of records to a state. */
 
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { changedTable, emptyTable, type Table } from '../../../projections/state/store/table.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import {
+  changedTable,
+  emptyTable,
+  type Table,
+} from '../../../projections/fold/state/store/table.ts';
 import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Annex } from './annexes.ts';

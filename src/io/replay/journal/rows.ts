@@ -3,10 +3,13 @@
  * is pushed again, nor a group that ticks without news.
  */
 
-import type { Alert, Group, State } from '../../../projections/state/state.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
-import { changedDirectories, changesIn } from '../../../projections/state/store/table-changes.ts';
-import { get, LEVEL_SLOTS, type Table } from '../../../projections/state/store/table.ts';
+import type { Alert, Group, State } from '../../../projections/fold/state/state.ts';
+import { isSameData } from '../../../projections/fold/state/store/collections.ts';
+import {
+  changedDirectories,
+  changesIn,
+} from '../../../projections/fold/state/store/table-changes.ts';
+import { get, LEVEL_SLOTS, type Table } from '../../../projections/fold/state/store/table.ts';
 import { maskedDefinition } from './masks.ts';
 import type { KeyedTable } from './sections.ts';
 

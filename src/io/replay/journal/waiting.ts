@@ -1,8 +1,8 @@
 /** Follows the pending and deferred alerts for the journal, which keeps none of the tables that they are stored in. */
 
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { isSameData } from '../../../projections/state/store/collections.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { isSameData } from '../../../projections/fold/state/store/collections.ts';
 import {
   waitingAlertOf,
   waitingAlertsInterruptibly,

@@ -6,11 +6,11 @@
  */
 
 import path from 'node:path';
-import type { State } from '../../../projections/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../projections/state/store/interruptible.ts';
+} from '../../../projections/fold/state/store/interruptible.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { EncodedItem, EntryPosition, Reach } from './chunks.ts';
 import { FileWriter } from './file-writer.ts';

@@ -6,9 +6,9 @@
 import type { Command } from '../../../commands/command.ts';
 import { sentTimes } from '../../../commands/input/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
-import type { Alert, State } from '../../../projections/state/state.ts';
-import { rowAt, rowsOf } from '../../../projections/state/store/paged-table.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
+import type { Alert, State } from '../../../projections/fold/state/state.ts';
+import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import { Fold } from '../recording/fold.ts';
 import { REPLAYED_KINDS, type Inputs } from './inputs.ts';
 import { Reader, type Start } from './reader.ts';

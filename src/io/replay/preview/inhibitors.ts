@@ -2,9 +2,9 @@
 
 import { definitionKey } from '../../../commands/config/definitions.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
-import { ownerOf } from '../../../projections/state/match/routing.ts';
-import type { Alert } from '../../../projections/state/state.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import { ownerOf } from '../../../projections/fold/state/match/routing.ts';
+import type { Alert } from '../../../projections/fold/state/state.ts';
 import type { PreviewQuery } from '../../base/ports/preview.ts';
 
 /**

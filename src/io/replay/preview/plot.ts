@@ -5,12 +5,15 @@
 
 import type { Condition } from '../../../commands/config/config.ts';
 import { labelValue } from '../../../commands/labels.ts';
-import { compileFormula, type Formula } from '../../../projections/sources/conditions/formula.ts';
-import { capturedIn } from '../../../projections/sources/conditions/input-patterns.ts';
-import { globMatches } from '../../../projections/state/match/glob.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import {
+  compileFormula,
+  type Formula,
+} from '../../../projections/fold/sources/conditions/formula.ts';
+import { capturedIn } from '../../../projections/fold/sources/conditions/input-patterns.ts';
+import { globMatches } from '../../../projections/fold/state/match/glob.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { evaluationAt, instancesOf } from '../../../projections/views/conditions/views.ts';
 import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
 import type { PreviewPlot } from '../../service/api/preview.ts';

@@ -8,7 +8,7 @@
  */
 
 import { labelPairs } from '../../../commands/labels.ts';
-import { globMatches } from '../../../projections/state/match/glob.ts';
+import { globMatches } from '../../../projections/fold/state/match/glob.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '../../base/ports/preview.ts';

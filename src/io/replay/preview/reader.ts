@@ -6,8 +6,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogEntry } from '../../../log/entry.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { State } from '../../../projections/state/state.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { earliestKnown } from '../recording/range.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { snapshotTables } from '../recording/state-at.ts';

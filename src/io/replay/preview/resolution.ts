@@ -4,7 +4,7 @@
  */
 
 import type { Model } from '../../../commands/config/definitions.ts';
-import { compileFormula } from '../../../projections/sources/conditions/formula.ts';
+import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
 import type { Inputs } from './inputs.ts';
 
 /**

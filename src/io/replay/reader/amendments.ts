@@ -7,8 +7,8 @@
 import { tagOf } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
 import { decodeBatch } from '../../../log/codec.ts';
-import { isWithdrawnTime } from '../../../projections/alerting/on-call/work/amendments.ts';
-import { addToList } from '../../../projections/state/store/collections.ts';
+import { isWithdrawnTime } from '../../../projections/fold/alerting/on-call/work/amendments.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
 import { loadChunks, type JournalFile } from '../journal/files.ts';
 import { recordsIn } from '../journal/records.ts';
 import type { Stretch } from '../journal/stretches.ts';

@@ -5,9 +5,9 @@
 
 import { hash } from 'node:crypto';
 import { decodeBatch } from '../../../log/codec.ts';
-import { fileCommandOf } from '../../../projections/state/config/lists.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import { Masks } from '../journal/masks.ts';
 import type { RecordedConfiguration } from '../recording/configurations.ts';

@@ -5,8 +5,8 @@
 
 import { readingsIn } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { waitingAlerts } from '../../../projections/views/sources/registry.ts';
 import { annexOf, type Annex } from '../journal/annexes.ts';
 import type { Stretch } from '../journal/stretches.ts';

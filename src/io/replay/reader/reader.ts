@@ -6,7 +6,7 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Annex } from '../journal/annexes.ts';

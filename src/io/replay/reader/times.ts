@@ -2,7 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { auditEvents } from '../../../projections/state/audit.ts';
+import { auditEvents } from '../../../projections/fold/state/audit.ts';
 import {
   clockRecordOf,
   offsetAfter,

@@ -6,10 +6,10 @@
  * unless missing entries make it impossible to tell that it was rejected.
  */
 
-import { Projection } from '../../../projections/projection.ts';
-import { FOLD_RULES } from '../../../projections/state/fold-rules.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { State } from '../../../projections/state/state.ts';
+import { Projection } from '../../../projections/fold/projection.ts';
+import { FOLD_RULES } from '../../../projections/fold/state/fold-rules.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import {
   eventsOf,
   recordedEvents,

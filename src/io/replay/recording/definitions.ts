@@ -10,9 +10,9 @@ import {
   type DefinitionChange,
   type Model,
 } from '../../../commands/config/definitions.ts';
-import { definedOfKind, itemNamed } from '../../../projections/state/config/lists.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { definedOfKind, itemNamed } from '../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 
 export type WithDefinitions = Pick<State, 'config' | 'definitions'>;
 

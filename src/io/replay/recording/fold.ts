@@ -9,10 +9,10 @@
 import { readingsIn, type Batch } from '../../../commands/command.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
-import { Projection } from '../../../projections/projection.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import { Projection } from '../../../projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 
 /** An entry that holds commands, together with the effects of those commands. */
 export interface Folded {

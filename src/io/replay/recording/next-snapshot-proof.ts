@@ -3,7 +3,7 @@
  * snapshot recorded.
  */
 
-import type { State } from '../../../projections/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { Fold } from './fold.ts';
 import type { Recording } from './recording.ts';

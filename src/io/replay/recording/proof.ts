@@ -7,9 +7,9 @@
  */
 
 import { isSameData } from '../../../log/codec.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { rowsOfPage } from '../../../projections/state/store/page-rows.ts';
-import { pagesOf } from '../../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
+import { pagesOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { rootOf, type PageHashes } from '../../storage/snapshots/root.ts';
 import { Fold } from './fold.ts';
 import type { ManifestHead, Recording } from './recording.ts';

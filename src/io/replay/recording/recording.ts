@@ -19,10 +19,13 @@ import {
 } from '../../../log/read-log.ts';
 import { sortSegments, segmentFileName, withFile } from '../../../log/segment-file.ts';
 import { decodeHeader, HEADER_BYTES } from '../../../log/segment-header.ts';
-import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { TableName } from '../../../projections/state/tables.ts';
-import { stateFrom, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
+import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { TableName } from '../../../projections/fold/state/tables.ts';
+import {
+  stateFrom,
+  type StatePage,
+} from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { headOf, type ManifestHead } from '../../base/ports/snapshots.ts';
 import { isBackup } from '../../storage/disk/backup-format.ts';
 import {

@@ -9,9 +9,9 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import type { LogItem } from '../../../log/read-log.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { Alert, State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { Alert, State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';

@@ -1,8 +1,8 @@
 /** Computes the state after a given entry, by loading the nearest earlier snapshot and folding from there. */
 
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { TableName } from '../../../projections/state/tables.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { TableName } from '../../../projections/fold/state/tables.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { View } from '../../base/ports/node.ts';
 import { PageHashes } from '../../storage/snapshots/root.ts';

@@ -1,7 +1,7 @@
 /** Names the alerts of a report with the titles that their messages have. */
 
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import { groupBy } from '../../../projections/state/store/collections.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
 import { placeLabels } from '../../base/lib/text/alert-places.ts';
 import { titleAmong } from '../../base/lib/text/alert-title.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';

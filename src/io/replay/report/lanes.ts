@@ -7,9 +7,9 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import { groupBy } from '../../../projections/state/store/collections.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';
 import type { ReportedAlert, Span } from './alerts.ts';
 import { ReceiverAttempts, type Burst } from './attempts.ts';

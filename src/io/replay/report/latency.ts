@@ -1,6 +1,6 @@
 /** The report's section on how long the first notification of each alert took, and where the time went. */
 
-import { addToList } from '../../../projections/state/store/collections.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';
 import { spanText } from '../../base/lib/time/time-text.ts';
 import type { Stories } from '../../service/api/stories.ts';

@@ -7,9 +7,9 @@
 
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
 import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
-import { entries } from '../../../projections/state/store/table.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
 import type { Unrecovered } from '../../service/api/stories.ts';
 import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
 import { integrationName } from '../../service/queries/wording/names.ts';

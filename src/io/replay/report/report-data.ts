@@ -11,11 +11,11 @@ import { matcherText } from '../../../commands/matchers.ts';
 import {
   intervalHolds,
   type LocalTimeIn,
-} from '../../../projections/alerting/suppressors/muting.ts';
-import { silenceStatus } from '../../../projections/alerting/suppressors/silences.ts';
-import type { AppliedConfig, AlertingState } from '../../../projections/state/state.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+} from '../../../projections/fold/alerting/muting/muting.ts';
+import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
+import type { AppliedConfig, AlertingState } from '../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import { logTimeOf } from '../../../projections/fold/state/time/client-time.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';

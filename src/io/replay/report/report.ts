@@ -6,7 +6,7 @@
  */
 
 import { createTwoFilesPatch } from 'diff';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
 import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Stories } from '../../service/api/stories.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';

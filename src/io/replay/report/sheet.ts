@@ -1,7 +1,7 @@
 /** Arranges the results of a report as tables and sentences, the most important first. */
 
 import { causeFrom } from '../../../commands/notifications/causes.ts';
-import { addToList } from '../../../projections/state/store/collections.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
 import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
 import { evaluationLines } from '../../base/lib/text/evaluation-text.ts';
 import { spanText, timeTextIn } from '../../base/lib/time/time-text.ts';

@@ -1,9 +1,9 @@
 /** Collects the periods in which an alert fired and reached nobody, by the rule of the banner and of `tocsin status`. */
 
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import { isFiring } from '../../../projections/views/views.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';
 import { unreachedText } from '../../base/lib/text/failure-text.ts';

@@ -1,6 +1,6 @@
 /** Collects the alerts that a receiver never heard of, because they had resolved before their first notification. */
 
-import type { AlertingState } from '../../../projections/state/state.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';
 import { integrationName, readableReason } from '../../service/queries/wording/names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';

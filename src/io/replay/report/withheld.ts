@@ -3,10 +3,10 @@
  * the first tick at which the cause applied to the last.
  */
 
-import { routeOfGroup } from '../../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { addToList } from '../../../projections/state/store/collections.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { routeOfGroup } from '../../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { addToList } from '../../../projections/fold/state/store/collections.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { ON_CALL_REASONS } from '../../service/queries/why-not/blocker.ts';
 import { causeName, integrationName } from '../../service/queries/wording/names.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';

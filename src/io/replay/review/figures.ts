@@ -1,7 +1,7 @@
 /** Counts the figures of a review from incidents, pages and shifts. It reads nothing, and knows no clock. */
 
-import { groupBy } from '../../../projections/state/store/collections.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import type { Outage } from '../../service/api/common-schemas.ts';
 import type {
   AlertFigures,

@@ -1,6 +1,6 @@
 /** Turns the pages of people into interruptions, and finds the local hour of each interruption. */
 
-import { groupBy } from '../../../projections/state/store/collections.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 

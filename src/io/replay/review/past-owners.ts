@@ -5,10 +5,10 @@
  * definition had no team, or that team no longer exists, its present team counts. So a new or renamed team finds its past.
  */
 
-import { teamOf } from '../../../projections/admin/definitions/teams.ts';
-import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { isSameList } from '../../../projections/state/store/collections.ts';
+import { teamOf } from '../../../projections/fold/admin/definitions/teams.ts';
+import { directoryOf } from '../../../projections/fold/alerting/on-call/directory.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { isSameList } from '../../../projections/fold/state/store/collections.ts';
 import { teamOfPaged } from '../../service/queries/alerts/alert-teams.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { NameChanges } from '../shifts/name-changes.ts';

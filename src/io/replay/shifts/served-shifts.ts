@@ -4,15 +4,15 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { storedIn } from '../../../projections/alerting/on-call/schedules/overrides.ts';
+import { storedIn } from '../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   isSameShift,
   partsOf,
   rosterOf,
   SEARCHED_PARTS_MAX,
   type Shift,
-} from '../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
+} from '../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { journalOf } from '../reader/plan.ts';

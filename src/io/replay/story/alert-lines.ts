@@ -4,9 +4,9 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { isShortOfRecover } from '../../../projections/state/match/checks.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import type { AlertLimit } from '../../../projections/state/transitions.ts';
+import { isShortOfRecover } from '../../../projections/fold/state/match/checks.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import type { AlertLimit } from '../../../projections/fold/state/transitions.ts';
 import { checkOfAlert, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { comparedValueText, thresholdText } from '../../service/queries/checks/formula-text.ts';

@@ -5,11 +5,11 @@
  */
 
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import { valueOf } from '../../../projections/alerting/alerts/values.ts';
-import { routesOfLabels, routingOf } from '../../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
-import { GAP_MS } from '../../../projections/state/time/gaps.ts';
+import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
+import { routesOfLabels, routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
+import { GAP_MS } from '../../../projections/fold/state/time/gaps.ts';
 import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
 import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';

@@ -4,11 +4,11 @@ import { DEFINITION_KINDS, KINDS, singular } from '../../../commands/config/defi
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
-import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
-import { hasRule } from '../../../projections/state/fold-rules.ts';
-import { routesOfLabels, routingOf } from '../../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { directoryOf } from '../../../projections/fold/alerting/on-call/directory.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
+import { routesOfLabels, routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { bySuffix } from '../../service/queries/wording/sentences.ts';
 import { actorSuffix } from '../timeline/event-fields.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';

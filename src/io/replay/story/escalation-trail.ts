@@ -4,11 +4,15 @@
  */
 
 import type { Config, Route } from '../../../commands/config/config.ts';
-import { escalatesIn } from '../../../projections/alerting/on-call/directory.ts';
-import { newKey, newName, type Pairing } from '../../../projections/alerting/reload/pairing.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { escalatesIn } from '../../../projections/fold/alerting/on-call/directory.ts';
+import {
+  newKey,
+  newName,
+  type Pairing,
+} from '../../../projections/fold/alerting/reload/pairing.ts';
+import { routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import type { Blocker } from '../../service/queries/why-not/blocker.ts';
 import {
   reachedOf,

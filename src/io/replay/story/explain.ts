@@ -1,10 +1,10 @@
 /** Answers `tocsin explain` and the history API: the histories of the alerts that a query selects. */
 
 import { labelsFrom } from '../../../commands/labels.ts';
-import { intakeOriginOf } from '../../../projections/alerting/life-cycle/shared-alerts.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
-import { RETURN_MS } from '../../../projections/state/time/gaps.ts';
+import { intakeOriginOf } from '../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
+import { RETURN_MS } from '../../../projections/fold/state/time/gaps.ts';
 import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';

@@ -2,16 +2,16 @@
 
 import { ACK_ENDED } from '../../../commands/notifications/decisions.ts';
 import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
-import { isUnconfirmedAlert } from '../../../projections/alerting/notifications/followed.ts';
-import { isQuiet, isSilent } from '../../../projections/alerting/on-call/urgency.ts';
+import { isUnconfirmedAlert } from '../../../projections/fold/alerting/notifications/followed.ts';
+import { isQuiet, isSilent } from '../../../projections/fold/alerting/on-call/urgency.ts';
 import {
   configOf,
   integrationsOf,
   routesOfAlert,
   routingOf,
-} from '../../../projections/state/match/routing.ts';
-import type { Alert, AlertingState, Notification } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+} from '../../../projections/fold/state/match/routing.ts';
+import type { Alert, AlertingState, Notification } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { firstObstacleWords } from '../../base/lib/text/obstacle-text.ts';
 import type { Unrecovered } from '../../service/api/stories.ts';

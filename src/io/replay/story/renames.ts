@@ -9,9 +9,9 @@ import {
   newName,
   NOTHING_CHANGED,
   type Pairing,
-} from '../../../projections/alerting/reload/pairing.ts';
-import { integrationsOf, routingOf } from '../../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
+} from '../../../projections/fold/alerting/reload/pairing.ts';
+import { integrationsOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
 import { integrationName, receiverOf } from '../../service/queries/wording/names.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { HistoryEntry } from '../reader/question.ts';

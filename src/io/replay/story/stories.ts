@@ -3,12 +3,12 @@
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { limitReached } from '../../../projections/alerting/alerts/deferrals.ts';
 import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import { openAlertKey } from '../../../projections/state/config/intakes.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { limitReached } from '../../../projections/fold/alerting/alerts/deferrals.ts';
+import { openAlertKey } from '../../../projections/fold/state/config/intakes.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import type { Stories, Story } from '../../service/api/stories.ts';

@@ -7,12 +7,12 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import { causeFrom } from '../../../commands/notifications/causes.ts';
-import { mutingIntervalsOf } from '../../../projections/alerting/suppressors/muting.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
-import { configOf, routeOfGroup } from '../../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import { logTimeOf } from '../../../projections/state/time/client-time.ts';
+import { mutingIntervalsOf } from '../../../projections/fold/alerting/muting/muting.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import { configOf, routeOfGroup } from '../../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import { logTimeOf } from '../../../projections/fold/state/time/client-time.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { receiverOf } from '../../service/queries/wording/names.ts';

@@ -8,8 +8,8 @@
 
 import { causeText } from '../../../commands/notifications/causes.ts';
 import type { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import type { Story } from '../../service/api/stories.ts';
 import {
   blockerText,

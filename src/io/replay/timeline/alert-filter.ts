@@ -5,10 +5,10 @@
 
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
-import type { AlertingState } from '../../../projections/state/state.ts';
-import { entries } from '../../../projections/state/store/table.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
 import { labelsInKey } from '../recording/recorded-lookup.ts';

@@ -5,7 +5,7 @@
 
 import { fingerprint as fingerprintOf, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { entries } from '../../../projections/state/store/table.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
 import { placeLabels } from '../../base/lib/text/alert-places.ts';
 import { headlineOf, titleAmong } from '../../base/lib/text/alert-title.ts';
 import { quoteMeta } from '../../base/lib/text/quote-meta.ts';

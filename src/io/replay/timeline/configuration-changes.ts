@@ -17,24 +17,24 @@ import {
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { teamInFile } from '../../../projections/admin/definitions/teams.ts';
+import { teamInFile } from '../../../projections/fold/admin/definitions/teams.ts';
 import {
   indexRules,
   type ConfiguredRule,
-} from '../../../projections/sources/prometheus/definitions.ts';
+} from '../../../projections/fold/sources/prometheus/definitions.ts';
 import {
   fileConfigOf,
   hasItem,
   isOfKind,
   itemsIn,
-} from '../../../projections/state/config/lists.ts';
-import { shardText } from '../../../projections/state/match/ownership.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/state/state-limits.ts';
-import type { AppliedConfig } from '../../../projections/state/state.ts';
+} from '../../../projections/fold/state/config/lists.ts';
+import { shardText } from '../../../projections/fold/state/match/ownership.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/fold/state/state-limits.ts';
+import type { AppliedConfig } from '../../../projections/fold/state/state.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../projections/state/store/interruptible.ts';
+} from '../../../projections/fold/state/store/interruptible.ts';
 import {
   allChecks,
   isPlain,

@@ -9,8 +9,8 @@ import type { Config } from '../../../commands/config/config.ts';
 import {
   intervalHolds,
   type LocalTimeIn,
-} from '../../../projections/alerting/suppressors/muting.ts';
-import type { State } from '../../../projections/state/state.ts';
+} from '../../../projections/fold/alerting/muting/muting.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { Range } from '../recording/point.ts';
 import type { Replay } from '../recording/run.ts';

@@ -1,7 +1,7 @@
 /** Words timeline events for the default table of `tocsin replay`, with the sentences of `tocsin explain`. */
 
 import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
 import { alertTitle } from '../../base/lib/text/alert-title.ts';
 import { numberText } from '../../base/lib/text/evaluation-text.ts';

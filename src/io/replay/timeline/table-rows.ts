@@ -6,8 +6,8 @@
  */
 
 import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { entries } from '../../../projections/state/store/table.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
 import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { Replay } from '../recording/run.ts';
 import { isOnRoutes, SOURCE_KINDS } from '../story/definitions.ts';

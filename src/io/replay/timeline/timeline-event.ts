@@ -6,7 +6,7 @@
  */
 
 import type { Batch, Command, CommandKind } from '../../../commands/command.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import {
   STAGES,
   type ByKind,

@@ -4,8 +4,8 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 
 /** The index and time of an entry in the recorded log. */
 export interface LogPosition {

@@ -12,11 +12,11 @@ import {
   type Define,
   type DefinitionChange,
 } from '../../../commands/config/definitions.ts';
-import { wasDefined } from '../../../projections/admin/definitions/define.ts';
-import { withRemaining } from '../../../projections/admin/definitions/refusals.ts';
-import { fileConfigOf, isInFile } from '../../../projections/state/config/lists.ts';
-import type { AppliedConfig, State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { wasDefined } from '../../../projections/fold/admin/definitions/define.ts';
+import { withRemaining } from '../../../projections/fold/admin/definitions/refusals.ts';
+import { fileConfigOf, isInFile } from '../../../projections/fold/state/config/lists.ts';
+import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { definitionsIn, type Put, type WithDefinitions } from '../recording/definitions.ts';
 import type { Sides } from './change.ts';
 

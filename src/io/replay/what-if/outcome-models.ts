@@ -6,7 +6,7 @@
  */
 
 import type { Outcome } from '../../../commands/notifications/delivery.ts';
-import type { Notification } from '../../../projections/state/state.ts';
+import type { Notification } from '../../../projections/fold/state/state.ts';
 
 /** An attempt that has begun. */
 export interface ModelledAttempt {

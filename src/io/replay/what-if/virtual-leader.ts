@@ -24,27 +24,27 @@ import {
   type Attempt,
   type Outcome,
 } from '../../../commands/notifications/delivery.ts';
-import { messageOfAttempt } from '../../../projections/alerting/bundles/bundles.ts';
-import {
-  AttemptQueue,
-  type SendLimits,
-} from '../../../projections/alerting/notifications/attempt-queue.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import {
   nextCommands,
   nextWakeAt,
   type NextOptions,
 } from '../../../projections/decisions/next-commands.ts';
 import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
-import { hasRule } from '../../../projections/state/fold-rules.ts';
-import type { State } from '../../../projections/state/state.ts';
+import { messageOfAttempt } from '../../../projections/fold/alerting/bundles/bundles.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
+import {
+  AttemptQueue,
+  type SendLimits,
+} from '../../../projections/fold/alerting/notifications/attempt-queue.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import {
   changedTimers,
   nextTimer,
   someDue,
   type Timer,
   type Timers,
-} from '../../../projections/state/store/timers.ts';
+} from '../../../projections/fold/state/store/timers.ts';
 import { openAttempts } from '../../../projections/views/views.ts';
 import { nextCronTime } from '../../base/lib/time/cron.ts';
 import type { ModelledAttempt, Outcomes } from './outcome-models.ts';

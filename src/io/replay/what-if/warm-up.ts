@@ -11,11 +11,15 @@ import {
 import {
   parseExpression,
   type Expression,
-} from '../../../projections/sources/conditions/expression.ts';
-import { indexRules } from '../../../projections/sources/prometheus/definitions.ts';
-import { changedLists, fileCommandOf, withLists } from '../../../projections/state/config/lists.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { MergedConfig } from '../../../projections/state/tables/config.ts';
+} from '../../../projections/fold/sources/conditions/expression.ts';
+import { indexRules } from '../../../projections/fold/sources/prometheus/definitions.ts';
+import {
+  changedLists,
+  fileCommandOf,
+  withLists,
+} from '../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { MergedConfig } from '../../../projections/fold/state/tables/config.ts';
 import { PageHashes } from '../../storage/snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';

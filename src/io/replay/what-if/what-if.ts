@@ -8,9 +8,9 @@
  */
 
 import type { Batch } from '../../../commands/command.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import { waitsUntil } from '../../service/queries/why-not/blocker.ts';
 import { firstBlocker, type WhyNotQuery } from '../../service/queries/why-not/first-blocker.ts';

@@ -1,7 +1,7 @@
 /** Acknowledges alerts. With `take`, the author also takes over the alerts that somebody else has acknowledged. */
 
 import type { Acknowledge } from '../../../commands/on-call/acks.ts';
-import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
+import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';

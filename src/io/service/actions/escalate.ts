@@ -1,6 +1,6 @@
 /** Asks for the next escalation step of alerts. */
 
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { nextSteps, type NextSteps } from '../queries/on-call/next-steps.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';

@@ -4,7 +4,7 @@
  */
 
 import { actorText, type AnswerChannel } from '../../../commands/actor.ts';
-import type { State } from '../../../projections/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import type { WantedChange } from '../../base/ports/definitions.ts';
 import type { NotedIncident } from '../../base/ports/noted-incidents.ts';
 import { hasScope, type Principal } from '../../base/ports/principal.ts';

@@ -2,9 +2,9 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
-import { canGetNote } from '../../../projections/alerting/on-call/work/note-commands.ts';
-import { hasRule, ruleRefusal } from '../../../projections/state/fold-rules.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { canGetNote } from '../../../projections/fold/alerting/on-call/work/note-commands.ts';
+import { hasRule, ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import { withRepetitions, type NotedIncident } from '../../base/ports/noted-incidents.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';

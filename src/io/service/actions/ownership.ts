@@ -5,15 +5,15 @@
 
 import { actorText } from '../../../commands/actor.ts';
 import { isOwnable, KINDS, type DefinitionKind } from '../../../commands/config/kinds.ts';
-import { titleOf } from '../../../projections/admin/definitions/references.ts';
+import { titleOf } from '../../../projections/fold/admin/definitions/references.ts';
 import {
   teamOf,
   teamsByGroup,
   teamsOfPerson,
-} from '../../../projections/admin/definitions/teams.ts';
-import { hasItem } from '../../../projections/state/config/lists.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+} from '../../../projections/fold/admin/definitions/teams.ts';
+import { hasItem } from '../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { isObject } from '../../base/lib/text/json-values.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 import type { WantedChange } from '../../base/ports/definitions.ts';

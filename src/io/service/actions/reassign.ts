@@ -1,19 +1,19 @@
 /** Gives firing alerts to another escalation policy. If one alert cannot go there, no alert goes. */
 
 import { labelsText } from '../../../commands/labels.ts';
-import { directoryOf } from '../../../projections/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../projections/alerting/on-call/schedules/on-call-now.ts';
+import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
+import { directoryOf } from '../../../projections/fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
 import {
   canWake,
   notifiedBy,
   stepAfter,
-} from '../../../projections/alerting/on-call/step-targets.ts';
-import { wouldLowerUrgency } from '../../../projections/alerting/on-call/work/reassignments.ts';
-import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
-import { PAGE_ROUTE } from '../../../projections/state/match/page-routes.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { existing } from '../../../projections/state/store/table.ts';
+} from '../../../projections/fold/alerting/on-call/step-targets.ts';
+import { wouldLowerUrgency } from '../../../projections/fold/alerting/on-call/work/reassignments.ts';
+import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
+import { PAGE_ROUTE } from '../../../projections/fold/state/match/page-routes.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { existing } from '../../../projections/fold/state/store/table.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import type { ReassignAnswer } from '../api/acks.ts';
 import { firingAmong } from '../queries/on-call/acks.ts';

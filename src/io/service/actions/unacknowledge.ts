@@ -1,9 +1,9 @@
 /** Withdraws the acknowledgements of alerts, including the suspended acknowledgement of an alert in a dip. */
 
-import { suspendedAck } from '../../../projections/alerting/on-call/dips.ts';
-import { ruleRefusal } from '../../../projections/state/fold-rules.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { get } from '../../../projections/state/store/table.ts';
+import { suspendedAck } from '../../../projections/fold/alerting/on-call/dips.ts';
+import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';

@@ -7,15 +7,19 @@ import {
 } from '../../../commands/config/definitions.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import { keysOfUse, titleOf, usesOf } from '../../../projections/admin/definitions/references.ts';
-import { overridesOf } from '../../../projections/alerting/on-call/schedules/overrides.ts';
-import { absentPerson } from '../../../projections/alerting/on-call/schedules/stand-ins.ts';
 import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
-import { fileConfigOf } from '../../../projections/state/config/lists.ts';
+import {
+  keysOfUse,
+  titleOf,
+  usesOf,
+} from '../../../projections/fold/admin/definitions/references.ts';
+import { overridesOf } from '../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { absentPerson } from '../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import { fileConfigOf } from '../../../projections/fold/state/config/lists.ts';
 import {
   routingWithDrafts,
   type DraftSubscription,
-} from '../../../projections/state/match/draft-subscriptions.ts';
+} from '../../../projections/fold/state/match/draft-subscriptions.ts';
 import {
   allRoutes,
   configOf,
@@ -23,14 +27,14 @@ import {
   routesOfAlert,
   routingOf,
   type RouteNode,
-} from '../../../projections/state/match/routing.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+} from '../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
+} from '../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import { isFiring } from '../../../projections/views/views.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { listText } from '../../base/lib/text/message-words.ts';

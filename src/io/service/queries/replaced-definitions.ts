@@ -3,7 +3,7 @@
  * the file.
  */
 
-import type { State } from '../../../projections/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { timeOrNull } from '../../base/lib/time/time-text.ts';
 import type { NodeStatusAnswer } from '../api/status.ts';
 

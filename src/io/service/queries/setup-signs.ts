@@ -3,12 +3,12 @@
 import type { Actor } from '../../../commands/actor.ts';
 import { labelsText, labelValue } from '../../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
-import { configOf, routingOf } from '../../../projections/state/match/routing.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { rowsOf } from '../../../projections/state/store/paged-table.ts';
-import { entries } from '../../../projections/state/store/table.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import { configOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
 import type { SetupSigns } from '../api/forms.ts';
 
 /** The search for a pushed alert ends after this many alerts, because every load of the web interface asks for it. */

@@ -6,12 +6,12 @@
  */
 
 import type { Route } from '../../../commands/config/config.ts';
-import { seriesTotal } from '../../../projections/sources/series/series-ids.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../projections/state/store/table.ts';
-import type { AppliedConfig } from '../../../projections/state/tables/config.ts';
+import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
+import { routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
+import type { AppliedConfig } from '../../../projections/fold/state/tables/config.ts';
 import type { SetupAnswer } from '../api/forms.ts';
 
 export function* setupOf(state: State, { command }: AppliedConfig): Interruptible<SetupAnswer> {

@@ -33,13 +33,13 @@ import {
   encodeCanonicalInParts,
   rowsToEncode,
 } from '../../../log/codec.ts';
-import { REDUCERS_MAX, reducerVersionOf } from '../../../projections/state/reducers.ts';
+import { REDUCERS_MAX, reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
 import {
   pagesOf,
   restoredPage,
   storedPageInterruptibly,
   type StatePage,
-} from '../../../projections/state/tables/snapshot-pages.ts';
+} from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { JOURNAL_COPY_BYTES_MAX } from '../../base/ports/journal-copies.ts';
 import type { View } from '../../base/ports/node.ts';
 

@@ -7,16 +7,16 @@
  */
 
 import { encodeCanonicalInParts, rowsToEncode } from '../../../log/codec.ts';
-import { hasRule } from '../../../projections/state/fold-rules.ts';
-import { reducerVersionOf } from '../../../projections/state/reducers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Interruptible } from '../../../projections/state/store/interruptible.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
+import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import {
   pagesOf,
   stateFrom,
   storedPageInterruptibly,
   type StatePage,
-} from '../../../projections/state/tables/snapshot-pages.ts';
+} from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import type { EventLoopYield } from '../../base/lib/event-loop-yield.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';

@@ -19,7 +19,7 @@ import {
   type Schema,
 } from '../../../commands/schema.ts';
 import { decodeCanonical, encodeCanonical } from '../../../log/codec.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
 import type { ConfigAt } from '../../../raft/types.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';

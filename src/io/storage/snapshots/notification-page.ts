@@ -8,7 +8,7 @@
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { decodeCanonical } from '../../../log/codec.ts';
 import { itemEnd, tokenBytes, tokenProblem } from '../../../log/tokens.ts';
-import type { NotifiedAlert } from '../../../projections/state/state.ts';
+import type { NotifiedAlert } from '../../../projections/fold/state/state.ts';
 
 /** Throws {@link MalformedCommand}. */
 export function decodeNotifications(

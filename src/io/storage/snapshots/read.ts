@@ -7,8 +7,8 @@
 
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { decodeCanonical } from '../../../log/codec.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { restoredPage } from '../../../projections/state/tables/snapshot-pages.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import { restoredPage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import type { Manifest } from '../../base/ports/snapshots.ts';
 import {
   CHUNK_KEYS,

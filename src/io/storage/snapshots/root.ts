@@ -7,9 +7,9 @@
  */
 
 import { encodeCanonical, rowsToEncode } from '../../../log/codec.ts';
-import { reducerVersionOf } from '../../../projections/state/reducers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { pagesOf, storedPage } from '../../../projections/state/tables/snapshot-pages.ts';
+import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { pagesOf, storedPage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { chunkList, rootOfList, sha256Hex, type Chunk } from './format.ts';
 
 /** Caches hashes by page object. Pages are immutable, so a cached hash stays valid. */

@@ -14,9 +14,9 @@ import type {
   Group,
   Notification,
   NotifiedAlert,
-} from '../../../projections/state/state.ts';
-import type { RowPage } from '../../../projections/state/store/row-page.ts';
-import { tableOf, type StatePage } from '../../../projections/state/tables/snapshot-pages.ts';
+} from '../../../projections/fold/state/state.ts';
+import type { RowPage } from '../../../projections/fold/state/store/row-page.ts';
+import { tableOf, type StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import type { Chunk } from './format.ts';
 import { decodeNotifications } from './notification-page.ts';
 

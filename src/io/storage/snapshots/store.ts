@@ -9,10 +9,10 @@
  * - A loaded state is byte for byte a state that was saved. Anything else is refused.
  */
 
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { UnusableSnapshot } from '../../../projections/state/tables/snapshot-pages.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { UnusableSnapshot } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { realPace, EventLoopYield, type Pace } from '../../base/lib/event-loop-yield.ts';
 import {
   headOf,

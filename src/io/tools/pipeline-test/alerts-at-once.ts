@@ -3,9 +3,9 @@
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
-import { intakesIn } from '../../../projections/state/config/intakes.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
+import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
+import { routingOf } from '../../../projections/fold/state/match/routing.ts';
 import { SECOND_MS } from '../../base/lib/time/durations.ts';
 import { requestOfEvent } from './intake-requests.ts';
 import { runTest } from './run-test.ts';

@@ -2,7 +2,7 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { mayForget } from '../../../projections/sources/series/series-forgetting.ts';
+import { mayForget } from '../../../projections/fold/sources/series/series-forgetting.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 
 export class ExpiringSeries {

@@ -4,10 +4,10 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
-import { intakesOf, openAlertKey } from '../../../projections/state/config/intakes.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { entries, get } from '../../../projections/state/store/table.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import { intakesOf, openAlertKey } from '../../../projections/fold/state/config/intakes.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import { SECOND_MS } from '../../base/lib/time/durations.ts';
 
 export interface RecordedIntakeEvent {

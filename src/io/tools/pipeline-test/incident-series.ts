@@ -10,10 +10,10 @@ import {
   expressionChecksOf,
   labelsOfLevel,
   requiredSeries,
-} from '../../../projections/sources/conditions/compiled-checks.ts';
-import { traitsOf } from '../../../projections/sources/steps/traits.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { rowAt } from '../../../projections/state/store/paged-table.ts';
+} from '../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { traitsOf } from '../../../projections/fold/sources/steps/traits.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
 import { instancesOf, type InstanceView } from '../../../projections/views/conditions/views.ts';
 
 /**

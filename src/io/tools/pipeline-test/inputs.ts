@@ -6,9 +6,9 @@ import { POINT_TIME_MAX, timesField, type Observe } from '../../../commands/inpu
 import { LIMITS } from '../../../commands/limits.ts';
 import { OVERRIDE_KEEP_MS, overridePeopleFields } from '../../../commands/on-call/overrides.ts';
 import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../projections/state/store/table.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../projections/fold/state/store/table.ts';
 import { commandsFor } from '../../service/actions/action.ts';
 import { commentCommands } from '../../service/actions/note.ts';
 import { reassign } from '../../service/actions/reassign.ts';

@@ -11,7 +11,7 @@ import {
   type IntakeRequest,
 } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
 import { readBody } from '../../connectors/intakes/body.ts';

@@ -5,12 +5,12 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import { overridePeopleFields } from '../../../commands/on-call/overrides.ts';
-import { directoryOf, isPersonIn } from '../../../projections/alerting/on-call/directory.ts';
+import { directoryOf, isPersonIn } from '../../../projections/fold/alerting/on-call/directory.ts';
 import {
   isOverrideInEffect,
   remainingPeople,
-} from '../../../projections/alerting/on-call/schedules/schedules.ts';
-import { intakesIn } from '../../../projections/state/config/intakes.ts';
+} from '../../../projections/fold/alerting/on-call/schedules/schedules.ts';
+import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { receiverNamesIn } from './read-tests.ts';
 

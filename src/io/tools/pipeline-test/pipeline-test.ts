@@ -10,7 +10,7 @@ import type {
   NOTIFY_REASONS,
   WITHHOLD_REASONS,
 } from '../../../commands/notifications/decisions.ts';
-import type { ConfiguredRule } from '../../../projections/sources/prometheus/definitions.ts';
+import type { ConfiguredRule } from '../../../projections/fold/sources/prometheus/definitions.ts';
 import type { Samples } from './series-notation.ts';
 import type { Span } from './test-times.ts';
 

@@ -15,8 +15,8 @@ import {
 } from '../../../commands/on-call/overrides.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { encodeBatch } from '../../../log/codec.ts';
-import { intakesIn } from '../../../projections/state/config/intakes.ts';
-import { routingOf } from '../../../projections/state/match/routing.ts';
+import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
+import { routingOf } from '../../../projections/fold/state/match/routing.ts';
 import { MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import { readConfigFile, readConfigText } from '../../config/files/file.ts';

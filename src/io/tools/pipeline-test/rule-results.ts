@@ -11,10 +11,10 @@ import type { Matcher } from '../../../commands/matchers.ts';
 import {
   indexRules,
   type ConfiguredRule,
-} from '../../../projections/sources/prometheus/definitions.ts';
-import { matchesAll } from '../../../projections/state/match/matching.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+} from '../../../projections/fold/sources/prometheus/definitions.ts';
+import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import {
   evaluationCommands,
   type RuleOutcome,

@@ -7,15 +7,15 @@
 import type { Command } from '../../../commands/command.ts';
 import type { ApplyConfig, Config } from '../../../commands/config/config.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import type { LocalTimeIn } from '../../../projections/alerting/suppressors/muting.ts';
 import { seriesExpiryMs } from '../../../projections/decisions/series-expiry.ts';
-import { Projection } from '../../../projections/projection.ts';
-import { durationReading } from '../../../projections/sources/heartbeats/heartbeats.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../projections/state/reducers.ts';
-import type { Notification, NotifiedAlert, State } from '../../../projections/state/state.ts';
-import { get } from '../../../projections/state/store/table.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
+import { Projection } from '../../../projections/fold/projection.ts';
+import { durationReading } from '../../../projections/fold/sources/heartbeats/heartbeats.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
+import type { Notification, NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
+import { get } from '../../../projections/fold/state/store/table.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import { pendingChangeOf } from '../../replay/checks/pending-changes.ts';
 import {

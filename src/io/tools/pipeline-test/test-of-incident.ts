@@ -6,8 +6,8 @@
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import { groupBy } from '../../../projections/state/store/collections.ts';
-import { compareStrings } from '../../../projections/state/store/compare-strings.ts';
+import { groupBy } from '../../../projections/fold/state/store/collections.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
 import { requestOfEvent } from './intake-requests.ts';

@@ -2,8 +2,8 @@
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import { runToCompletion } from '../../../projections/state/store/interruptible.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { explainedChecks } from '../../service/queries/explain/explained-checks.ts';
 import {

@@ -14,10 +14,10 @@ import { GENESIS, type LogEntry, type LogIdentity } from '../../../log/entry.ts'
 import { chainAfter } from '../../../log/group.ts';
 import type { Log } from '../../../log/log.ts';
 import { openLog } from '../../../log/open-log.ts';
-import { INITIAL_STATE } from '../../../projections/state/initial.ts';
-import { reducerVersionOf } from '../../../projections/state/reducers.ts';
-import type { State } from '../../../projections/state/state.ts';
-import type { Transition } from '../../../projections/state/transitions.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
 import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { SnapshotStore } from '../../base/ports/snapshots.ts';

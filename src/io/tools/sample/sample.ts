@@ -8,7 +8,7 @@ import { rename, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { freezeStates } from '../../../projections/state/transaction.ts';
+import { freezeStates } from '../../../projections/fold/state/transaction.ts';
 import { parseAddress, type HostPort } from '../../base/lib/net/addresses.ts';
 import { HOUR_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import { lockDataDirectory } from '../../storage/snapshots/leveldb/lock.ts';

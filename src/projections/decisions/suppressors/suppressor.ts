@@ -8,8 +8,8 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import type { CauseKind } from '../../../commands/notifications/causes.ts';
-import type { LocalTimeIn } from '../../alerting/suppressors/muting.ts';
-import type { AlertingState, State } from '../../state/state.ts';
+import type { LocalTimeIn } from '../../fold/alerting/muting/muting.ts';
+import type { AlertingState, State } from '../../fold/state/state.ts';
 
 export interface StateAtTime<Tables = State> {
   readonly state: Tables;

@@ -6,9 +6,9 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
-import { deferredCount, limitReached } from '../../alerting/alerts/deferrals.ts';
-import type { State } from '../../state/state.ts';
-import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
+import { deferredCount, limitReached } from '../../fold/alerting/alerts/deferrals.ts';
+import type { State } from '../../fold/state/state.ts';
+import { runToCompletion, type Interruptible } from '../../fold/state/store/interruptible.ts';
 import { HEARTBEATS, SCHEDULE_GAPS, SENDERS } from './down-alerts.ts';
 import { EXPRESSION_CHECKS } from './expression-checks.ts';
 import { INTAKES } from './intakes.ts';

@@ -3,8 +3,8 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { entries } from '../../state/store/table.ts';
-import type { LabelSet } from '../../state/tables/prometheus.ts';
+import { entries } from '../../fold/state/store/table.ts';
+import type { LabelSet } from '../../fold/state/tables/prometheus.ts';
 import { waitingSet, waitingSets, type WaitingSet } from '../prometheus/views.ts';
 import { censusOfTable, type Phased } from './phase-counts.ts';
 import type { AlertSource, WaitingAlert } from './source.ts';

@@ -6,7 +6,7 @@ import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { preparedTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { templateDataInterruptibly } from '../../../../src/io/connectors/notify/template-data.ts';
 import { webhookPayload } from '../../../../src/io/connectors/notify/webhook/payload.ts';
-import type { Interruptible } from '../../../../src/projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import { alert, notification } from '../../connectors/notify/notifications.ts';
 
 it('yields to other work, however many works there are', async () => {

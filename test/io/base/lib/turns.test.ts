@@ -8,16 +8,16 @@ import type { Command } from '../../../../src/commands/command.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
 import { Turns } from '../../../../src/io/base/lib/turns.ts';
-import { deliveriesInterruptibly } from '../../../../src/projections/alerting/notifications/deliveries.ts';
 import { decide } from '../../../../src/projections/decisions/decide.ts';
-import { Projection } from '../../../../src/projections/projection.ts';
+import { deliveriesInterruptibly } from '../../../../src/projections/fold/alerting/notifications/deliveries.ts';
+import { Projection } from '../../../../src/projections/fold/projection.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../../src/projections/state/store/interruptible.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
-import { rowsVisited } from '../../../../src/projections/state/store/visited.ts';
-import { freezeStates } from '../../../../src/projections/state/transaction.ts';
+} from '../../../../src/projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
+import { rowsVisited } from '../../../../src/projections/fold/state/store/visited.ts';
+import { freezeStates } from '../../../../src/projections/fold/state/transaction.ts';
 import { check, config, inhibit, route } from '../../../support/scenario-config.ts';
 import { NEW_CLUSTER } from '../../../support/scenario-fold.ts';
 import { thorough } from '../../../support/thorough.ts';

@@ -8,7 +8,7 @@ import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { alertTexts } from '../../../../src/io/base/template/alert-texts.ts';
 import { TEMPLATE_LIMITS } from '../../../../src/io/base/template/limits.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import { BASE, warningsOf } from '../../config/reading.ts';
 import { alert, notification, STARTED } from '../../connectors/notify/notifications.ts';
 import { CONTEXT } from './sample.ts';

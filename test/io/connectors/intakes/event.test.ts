@@ -6,7 +6,7 @@ import { batchToWire } from '../../../../src/commands/command.ts';
 import { lengthOfEvent } from '../../../../src/io/connectors/intakes/event.ts';
 import { INTAKE_LIMITS } from '../../../../src/io/connectors/intakes/limits.ts';
 import { translate } from '../../../../src/io/connectors/intakes/translate.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import '../../../support/seed.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { intake, KEY, mapping, RULES, translated } from './fixtures.ts';

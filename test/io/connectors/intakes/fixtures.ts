@@ -8,7 +8,7 @@ import {
   type Received,
   type TranslationRules,
 } from '../../../../src/io/connectors/intakes/translate.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 
 export const KEY = '0123456789abcdef+0123456789abcde';
 

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { jsonText, parseJson } from '../../../../src/io/connectors/intakes/json.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import '../../../support/seed.ts';
 import { thorough } from '../../../support/thorough.ts';
 

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
 import { failingReplicas } from '../../../../src/io/daemon/metrics/replica-gauges.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import {
   failure,
   marked,

@@ -7,7 +7,7 @@ import {
   monitorSeriesName,
   normalSeriesName,
 } from '../../../../src/io/connectors/monitors/series-name.ts';
-import { globMatches, parseGlob } from '../../../../src/projections/state/match/glob.ts';
+import { globMatches, parseGlob } from '../../../../src/projections/fold/state/match/glob.ts';
 
 const part = fc.stringMatching(/^[a-c]{1,2}$/);
 const dots = fc.stringMatching(/^\.{0,3}$/);

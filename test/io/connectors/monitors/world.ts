@@ -7,7 +7,7 @@ import type { Observe } from '../../../../src/commands/input/observe.ts';
 import type { Ingest, OnReadingsLost } from '../../../../src/io/base/ports/ingest.ts';
 import type { Clock, LogFields, Logger } from '../../../../src/io/base/ports/system.ts';
 import type { MonitorContext } from '../../../../src/io/connectors/monitors/monitor-type.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
 
 export class StandingClock implements Clock {
   #nowMs = 1_700_000_000_000;

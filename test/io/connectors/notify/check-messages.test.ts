@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { describeBreach } from '../../../../src/io/base/lib/text/breach-text.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
-import type { NotifiedAlert } from '../../../../src/projections/state/state.ts';
+import type { NotifiedAlert } from '../../../../src/projections/fold/state/state.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 

@@ -13,7 +13,7 @@ import type { Delivery, DeliveryResult } from '../../../../src/io/base/ports/not
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { warnOfFailedAttempts } from '../../../../src/io/daemon/app/failed-attempts.ts';
-import type { Notification } from '../../../../src/projections/state/state.ts';
+import type { Notification } from '../../../../src/projections/fold/state/state.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { longDescribe } from '../../../support/long.ts';
 import { patientClock } from '../../../support/patient-clock.ts';

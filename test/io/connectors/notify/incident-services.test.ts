@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
-import type { NotifiedAlert } from '../../../../src/projections/state/state.ts';
+import type { NotifiedAlert } from '../../../../src/projections/fold/state/state.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 

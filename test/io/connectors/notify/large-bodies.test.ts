@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
-import type { NotifiedAlert } from '../../../../src/projections/state/state.ts';
+import type { NotifiedAlert } from '../../../../src/projections/fold/state/state.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { Receiver } from '../../../system/blackbox/program.ts';
 import { alert, notification } from './notifications.ts';

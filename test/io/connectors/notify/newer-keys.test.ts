@@ -10,7 +10,7 @@ import {
   callsAddDuration,
   hasNewerIntegrationKey,
   withoutReceiverLabels,
-} from '../../../../src/projections/state/config/alertmanager-settings.ts';
+} from '../../../../src/projections/fold/state/config/alertmanager-settings.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { notification, STARTED } from './notifications.ts';
 import { sendThrough } from './send-through.ts';

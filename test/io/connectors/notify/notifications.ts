@@ -1,7 +1,7 @@
 /** Notifications as the fold makes them, for tests of what is sent. */
 
 import { labelsFrom } from '../../../../src/commands/labels.ts';
-import type { Notification, NotifiedAlert } from '../../../../src/projections/state/state.ts';
+import type { Notification, NotifiedAlert } from '../../../../src/projections/fold/state/state.ts';
 
 export const STARTED = Date.UTC(2024, 0, 2, 3, 4, 5, 6);
 

@@ -11,8 +11,8 @@ import { composeMail } from '../../../../src/io/connectors/notify/email/mail.ts'
 import { emailSchema } from '../../../../src/io/connectors/notify/email/schema.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { cutMessage, cutText } from '../../../../src/io/connectors/notify/text-limits.ts';
-import { sendsMessages } from '../../../../src/projections/alerting/notifications/notices.ts';
-import type { Notification } from '../../../../src/projections/state/state.ts';
+import { sendsMessages } from '../../../../src/projections/fold/alerting/notifications/notices.ts';
+import type { Notification } from '../../../../src/projections/fold/state/state.ts';
 import { patientClock as clock } from '../../../support/patient-clock.ts';
 import { CONTEXT } from '../../base/template/sample.ts';
 import { alert, notification } from './notifications.ts';

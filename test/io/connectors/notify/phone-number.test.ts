@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { lengthProblem, pastedNumber } from '../../../../src/io/base/lib/text/pasted-number.ts';
-import { phoneNumber } from '../../../../src/projections/alerting/reload/phone-number.ts';
+import { phoneNumber } from '../../../../src/projections/fold/alerting/reload/phone-number.ts';
 
 test.each([
   ['+44 (0)7700 900124', '+447700900124'],

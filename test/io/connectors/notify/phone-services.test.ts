@@ -8,7 +8,7 @@ import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { alertmanagerConfig } from '../../../../src/io/config/alertmanager-text.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../../src/io/config/redact.ts';
-import { FOLD_RULES } from '../../../../src/projections/state/fold-rules.ts';
+import { FOLD_RULES } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 import type { Answer } from './sink.ts';

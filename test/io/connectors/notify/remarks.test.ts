@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { integrationAt } from '../../../../src/io/daemon/node/delivery/integrations.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { configOf } from '../../config/reading.ts';
 import { openHarness } from '../../daemon/http/harness.ts';
 

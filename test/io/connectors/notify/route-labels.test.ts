@@ -5,8 +5,12 @@ import { labelsFrom } from '../../../../src/commands/labels.ts';
 import type { Clock } from '../../../../src/io/base/ports/system.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
-import { routeLabelsOf } from '../../../../src/projections/state/match/route-labels.ts';
-import { groupOf, routesOf, routingOf } from '../../../../src/projections/state/match/routing.ts';
+import { routeLabelsOf } from '../../../../src/projections/fold/state/match/route-labels.ts';
+import {
+  groupOf,
+  routesOf,
+  routingOf,
+} from '../../../../src/projections/fold/state/match/routing.ts';
 import { CONTEXT } from '../../base/template/sample.ts';
 import { alert, notification, STARTED } from './notifications.ts';
 

@@ -12,7 +12,7 @@ import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
-import type { Notification, NotifiedAlert } from '../../../../src/projections/state/state.ts';
+import type { Notification, NotifiedAlert } from '../../../../src/projections/fold/state/state.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { CASES, configWith } from './alertmanager-cases.ts';
 import {

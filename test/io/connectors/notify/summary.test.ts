@@ -9,8 +9,8 @@ import { SUMMARY_TEMPLATES } from '../../../../src/io/base/template/summary-text
 import { parseTemplates } from '../../../../src/io/base/template/templates.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { summaryOf, usesSummary } from '../../../../src/io/connectors/notify/summary/summary.ts';
-import type { Notification, NotifiedAlert } from '../../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import type { Notification, NotifiedAlert } from '../../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { config } from '../../../support/scenario-config.ts';

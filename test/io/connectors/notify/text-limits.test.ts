@@ -10,7 +10,7 @@ import {
   cutText,
   inJsonBytes,
 } from '../../../../src/io/connectors/notify/text-limits.ts';
-import type { NotifiedAlert } from '../../../../src/projections/state/state.ts';
+import type { NotifiedAlert } from '../../../../src/projections/fold/state/state.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';
 

@@ -3,8 +3,8 @@ import { withSender, withVia } from '../../../../src/commands/input/senders.ts';
 import { alertLink } from '../../../../src/io/base/lib/alert-link.ts';
 import { templateData } from '../../../../src/io/connectors/notify/template-data.ts';
 import { webhookPayload } from '../../../../src/io/connectors/notify/webhook/payload.ts';
-import type { Notification } from '../../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import type { Notification } from '../../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import { alert, notification, STARTED } from './notifications.ts';
 
 function payload(others: Partial<Notification>, alertsMax = 0) {

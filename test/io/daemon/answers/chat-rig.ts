@@ -14,8 +14,8 @@ import type {
 import type { DeliveryResult, Notifier } from '../../../../src/io/base/ports/notifier.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { runAnswers } from '../../../../src/io/daemon/answers/run-answers.ts';
-import { messageOfAttempt } from '../../../../src/projections/alerting/bundles/bundles.ts';
-import { entries, get } from '../../../../src/projections/state/store/table.ts';
+import { messageOfAttempt } from '../../../../src/projections/fold/alerting/bundles/bundles.ts';
+import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { checkTimers } from '../../../support/invariants/state.ts';

@@ -1,7 +1,7 @@
 /** Messages with buttons stay true, and the leader keeps the connections for answers open. */
 
 import { describe, expect, it } from 'vitest';
-import { downConnections } from '../../../../src/projections/alerting/answers/connections.ts';
+import { downConnections } from '../../../../src/projections/fold/alerting/answers/connections.ts';
 import { ChatRig, CONFIG, HOUR, MINUTE, paged, print } from './chat-rig.ts';
 
 const AS_SENT = ['', 'Acknowledge', 'Escalate', 'Silence 1h'];

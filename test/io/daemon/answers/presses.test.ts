@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { actorText } from '../../../../src/commands/actor.ts';
-import { rowsOf } from '../../../../src/projections/state/store/paged-table.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { rowsOf } from '../../../../src/projections/fold/state/store/paged-table.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { CONFIG, HOUR, MINUTE, paged, type ChatRig } from './chat-rig.ts';
 
 const authors = ({ node }: ChatRig) =>

@@ -1,7 +1,7 @@
 /** Take over and held acknowledgements, in a chat and on the page of a link. */
 
 import { describe, expect, it } from 'vitest';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { ChatRig, CONFIG, MINUTE, paged } from './chat-rig.ts';
 import { ANA, PhoneHarness } from './phone/phone-harness.ts';
 

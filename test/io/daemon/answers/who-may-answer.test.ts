@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { readToken, type AckLink } from '../../../../src/io/base/lib/ack-links.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { addresseeOf } from '../../../../src/io/daemon/answers/addressee.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import { ChatRig, CONFIG, paged } from './chat-rig.ts';
 import { ANA, PhoneHarness, STRANGER } from './phone/phone-harness.ts';
 import type { Call } from './phone/twilio-mock.ts';

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { ApplyConfig } from '../../../../src/commands/config/config.ts';
 import { fromParts, inParts } from '../../../../src/io/daemon/app/config/config-parts.ts';
 import { decodeBatch, encodeBatch, encodeCommands, joinBatch } from '../../../../src/log/codec.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import { check, config, route } from '../../../support/scenario-config.ts';
 
 const many = <Item>(count: number, item: (name: string) => Item): readonly Item[] =>

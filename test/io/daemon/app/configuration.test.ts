@@ -15,9 +15,9 @@ import {
   versionRefusal,
 } from '../../../../src/io/daemon/app/config/versioned-settings.ts';
 import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
-import { Projection } from '../../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
+import { Projection } from '../../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
 import { config } from '../../../support/scenario-config.ts';
 import { configOf } from '../../config/reading.ts';
 

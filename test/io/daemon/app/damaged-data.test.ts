@@ -9,7 +9,7 @@ import { openStorage, type Storage } from '../../../../src/io/daemon/app/data/st
 import type { DaemonOptions, Remedy } from '../../../../src/io/daemon/app/options.ts';
 import { storageError } from '../../../../src/io/daemon/app/process/failure.ts';
 import { SYSTEM_PORTS } from '../../../../src/io/daemon/app/process/system-ports.ts';
-import { pagesOf } from '../../../../src/projections/state/tables/snapshot-pages.ts';
+import { pagesOf } from '../../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { DAMAGES, filesBelow } from '../../../support/file-damage.ts';
 import { sampled } from '../../../support/thorough.ts';
 import { scratch } from '../../../system/blackbox/program.ts';

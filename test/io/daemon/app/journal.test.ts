@@ -15,8 +15,8 @@ import { applyRetention, bytesOf } from '../../../../src/io/daemon/app/journal/r
 import { listJournal, type JournalFile } from '../../../../src/io/replay/journal/files.ts';
 import type { Stretch } from '../../../../src/io/replay/journal/stretches.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
-import { Projection } from '../../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
+import { Projection } from '../../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
 import { DAMAGES } from '../../../support/file-damage.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { isJournalWhole, journalEvents } from '../../../support/journal-files.ts';

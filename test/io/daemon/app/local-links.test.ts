@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { warnOfLocalLinks } from '../../../../src/io/daemon/app/config/local-links.ts';
 import { reachOf } from '../../../../src/io/daemon/app/reach.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
 
 const reach = (url: string, http: string) => reachOf(url, { http, carbon: '' }, []);
 

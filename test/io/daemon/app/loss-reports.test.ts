@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import type { Command } from '../../../../src/commands/command.ts';
 import type { Proposed } from '../../../../src/io/base/ports/ingest.ts';
 import { reportLosses } from '../../../../src/io/daemon/app/loss-reports.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 
 function world(version: number) {

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { warnOfMemberLinks } from '../../../../src/io/daemon/app/config/member-links.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
 import { config } from '../../../support/scenario-config.ts';
 import { PEOPLE } from '../../../support/schedules.ts';
 

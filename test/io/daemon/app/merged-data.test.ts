@@ -10,8 +10,8 @@ import { carryOver } from '../../../../src/io/daemon/app/merge/carry-over.ts';
 import { MERGES_KEPT, type Merge } from '../../../../src/io/daemon/app/merge/merged-data.ts';
 import { canMerge } from '../../../../src/io/daemon/app/merge/restart.ts';
 import { realClock, realRandom } from '../../../../src/io/daemon/app/process/system-ports.ts';
-import { auditEvents } from '../../../../src/projections/state/audit.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { auditEvents } from '../../../../src/projections/fold/state/audit.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 
 const PARTS = ['log', 'snapshots', 'acknowledged', 'node.json'];

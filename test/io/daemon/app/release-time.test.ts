@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { NodeFile } from '../../../../src/io/daemon/app/data/node-file.ts';
 import { finalizeInMs } from '../../../../src/io/daemon/app/data/release-time.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 
 test('the time survives restarts, and begins anew after another release or a wrong clock', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'tocsin-release-'));

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../../../src/commands/command.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { keyHashOf } from '../../../../src/io/base/lib/key-hash.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../src/projections/state/state-limits.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../../src/projections/fold/state/state-limits.ts';
 import { config, heartbeat } from '../../../support/scenario-config.ts';
 import { openHarness, type ApiHarness } from './harness.ts';
 

@@ -51,7 +51,7 @@ import { createStatusPage } from '../../../../src/io/daemon/ui/status/page.ts';
 import { readWebApp } from '../../../../src/io/daemon/ui/web-files.ts';
 import { BACKUP_KEY_HEADER } from '../../../../src/io/service/api/backup-key.ts';
 import { backupOf } from '../../../../src/io/storage/disk/backup-format.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 import { config } from '../../../support/scenario-config.ts';

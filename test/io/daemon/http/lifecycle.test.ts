@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { describe, expect, it } from 'vitest';
 import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
 import { receiver } from '../../../support/scenario-config.ts';
 import { openHarness, type ApiHarness } from './harness.ts';
 

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Outcome } from '../../../../src/commands/notifications/delivery.ts';
-import type { Notification } from '../../../../src/projections/state/state.ts';
+import type { Notification } from '../../../../src/projections/fold/state/state.ts';
 import { collectGarbage } from '../../../support/garbage.ts';
 import { receiver } from '../../../support/scenario-config.ts';
 import { hasTool } from '../../../support/tools.ts';

@@ -9,7 +9,7 @@ import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
 import type { HttpOptions } from '../../../../src/io/daemon/http/modules.ts';
 import type { DefinitionItem, PingAnswer } from '../../../../src/io/service/api/definitions.ts';
 import { heartbeatStatus } from '../../../../src/io/service/queries/sources/heartbeats.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { check, heartbeat } from '../../../support/scenario-config.ts';
 import { openHarness, type ApiHarness } from './harness.ts';
 

@@ -18,8 +18,8 @@ import type { SnapshotWritten } from '../../../../src/io/base/ports/snapshots.ts
 import { entryTypeOf } from '../../../../src/io/daemon/node/consensus/entries.ts';
 import { nodeDigest } from '../../../../src/io/storage/disk/digest.ts';
 import { decodeBatch, encodeBatch } from '../../../../src/log/codec.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import type { Transition } from '../../../../src/projections/state/transitions.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import type { Transition } from '../../../../src/projections/fold/state/transitions.ts';
 import { decodeConfState } from '../../../../src/raft/confchange.ts';
 import type { EntryType } from '../../../../src/raft/types.ts';
 import { config as defaultConfig, matchers, span } from '../../../support/scenario-config.ts';

@@ -10,7 +10,7 @@ import { closedCopy, decodeHead, listJournal } from '../../../../src/io/replay/j
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
 import { isAuthorOf } from '../../../../src/io/service/actions/may-act.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/scenario.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { NOON, openHarness, type ApiHarness } from '../../daemon/http/harness.ts';

@@ -8,7 +8,7 @@ import type { SentPage } from '../../../../src/io/replay/incidents/sent-pages.ts
 import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { end, fingerprintOf, START, take } from '../../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../../support/scenario.ts';
 import { temporaryFolder } from '../../cli/recording.ts';

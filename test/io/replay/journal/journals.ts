@@ -22,7 +22,7 @@ import { explain } from '../../../../src/io/replay/story/explain.ts';
 import type { AlertQuery } from '../../../../src/io/replay/timeline/alert-filter.ts';
 import { eventJson } from '../../../../src/io/replay/timeline/event-json.ts';
 import { EVENT_KINDS } from '../../../../src/io/replay/timeline/timeline-event.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 
 export const ALL: Range = { from: null, to: null };
 export const EVERY_ALERT: AlertQuery = { kind: 'matchers', matchers: [] };

@@ -6,10 +6,10 @@ import type { Config } from '../../../../src/commands/config/config.ts';
 import { redactedConfig } from '../../../../src/io/cli/snapshot/snapshot-redact.ts';
 import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import { Masks } from '../../../../src/io/replay/journal/masks.ts';
-import { obstacleKeysOf } from '../../../../src/projections/alerting/notifications/obstacles.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
-import { changedTable, emptyTable } from '../../../../src/projections/state/store/table.ts';
+import { obstacleKeysOf } from '../../../../src/projections/fold/alerting/notifications/obstacles.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
+import { changedTable, emptyTable } from '../../../../src/projections/fold/state/store/table.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { configOf } from '../incident.ts';
 

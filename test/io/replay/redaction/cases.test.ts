@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { fingerprint } from '../../../../src/commands/labels.ts';
 import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
-import { labelHash } from '../../../../src/projections/alerting/notifications/label-hash.ts';
-import { configOf as appliedConfigOf } from '../../../../src/projections/state/match/routing.ts';
+import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
+import { configOf as appliedConfigOf } from '../../../../src/projections/fold/state/match/routing.ts';
 import { openAttempts } from '../../../../src/projections/views/views.ts';
 import { define } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';

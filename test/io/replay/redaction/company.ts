@@ -10,9 +10,9 @@ import type { WantedChange } from '../../../../src/io/base/ports/definitions.ts'
 import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
 import { definitionRefusal } from '../../../../src/io/daemon/app/config/versioned-settings.ts';
 import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import { configOf as appliedConfigOf } from '../../../../src/projections/state/match/routing.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
+import { configOf as appliedConfigOf } from '../../../../src/projections/fold/state/match/routing.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { ruleMonitors } from '../../../support/rule-groups.ts';
 import { define } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';

@@ -18,12 +18,12 @@ import {
 import { PAGE_ALERT_NAME } from '../../../../src/commands/on-call/pages.ts';
 import { parseMatchers } from '../../../../src/io/config/matcher-text.ts';
 import { planRename, planSuccession } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
-import { labelHash } from '../../../../src/projections/alerting/notifications/label-hash.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import { configOf } from '../../../../src/projections/state/match/routing.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
-import { entries, get, type Table } from '../../../../src/projections/state/store/table.ts';
+import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
+import { configOf } from '../../../../src/projections/fold/state/match/routing.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
+import { entries, get, type Table } from '../../../../src/projections/fold/state/store/table.ts';
 import { storm } from '../../../projections/bundles/storm-scenario.ts';
 import { evaluationOf } from '../../../support/rule-groups.ts';
 import { matchers } from '../../../support/scenario-config.ts';

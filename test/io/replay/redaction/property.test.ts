@@ -6,9 +6,9 @@ import { COMMAND_KINDS, type Command } from '../../../../src/commands/command.ts
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { COMMANDS, Fold } from '../../../../src/io/replay/recording/fold.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import { entries, get } from '../../../../src/projections/state/store/table.ts';
-import type { Transition } from '../../../../src/projections/state/transitions.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
+import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
+import type { Transition } from '../../../../src/projections/fold/state/transitions.ts';
 import * as definitions from '../../../projections/definitions/histories.ts';
 import * as outside from '../../../support/scenario-histories.ts';
 import { Scenario } from '../../../support/scenario.ts';

@@ -7,13 +7,13 @@ import { isLeftOut } from '../../../../src/io/replay/export/redact/commands.ts';
 import { Fold, type Folded } from '../../../../src/io/replay/recording/fold.ts';
 import { openRecording, recordedState } from '../../../../src/io/replay/recording/recording.ts';
 import { PageHashes } from '../../../../src/io/storage/snapshots/root.ts';
-import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
 import { decide } from '../../../../src/projections/decisions/decide.ts';
-import { configOf } from '../../../../src/projections/state/match/routing.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import { addToList } from '../../../../src/projections/state/store/collections.ts';
-import { runToCompletion } from '../../../../src/projections/state/store/interruptible.ts';
-import type { Transition } from '../../../../src/projections/state/transitions.ts';
+import { recipientOf } from '../../../../src/projections/fold/alerting/on-call/directory.ts';
+import { configOf } from '../../../../src/projections/fold/state/match/routing.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import { addToList } from '../../../../src/projections/fold/state/store/collections.ts';
+import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
+import type { Transition } from '../../../../src/projections/fold/state/transitions.ts';
 
 interface Replayed {
   readonly entries: readonly object[];

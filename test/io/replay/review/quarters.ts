@@ -5,7 +5,7 @@
 
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../src/io/base/lib/time/durations.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { override } from '../../../support/schedules.ts';

@@ -16,8 +16,8 @@ import {
 import type { LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { damageIn, rebuild } from '../../../../src/io/storage/snapshots/leveldb/rebuild.ts';
 import { openSnapshotStore } from '../../../../src/io/storage/snapshots/open.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import { sampled, thorough } from '../../../support/thorough.ts';
 import {

@@ -26,8 +26,8 @@ import { snapshotCommand } from '../../../../src/io/cli/snapshot/snapshot.ts';
 import { SNAPSHOT_FORMAT } from '../../../../src/io/storage/snapshots/format.ts';
 import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
-import { labelHash } from '../../../../src/projections/alerting/notifications/label-hash.ts';
-import { entries, get } from '../../../../src/projections/state/store/table.ts';
+import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
+import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
 import { EMPTY_CONFIG } from '../../../../src/raft/confchange.ts';
 import {
   A,

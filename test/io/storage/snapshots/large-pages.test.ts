@@ -12,13 +12,13 @@ import {
 } from '../../../../src/io/storage/snapshots/parts.ts';
 import { openSnapshotsReadOnly } from '../../../../src/io/storage/snapshots/read-only.ts';
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import { changedTable, entries } from '../../../../src/projections/state/store/table.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import { changedTable, entries } from '../../../../src/projections/fold/state/store/table.ts';
 import {
   stateFrom,
   type StatePage,
-} from '../../../../src/projections/state/tables/snapshot-pages.ts';
+} from '../../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { check, config } from '../../../support/scenario-config.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { closeMachines, KINDS, transfer } from './machines.ts';

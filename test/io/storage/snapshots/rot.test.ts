@@ -1,8 +1,8 @@
 /** A bit of a snapshot flips while it is closed: the behaviour of the next process. */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import { sampled } from '../../../support/thorough.ts';
 import { closeMachines, hashesOf, KINDS, storedOf, type Kind, type Machine } from './machines.ts';

@@ -1,7 +1,7 @@
 /** A state from a snapshot must fit into the heap in which it was folded. */
 
 import { expect, it } from 'vitest';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { collectGarbage } from '../../../support/garbage.ts';
 import { check, config, receiver } from '../../../support/scenario-config.ts';
 import { World } from '../../daemon/node/world.ts';

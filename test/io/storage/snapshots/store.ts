@@ -9,7 +9,7 @@ import { droppedFrom } from '../../../../src/io/daemon/node/storage/thinning.ts'
 import { chunkKey } from '../../../../src/io/storage/snapshots/format.ts';
 import { openLevel, type LevelFolder } from '../../../../src/io/storage/snapshots/leveldb/open.ts';
 import { openSnapshotStore } from '../../../../src/io/storage/snapshots/open.ts';
-import { reducerVersionOf } from '../../../../src/projections/state/reducers.ts';
+import { reducerVersionOf } from '../../../../src/projections/fold/state/reducers.ts';
 import { EMPTY_CONFIG } from '../../../../src/raft/confchange.ts';
 import { check, config } from '../../../support/scenario-config.ts';
 import { Scenario } from '../../../support/scenario.ts';

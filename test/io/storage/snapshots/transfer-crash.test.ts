@@ -14,7 +14,7 @@ import type {
 } from '../../../../src/io/base/ports/snapshots.ts';
 import { CHUNK_KEYS, INCOMING_KEY } from '../../../../src/io/storage/snapshots/format.ts';
 import { SnapshotWriteFailed } from '../../../../src/io/storage/snapshots/store.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import { SimulatedDatabase } from '../../../support/simulator/simulated-database.ts';
 import type { Loss } from '../../../support/simulator/simulated-disk.ts';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Manifest } from '../../../../src/io/base/ports/snapshots.ts';
 import { manifestKey } from '../../../../src/io/storage/snapshots/format.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { pageBytes } from '../../../support/scenario-fold.ts';
 import type { Scenario } from '../../../support/scenario.ts';
 import {

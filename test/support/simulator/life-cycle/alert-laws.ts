@@ -11,9 +11,9 @@
 import { labelsText } from '../../../../src/commands/labels.ts';
 import { isNotice } from '../../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import type { Transition } from '../../../../src/projections/state/transitions.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import type { Transition } from '../../../../src/projections/fold/state/transitions.ts';
 import { checkSources } from '../../invariants/state.ts';
 import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';

@@ -17,12 +17,12 @@ import {
 } from '../../../../src/commands/input/intakes.ts';
 import { labelsText, labelValue } from '../../../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import { wasDefined } from '../../../../src/projections/admin/definitions/define.ts';
-import { expiryOf } from '../../../../src/projections/sources/intakes/open-alerts.ts';
-import { openAlertKey } from '../../../../src/projections/state/config/intakes.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import { get } from '../../../../src/projections/state/store/table.ts';
-import type { ResolvedCause } from '../../../../src/projections/state/transitions.ts';
+import { wasDefined } from '../../../../src/projections/fold/admin/definitions/define.ts';
+import { expiryOf } from '../../../../src/projections/fold/sources/intakes/open-alerts.ts';
+import { openAlertKey } from '../../../../src/projections/fold/state/config/intakes.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import { get } from '../../../../src/projections/fold/state/store/table.ts';
+import type { ResolvedCause } from '../../../../src/projections/fold/state/transitions.ts';
 import { faultsOfIntakes } from '../../invariants/intakes.ts';
 import { LawBroken } from '../checker.ts';
 import type { Listening } from '../listening.ts';

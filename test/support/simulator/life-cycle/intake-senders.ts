@@ -22,12 +22,15 @@ import {
 import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import { intakeWithKey, openAlertKey } from '../../../../src/projections/state/config/intakes.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../src/projections/state/state-limits.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import { entries, get } from '../../../../src/projections/state/store/table.ts';
-import type { OpenAlert } from '../../../../src/projections/state/tables/intakes.ts';
+import {
+  intakeWithKey,
+  openAlertKey,
+} from '../../../../src/projections/fold/state/config/intakes.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../../src/projections/fold/state/state-limits.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
+import type { OpenAlert } from '../../../../src/projections/fold/state/tables/intakes.ts';
 import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { change } from '../editors.ts';

@@ -13,9 +13,9 @@ import type { DefinitionChange, Model } from '../../../../src/commands/config/de
 import type { PushedAlert } from '../../../../src/commands/input/alerts.ts';
 import { labelsFrom, labelValue, type Labels } from '../../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
-import { checksNamed } from '../../../../src/projections/sources/conditions/check-census.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import { entries } from '../../../../src/projections/state/store/table.ts';
+import { checksNamed } from '../../../../src/projections/fold/sources/conditions/check-census.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { InstanceStatuses } from '../../../../src/projections/views/census/unknown.ts';
 import { LawBroken, RECURRING_LABEL } from '../checker.ts';
 import { offerReading } from '../clients.ts';

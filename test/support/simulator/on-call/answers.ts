@@ -9,10 +9,10 @@ import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../../src/commands/on-call/pages.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { NodeHandle } from '../../../../src/io/base/ports/node.ts';
-import { interactiveIntegrations } from '../../../../src/projections/alerting/answers/interactive.ts';
-import { indexOfNotification } from '../../../../src/projections/alerting/answers/messages.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import { entries, get } from '../../../../src/projections/state/store/table.ts';
+import { interactiveIntegrations } from '../../../../src/projections/fold/alerting/answers/interactive.ts';
+import { indexOfNotification } from '../../../../src/projections/fold/alerting/answers/messages.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
+import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
 import { triedCode } from '../../schedules.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 

@@ -5,8 +5,8 @@
 
 import { labelValue } from '../../../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import { get } from '../../../../src/projections/state/store/table.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import { get } from '../../../../src/projections/fold/state/store/table.ts';
 import { LawBroken } from '../checker.ts';
 
 const NEWS_WAIT_MS = 60_000;

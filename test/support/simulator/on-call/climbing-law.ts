@@ -8,9 +8,9 @@
 
 import type { Flush } from '../../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
-import { get } from '../../../../src/projections/state/store/table.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
+import { get } from '../../../../src/projections/fold/state/store/table.ts';
 import { LawBroken } from '../checker.ts';
 
 const CLIMBS = 'an alert that is open for the sum of the waits reaches the last step';

@@ -11,9 +11,9 @@ import {
   overridePeopleFields,
 } from '../../../../src/commands/on-call/overrides.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
-import { overridesOf } from '../../../../src/projections/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../src/projections/state/fold-rules.ts';
-import type { State } from '../../../../src/projections/state/state.ts';
+import { overridesOf } from '../../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../src/projections/fold/state/state.ts';
 import { RECURRING_LABEL } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 

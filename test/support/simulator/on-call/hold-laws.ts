@@ -7,10 +7,10 @@ import { labelValue, type Labels } from '../../../../src/commands/labels.ts';
 import { COVERED, type Flush } from '../../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
 import { isUrgent } from '../../../../src/io/connectors/notify/urgency.ts';
-import type { Notification, State } from '../../../../src/projections/state/state.ts';
-import { get } from '../../../../src/projections/state/store/table.ts';
-import type { Ack } from '../../../../src/projections/state/tables/on-call/acks.ts';
-import type { Transition } from '../../../../src/projections/state/transitions.ts';
+import type { Notification, State } from '../../../../src/projections/fold/state/state.ts';
+import { get } from '../../../../src/projections/fold/state/store/table.ts';
+import type { Ack } from '../../../../src/projections/fold/state/tables/on-call/acks.ts';
+import type { Transition } from '../../../../src/projections/fold/state/transitions.ts';
 import { LawBroken } from '../checker.ts';
 
 const BOUNDED = 'no alert is held for longer than ack_hold';

@@ -2,8 +2,8 @@
 
 import { ACK_ENDED, isNotice } from '../../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
-import type { Notification, State } from '../../../../src/projections/state/state.ts';
+import { recipientOf } from '../../../../src/projections/fold/alerting/on-call/directory.ts';
+import type { Notification, State } from '../../../../src/projections/fold/state/state.ts';
 import { LawBroken } from '../checker.ts';
 
 const ONCE = 'a notice is created once';

@@ -7,9 +7,9 @@ import { integrationKey, type Config } from '../../../../src/commands/config/con
 import { COVERED } from '../../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
 import { isUrgent } from '../../../../src/io/connectors/notify/urgency.ts';
-import { obstacleKeysOf } from '../../../../src/projections/alerting/notifications/obstacles.ts';
-import { recipientOf } from '../../../../src/projections/alerting/on-call/directory.ts';
-import type { Notification } from '../../../../src/projections/state/state.ts';
+import { obstacleKeysOf } from '../../../../src/projections/fold/alerting/notifications/obstacles.ts';
+import { recipientOf } from '../../../../src/projections/fold/alerting/on-call/directory.ts';
+import type { Notification } from '../../../../src/projections/fold/state/state.ts';
 import { LawBroken } from '../checker.ts';
 
 const LOW_IS_QUIET = 'a policy of low urgency sends only quiet messages';

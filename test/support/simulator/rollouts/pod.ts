@@ -20,7 +20,7 @@ import { PeerList } from '../../../../src/io/daemon/node/peer-list/peer-list.ts'
 import { forkAsSingleNode } from '../../../../src/io/daemon/node/storage/epoch.ts';
 import { openData } from '../../../../src/io/daemon/node/storage/open.ts';
 import type { Digest } from '../../../../src/log/disk.ts';
-import type { LocalTimeIn } from '../../../../src/projections/alerting/suppressors/muting.ts';
+import type { LocalTimeIn } from '../../../../src/projections/fold/alerting/muting/muting.ts';
 import { EPOCH_MS } from '../cluster.ts';
 import { openSnapshots, startProcess, storing } from '../process.ts';
 import type { Receivers } from '../receivers.ts';

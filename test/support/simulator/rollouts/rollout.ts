@@ -13,7 +13,7 @@ import type { Command } from '../../../../src/commands/command.ts';
 import type { Config } from '../../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
-import { get } from '../../../../src/projections/state/store/table.ts';
+import { get } from '../../../../src/projections/fold/state/store/table.ts';
 import { members } from '../../../../src/raft/confchange.ts';
 import { LawBroken } from '../checker.ts';
 import { EPOCH_MS } from '../cluster.ts';

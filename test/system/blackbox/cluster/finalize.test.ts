@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { NodeStatusAnswer } from '../../../../src/io/service/api/status.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { buildWith, configFile, scratch, start, tocsin, until } from '../program.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';

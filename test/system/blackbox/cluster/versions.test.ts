@@ -1,7 +1,7 @@
 /** When a cluster gets the newest reducer version. test/released upgrades clusters of real releases. */
 
 import { expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { buildWith, configFile, refused, scratch, start, tocsin, type Daemon } from '../program.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';

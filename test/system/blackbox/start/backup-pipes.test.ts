@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { backupCommand } from '../../../../src/io/cli/client/backup.ts';
 import { backupOf } from '../../../../src/io/storage/disk/backup-format.ts';
-import { INITIAL_STATE } from '../../../../src/projections/state/initial.ts';
+import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
 import { Captured, Leaving } from '../../../io/cli/recording.ts';
 import { command, PROGRAM, scratch } from '../program.ts';
 

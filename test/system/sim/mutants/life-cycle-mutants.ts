@@ -10,25 +10,25 @@ function mutant(name: string, file: string, was: string, becomes: string): Mutan
 export const LIFE_CYCLE_MUTANTS: readonly Mutant[] = [
   mutant(
     'an edit resolves the alert that it replaces',
-    'life-cycle/life-cycle',
+    'fold/alerting/life-cycle/life-cycle',
     'each !== key && goesOn(each)',
     'each === key && goesOn(each)',
   ),
   mutant(
     'a replaced alert counts as over',
-    'life-cycle/successors',
+    'fold/alerting/life-cycle/successors',
     'return resolved && replacedBy === undefined;',
     'return resolved;',
   ),
   mutant(
     'the end of a push ends an alert that a check fires too',
-    'alerts/alerts',
+    'fold/alerting/alerts/alerts',
     'if (!passToNextSource(tx, key, after)) resolveAlert(',
     'resolveAlert(',
   ),
   mutant(
     'a check is ok before its first reading after an edit',
-    'census/statuses',
+    'views/census/statuses',
     "if (!isEvaluated) return 'not-evaluated';",
     '',
   ),

@@ -118,7 +118,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'the session of a request is not remembered',
     edits: [
       {
-        file: 'src/projections/admin/cluster/requests.ts',
+        file: 'src/projections/fold/admin/cluster/requests.ts',
         was: '  return isNew;\n',
         becomes: '  return true;\n',
       },
@@ -174,7 +174,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     name: 'a possible duplicate is not marked as one',
     edits: [
       {
-        file: 'src/projections/alerting/notifications/notifications.ts',
+        file: 'src/projections/fold/alerting/notifications/notifications.ts',
         was: 'else tryAgain(tx, id, { ...tried, uncertain: true }, command, retryDelayMs(tx, id, row));',
         becomes: 'else tryAgain(tx, id, tried, command, retryDelayMs(tx, id, row));',
       },
@@ -209,7 +209,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     firstSeed: 10,
     edits: [
       {
-        file: 'src/projections/sources/series/breaches.ts',
+        file: 'src/projections/fold/sources/series/breaches.ts',
         was: 'const dueAt = firesAt(tx.facts, breach);',
         becomes: 'const dueAt = breach.firesAt; void firesAt;',
       },

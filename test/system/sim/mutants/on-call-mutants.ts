@@ -3,44 +3,44 @@
 import type { Mutant } from './mutants.ts';
 
 function mutant(name: string, file: string, was: string, becomes: string): Mutant {
-  const edit = { file: `src/projections/alerting/on-call/${file}.ts`, was, becomes };
+  const edit = { file: `src/projections/${file}.ts`, was, becomes };
   return { name, attack: 'on-call', edits: [edit] };
 }
 
 export const ON_CALL_MUTANTS: readonly Mutant[] = [
   mutant(
     'only the first tick of a group starts an escalation',
-    'escalation-plan',
+    'decisions/on-call/escalation-plan',
     '!(goesOn || isTick)',
     '!(goesOn || (isTick && group.last === null))',
   ),
   mutant(
     'a tick drops a step that is not delivered yet',
-    'escalation-verdicts',
+    'decisions/on-call/escalation-verdicts',
     'owedStep(each, key)',
     'null',
   ),
   mutant(
     'each decision takes a step',
-    'escalation-plan',
+    'decisions/on-call/escalation-plan',
     'if (isStepDue) this.#takeStep();',
     'this.#takeStep();',
   ),
   mutant(
     'a dip ends an escalation',
-    'pauses',
+    'fold/alerting/on-call/pauses',
     'return policy?.resumeWithinMs ?? RESUME_WITHIN_MS_DEFAULT;',
     'return policy?.resumeWithinMs ?? 0 * RESUME_WITHIN_MS_DEFAULT;',
   ),
   mutant(
     'somebody who has gone off call is told of new alerts',
-    'announced',
+    'fold/alerting/on-call/announced',
     "status !== 'waiting' && isOffCall !== true",
     "status !== 'waiting' || isOffCall === true",
   ),
   mutant(
     'an acknowledgement takes whichever occurrence fires',
-    'ack-commands',
+    'fold/alerting/on-call/ack-commands',
     'isOccurrenceBefore(alert, command.before)',
     'isOccurrenceBefore(alert, Infinity)',
   ),
@@ -48,7 +48,7 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
   {
     ...mutant(
       'a hold lasts twice as long as ack_hold',
-      'ack-holds',
+      'fold/alerting/on-call/ack-holds',
       'tx.at + policy.ackHoldMs',
       'tx.at + 2 * policy.ackHoldMs',
     ),
@@ -57,7 +57,7 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
   {
     ...mutant(
       'a held alert is announced by a page',
-      'hold-verdicts',
+      'decisions/on-call/hold-verdicts',
       'notify ? COVERED : STILL_SENDING',
       "notify ? 'new alerts added' : STILL_SENDING",
     ),
@@ -66,7 +66,7 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
   {
     ...mutant(
       'a policy of low urgency uses an integration with after',
-      'urgency',
+      'fold/alerting/on-call/urgency',
       'integration.afterMs === undefined && ',
       '',
     ),

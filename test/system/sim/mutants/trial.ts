@@ -7,7 +7,7 @@
  */
 
 import { writeSync } from 'node:fs';
-import { freezeStates } from '../../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../../src/projections/fold/state/transaction.ts';
 import { problemOfSeed } from '../frame-attack.ts';
 import { runOnCall } from '../on-call.ts';
 import { runRelabelled } from '../relabelled.ts';

@@ -7,8 +7,8 @@ import {
   labelValue,
   type Labels,
 } from '../../../../commands/labels.ts';
-import { isOfIntake } from '../../../../projections/alerting/alerts/machines.ts';
-import { integrationOfSeries } from '../../../../projections/state/tables/failures.ts';
+import { isOfIntake } from '../../../../projections/fold/alerting/alerts/machines.ts';
+import { integrationOfSeries } from '../../../../projections/fold/state/tables/failures.ts';
 import { oneLine } from './message-words.ts';
 
 export { isOfIntake };

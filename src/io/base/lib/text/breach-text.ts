@@ -5,7 +5,7 @@
 
 import type { Condition, Config } from '../../../../commands/config/config.ts';
 import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
-import { inBreach } from '../../../../projections/state/match/checks.ts';
+import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
 import {
   checkOfAlert,
   isPlain,

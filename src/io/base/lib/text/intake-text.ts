@@ -9,9 +9,9 @@ import {
   INTAKE_LABEL,
 } from '../../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { hostInDescription } from '../../../../projections/alerting/alerts/machines.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { hostInDescription } from '../../../../projections/fold/alerting/alerts/machines.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake, placeLabels, placeText } from './alert-places.ts';
 import { groupInWords } from './alertmanager-group.ts';

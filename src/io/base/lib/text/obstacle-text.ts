@@ -3,10 +3,10 @@
 import { channelTraits } from '../../../../commands/config/channel-traits.ts';
 import type { Integration } from '../../../../commands/config/config.ts';
 import type { Obstacle } from '../../../../commands/notifications/obstacles.ts';
-import { obstaclesOf } from '../../../../projections/alerting/notifications/obstacles.ts';
-import { recipientOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { settingsOf } from '../../../../projections/state/config/settings.ts';
-import type { AlertingState } from '../../../../projections/state/state.ts';
+import { obstaclesOf } from '../../../../projections/fold/alerting/notifications/obstacles.ts';
+import { recipientOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { settingsOf } from '../../../../projections/fold/state/config/settings.ts';
+import type { AlertingState } from '../../../../projections/fold/state/state.ts';
 
 /** Says what is wrong with an integration that has an obstacle, and how to fix it. */
 export function obstacleWords(

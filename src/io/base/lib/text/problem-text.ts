@@ -2,10 +2,10 @@
 
 import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
 import { labelValue, sameLabels } from '../../../../commands/labels.ts';
-import { dueAtOf } from '../../../../projections/sources/heartbeats/deadlines.ts';
-import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
-import type { NotifiedAlert, State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { dueAtOf } from '../../../../projections/fold/sources/heartbeats/deadlines.ts';
+import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
+import type { NotifiedAlert, State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake } from './alert-places.ts';

@@ -12,7 +12,7 @@
 import type {
   LocalTime,
   LocalTimeIn,
-} from '../../../../projections/alerting/suppressors/muting.ts';
+} from '../../../../projections/fold/alerting/muting/muting.ts';
 import { DAY_MS } from './durations.ts';
 import { findZone, isZoneName, nodeZoneName, type Zone } from './zone-database.ts';
 

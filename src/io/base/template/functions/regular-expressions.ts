@@ -10,7 +10,7 @@ import {
   regexpFault,
   workOf,
   writtenOutSize,
-} from '../../../../projections/state/match/regexps.ts';
+} from '../../../../projections/fold/state/match/regexps.ts';
 import type { GoRun } from '../values.ts';
 
 /** The cost in template steps of running one instruction of a compiled regular expression. */

@@ -7,8 +7,8 @@
  */
 
 import { INPUTS_MAX } from '../../../../commands/config/expression-checks.ts';
-import { compileFormula } from '../../../../projections/sources/conditions/formula.ts';
-import { globProblem } from '../../../../projections/state/match/glob.ts';
+import { compileFormula } from '../../../../projections/fold/sources/conditions/formula.ts';
+import { globProblem } from '../../../../projections/fold/state/match/glob.ts';
 import { scalarText, isFields, type Fields } from '../../../base/schema/tree.ts';
 import { ProducedPaths } from '../../sharding/series-paths.ts';
 import { itemsOf, patternsOf } from '../../sharding/written.ts';

@@ -8,7 +8,7 @@
 
 import type { Shard } from '../../../../commands/config/config.ts';
 import { CARBON } from '../../../../commands/input/observe.ts';
-import { foreignText, owns } from '../../../../projections/state/match/ownership.ts';
+import { foreignText, owns } from '../../../../projections/fold/state/match/ownership.ts';
 import { hasMarkAt } from '../../../base/lib/text/text.ts';
 import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../../../base/lib/time/point-time.ts';
 import type { Clock } from '../../../base/ports/system.ts';

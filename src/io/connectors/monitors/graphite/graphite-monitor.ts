@@ -18,10 +18,10 @@ import type { Monitor } from '../../../../commands/config/config.ts';
 import {
   expressionChecksOf,
   type Feed,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { asOnePart } from '../../../../projections/state/match/one-part.ts';
-import type { State } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { asOnePart } from '../../../../projections/fold/state/match/one-part.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { secretsOfUrl } from '../../../base/http-client/url-secrets.ts';
 import { fromMsOf, graphiteFrom, longestBucketMs } from '../../../base/lib/time/graphite-spans.ts';
 import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Condition } from '../../../../commands/config/config.ts';
-import { inBreach } from '../../../../projections/state/match/checks.ts';
+import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
 
 export interface GoodPoint {
   readonly value: number;

@@ -1,6 +1,6 @@
 /** Warns of settings that are valid but have no effect, in Graphite monitors and in the checks on their targets. */
 
-import { globMatches, parseGlob } from '../../../../projections/state/match/glob.ts';
+import { globMatches, parseGlob } from '../../../../projections/fold/state/match/glob.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { fromMsOf } from '../../../base/lib/time/graphite-spans.ts';
 import type { CheckedSeries, Report } from '../monitor-type.ts';

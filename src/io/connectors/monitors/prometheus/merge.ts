@@ -4,8 +4,8 @@
 
 import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../../commands/input/evaluation.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
-import { withLacking } from '../../../../projections/sources/prometheus/replicas.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { withLacking } from '../../../../projections/fold/sources/prometheus/replicas.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { RuleAlert, RuleOutcome } from '../../../../projections/views/prometheus/changes.ts';
 import { cutText } from '../../../base/lib/text/cut-labels.ts';
 import type { RuleResult, ReplicaResult } from './evaluate-rule.ts';

@@ -12,10 +12,10 @@ import { merge, Observable } from 'rxjs';
 import type { Monitor } from '../../../../commands/config/config.ts';
 import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
-import { isFailing } from '../../../../projections/sources/prometheus/replicas.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { isFailing } from '../../../../projections/fold/sources/prometheus/replicas.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type {
   GroupOutcome,
   RuleOutcome,

@@ -5,8 +5,8 @@
  * capacity.
  */
 
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   evaluationCommands,
   type GroupOutcome,

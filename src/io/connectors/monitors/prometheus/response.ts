@@ -7,7 +7,7 @@
 
 import { RULE_ALERTS_MAX } from '../../../../commands/input/evaluation.ts';
 import { labelsFromList } from '../../../../commands/labels.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { jsonObject } from '../../../base/lib/text/json-values.ts';
 import { floatText } from '../../../base/template/floats.ts';
 import type { Histogram, Sample } from '../../../base/template/prometheus/functions.ts';

@@ -6,7 +6,7 @@
  */
 
 import { withMark, withSender, withVia } from '../../../../commands/input/senders.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { alertLink } from '../../../base/lib/alert-link.ts';
 import type { ForwardedAlert, Forwarding } from '../../../base/ports/notifier.ts';

@@ -6,7 +6,7 @@
  */
 
 import { senderName } from '../../../../commands/input/senders.ts';
-import { LEASE_MS_MAX } from '../../../../projections/alerting/notifications/forwards.ts';
+import { LEASE_MS_MAX } from '../../../../projections/fold/alerting/notifications/forwards.ts';
 import { runInSlices } from '../../../base/lib/long-work.ts';
 import type { Cancellation } from '../../../base/ports/cancellation.ts';
 import type { Delivery, DeliveryResult, Forwarding } from '../../../base/ports/notifier.ts';

@@ -6,7 +6,7 @@
  * number of alerts.
  */
 
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { cutText } from '../../../base/lib/text/cut-labels.ts';
 import type { DeliveryResult } from '../../../base/ports/notifier.ts';
 import {

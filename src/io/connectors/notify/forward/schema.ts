@@ -1,6 +1,6 @@
 /** The settings of `forward_configs`, which Alertmanager does not have. */
 
-import { FORWARD } from '../../../../projections/alerting/notifications/forwards.ts';
+import { FORWARD } from '../../../../projections/fold/alerting/notifications/forwards.ts';
 import { list, maybe, refuse, url } from '../../../base/schema/fields.ts';
 import { integrationSchema } from '../integration-schema.ts';
 

@@ -3,7 +3,7 @@
  * marked.
  */
 
-import type { Notification } from '../../../../projections/state/state.ts';
+import type { Notification } from '../../../../projections/fold/state/state.ts';
 import { inRunes } from '../../../base/lib/text/truncate.ts';
 import { unlessEmpty } from '../go-json.ts';
 import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';

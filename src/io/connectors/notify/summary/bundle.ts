@@ -3,22 +3,22 @@
  * channel wants its texts. The other alerts are only counted.
  */
 
-import { senderSummaryOf } from '../../../../projections/alerting/alerts/machines.ts';
+import { senderSummaryOf } from '../../../../projections/fold/alerting/alerts/machines.ts';
 import {
   environmentText,
   hasSpaceFor,
   shortestLineOf,
   statePrefixOf,
   type Medium,
-} from '../../../../projections/alerting/bundles/problems.ts';
-import { isSilent } from '../../../../projections/alerting/on-call/urgency.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/bundles/problems.ts';
+import { isSilent } from '../../../../projections/fold/alerting/on-call/urgency.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   BUNDLED_STATES,
   type BundledSet,
   type BundledState,
   type OnCallContext,
-} from '../../../../projections/state/tables/notifications.ts';
+} from '../../../../projections/fold/state/tables/notifications.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { isNamedBySummary } from '../../../base/lib/text/intake-text.ts';
 import { oneLine, sentence } from '../../../base/lib/text/message-words.ts';

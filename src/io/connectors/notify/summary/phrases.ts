@@ -3,8 +3,8 @@
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
-import type { NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   CONTEXT_LABELS,
   isOfIntake,

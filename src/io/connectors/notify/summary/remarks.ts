@@ -1,6 +1,6 @@
 /** Finds what people have said about the alerts of a page, for webhooks and for templates that use no summary. */
 
-import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { OnCallData } from '../../../base/template/on-call-data.ts';
 import { newestNoteOf } from './notes.ts';
 import type { Summarized } from './sections.ts';

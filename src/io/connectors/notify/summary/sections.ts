@@ -9,16 +9,16 @@ import {
   routeOfGroup,
   routesOfAlert,
   routingOf,
-} from '../../../../projections/state/match/routing.ts';
-import type { NotifiedAlert } from '../../../../projections/state/state.ts';
-import { addToList } from '../../../../projections/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
+import { addToList } from '../../../../projections/fold/state/store/collections.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
 import { endingOf, type Ending } from '../../../base/lib/text/endings.ts';
 import { isNamedBySummary } from '../../../base/lib/text/intake-text.ts';
 import type { Delivery } from '../../../base/ports/notifier.ts';

@@ -4,11 +4,15 @@
  */
 
 import { ACK_ENDED, isAckNotice, isNotice } from '../../../../commands/notifications/decisions.ts';
-import { configOf, routeOfGroup, routingOf } from '../../../../projections/state/match/routing.ts';
-import type { Notification, NotifiedAlert } from '../../../../projections/state/state.ts';
-import { groupByInterruptibly } from '../../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import {
+  configOf,
+  routeOfGroup,
+  routingOf,
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { Notification, NotifiedAlert } from '../../../../projections/fold/state/state.ts';
+import { groupByInterruptibly } from '../../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '../../../base/lib/text/endings.ts';
 import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';

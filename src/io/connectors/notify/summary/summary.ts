@@ -3,10 +3,10 @@
 import { channelTraits } from '../../../../commands/config/channel-traits.ts';
 import { labelValue } from '../../../../commands/labels.ts';
 import { isNotice } from '../../../../commands/notifications/decisions.ts';
-import { sendsMessages } from '../../../../projections/alerting/notifications/notices.ts';
-import type { Notification, State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { FAILURES_ALERT_NAME } from '../../../../projections/state/tables/failures.ts';
+import { sendsMessages } from '../../../../projections/fold/alerting/notifications/notices.ts';
+import type { Notification, State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { FAILURES_ALERT_NAME } from '../../../../projections/fold/state/tables/failures.ts';
 import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { oneLine, sentence } from '../../../base/lib/text/message-words.ts';

@@ -1,6 +1,6 @@
 /** Reads what a sending number does with incoming messages. Without a webhook, Twilio may drop them unlisted. */
 
-import { phoneNumber } from '../../../../projections/alerting/reload/phone-number.ts';
+import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
 import type { Cancellation } from '../../../base/ports/cancellation.ts';
 import { fieldsOf, textOf } from '../chat-buttons.ts';
 import type { IntegrationContext } from '../integration.ts';

@@ -1,6 +1,6 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
-import { phoneNumber } from '../../../../projections/alerting/reload/phone-number.ts';
+import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { exclusive, leaf, maybe, refuse, secret, url } from '../../../base/schema/fields.ts';
 import {

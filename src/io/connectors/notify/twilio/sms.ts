@@ -4,7 +4,7 @@
  */
 
 import { BUNDLE } from '../../../../commands/notifications/decisions.ts';
-import { isGsm, plainSms } from '../../../../projections/alerting/bundles/sms-alphabet.ts';
+import { isGsm, plainSms } from '../../../../projections/fold/alerting/bundles/sms-alphabet.ts';
 import { fits, withDots, type TextLimit } from '../../../base/lib/text/truncate.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

@@ -7,8 +7,8 @@
  * With `interactive`, an SMS ends with a code to reply with, and a call waits for a key.
  */
 
-import { isAnswerable } from '../../../../projections/alerting/answers/messages.ts';
-import { phoneNumber } from '../../../../projections/alerting/reload/phone-number.ts';
+import { isAnswerable } from '../../../../projections/fold/alerting/answers/messages.ts';
+import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
 import { buttonsOf } from '../../../base/lib/buttons.ts';
 import { jsonObject } from '../../../base/lib/text/json-values.ts';
 import { pastedNumber } from '../../../base/lib/text/pasted-number.ts';

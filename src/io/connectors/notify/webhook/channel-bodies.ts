@@ -6,8 +6,8 @@
  */
 
 import { labelPairs, labelValue } from '../../../../commands/labels.ts';
-import type { NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { alertTexts } from '../../../base/template/alert-texts.ts';
 import { byPriority } from '../alert-priority.ts';

@@ -6,8 +6,8 @@
  */
 
 import type { Labels } from '../../../../commands/labels.ts';
-import type { Notification, NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { Notification, NotifiedAlert } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { cutText, valueLengthFor } from '../../../base/lib/text/cut-labels.ts';
 import { byPriority } from '../alert-priority.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

@@ -5,8 +5,8 @@
  * an unknown `endsAt`.
  */
 
-import type { Notification, NotifiedAlert } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { Notification, NotifiedAlert } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { TemplateAlert } from '../../../base/template/data.ts';
 import type { OnCallData } from '../../../base/template/on-call-data.ts';
 import type { BodyReservation } from '../body-memory.ts';

@@ -9,11 +9,11 @@
 import type { Actor } from '../../../../commands/actor.ts';
 import type { ApplyConfig, Config, MetricPrefix } from '../../../../commands/config/config.ts';
 import { encodeConfig, keepEncoded } from '../../../../log/codec.ts';
-import { REPLACED_NAMED_MAX } from '../../../../projections/admin/definitions/claims.ts';
-import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { REPLACED_NAMED_MAX } from '../../../../projections/fold/admin/definitions/claims.ts';
+import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { replacementWarnings } from '../../../../projections/views/replacement-warnings.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../../base/ports/node.ts';

@@ -16,27 +16,27 @@ import {
   type Define,
   type DefinitionChange,
 } from '../../../../commands/config/definitions.ts';
-import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
+import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
 import {
   definitionsIn,
   refusalOfDefine,
-} from '../../../../projections/admin/definitions/refusals.ts';
-import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
+} from '../../../../projections/fold/admin/definitions/refusals.ts';
+import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
 import {
   changedLists,
   fileConfigOf,
   isInFile,
   withLists,
-} from '../../../../projections/state/config/lists.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import { draftsIn } from '../../../../projections/state/match/draft-subscriptions.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/state/config/lists.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import { draftsIn } from '../../../../projections/fold/state/match/draft-subscriptions.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isPrivateUrl } from '../../../base/lib/net/private-hosts.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type {

@@ -5,11 +5,11 @@
 
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
 import { definitionKey, singular } from '../../../../commands/config/definitions.ts';
-import { withRemaining } from '../../../../projections/admin/definitions/refusals.ts';
-import { definedRecipients, isInFile } from '../../../../projections/state/config/lists.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { withRemaining } from '../../../../projections/fold/admin/definitions/refusals.ts';
+import { definedRecipients, isInFile } from '../../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { readDefinition } from '../../../config/definitions/read.ts';
 import { problemText } from '../../../config/problems.ts';
 import type { ReadDetails } from './configuration.ts';

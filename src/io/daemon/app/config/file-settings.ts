@@ -4,8 +4,8 @@
  */
 
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import type { FoldRule } from '../../../../projections/state/fold-rules.ts';
-import { FAILURES_ALERT_NAME } from '../../../../projections/state/tables/failures.ts';
+import type { FoldRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { FAILURES_ALERT_NAME } from '../../../../projections/fold/state/tables/failures.ts';
 import { PROVIDER_FIELDS } from '../../../base/schema/providers.ts';
 import { isFields, type Fields } from '../../../base/schema/tree.ts';
 import { Reader } from '../../../config/reader.ts';

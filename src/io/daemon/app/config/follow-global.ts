@@ -7,10 +7,10 @@
 
 import { actorOf } from '../../../../commands/actor.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import type { DefinitionName } from '../../../../projections/admin/definitions/references.ts';
-import { definedRecipients } from '../../../../projections/state/config/lists.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { DefinitionName } from '../../../../projections/fold/admin/definitions/references.ts';
+import { definedRecipients } from '../../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Definitions, WantedChange } from '../../../base/ports/definitions.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';

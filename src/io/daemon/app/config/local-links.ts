@@ -4,8 +4,8 @@
  */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { isInteractive } from '../../../../projections/alerting/answers/interactive.ts';
-import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { isInteractive } from '../../../../projections/fold/alerting/answers/interactive.ts';
+import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import type { Reach } from '../../../service/api/forms.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
+import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import type { DaemonOptions } from '../options.ts';

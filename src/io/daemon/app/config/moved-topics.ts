@@ -2,11 +2,11 @@
 
 import type { Integration, Receiver } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { settingsOf } from '../../../../projections/state/config/settings.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { addToList } from '../../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { settingsOf } from '../../../../projections/fold/state/config/settings.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { addToList } from '../../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { linkOf } from '../../../base/lib/replica-urls.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import {

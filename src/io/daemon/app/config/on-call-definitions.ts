@@ -5,16 +5,16 @@
 
 import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
 import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { titleOf } from '../../../../projections/admin/definitions/references.ts';
+import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
 import {
   overridesOf,
   storedIn,
-} from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { newName, pairingOf } from '../../../../projections/alerting/reload/pairing.ts';
-import { changedLists, withLists } from '../../../../projections/state/config/lists.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { newName, pairingOf } from '../../../../projections/fold/alerting/reload/pairing.ts';
+import { changedLists, withLists } from '../../../../projections/fold/state/config/lists.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import { warningSentenceOf } from '../../../config/definitions/read.ts';

@@ -1,10 +1,10 @@
 /** Finds the channels of the API that send to a public service, although a configuration file names another server. */
 
 import { definitionKey, singular } from '../../../../commands/config/definitions.ts';
-import { definedRecipients } from '../../../../projections/state/config/lists.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { definedRecipients } from '../../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { PUBLIC_URLS, type ProviderSettings } from '../../../base/schema/providers.ts';
 import type { Fields, Value } from '../../../base/schema/tree.ts';
 import { treeOf } from '../../../config/definitions/tree.ts';

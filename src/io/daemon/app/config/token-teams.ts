@@ -1,7 +1,7 @@
 /** Warns of the tokens that lose a team, because a rename cannot rewrite the web configuration file. */
 
 import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
-import { titleOf } from '../../../../projections/admin/definitions/references.ts';
+import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 

@@ -9,17 +9,17 @@
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
 import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
 import { withoutRule } from '../../../../projections/decisions/readable-commands.ts';
-import { changedLists, withLists } from '../../../../projections/state/config/lists.ts';
-import type { FoldRuleDefinition } from '../../../../projections/state/fold-rule-definition.ts';
+import { changedLists, withLists } from '../../../../projections/fold/state/config/lists.ts';
+import type { FoldRuleDefinition } from '../../../../projections/fold/state/fold-rule-definition.ts';
 import {
   FINALIZE_COMMAND,
   hasRule,
   ruleRefusal,
   FOLD_RULES,
   type FoldRule,
-} from '../../../../projections/state/fold-rules.ts';
-import { REDUCERS_MAX } from '../../../../projections/state/reducers.ts';
-import type { State } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/state/fold-rules.ts';
+import { REDUCERS_MAX } from '../../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { hasFileSetting } from './file-settings.ts';
 
 interface Setting extends FoldRuleDefinition {

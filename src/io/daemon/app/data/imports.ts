@@ -7,8 +7,8 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { clientTime } from '../../http/modules.ts';
 import { importCommands } from '../../http/tocsin/import.ts';

@@ -11,7 +11,10 @@ import path from 'node:path';
 import { nextEpoch } from '../../../../log/epoch.ts';
 import { openLog } from '../../../../log/open-log.ts';
 import { createSegment } from '../../../../log/segment-file.ts';
-import { stateFrom, type StatePage } from '../../../../projections/state/tables/snapshot-pages.ts';
+import {
+  stateFrom,
+  type StatePage,
+} from '../../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
 import { syncDirectory } from '../../../base/lib/durable-files.ts';
 import { BackupDamaged, type BackupHead } from '../../../storage/disk/backup-format.ts';

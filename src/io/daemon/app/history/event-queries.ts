@@ -1,7 +1,7 @@
 /** Answers the queries that read the journal: the timeline, and the history of an alert. */
 
-import { countsAsFailing } from '../../../../projections/alerting/notifications/deliveries.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { countsAsFailing } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
 import { marksIn } from '../../../replay/journal/extent.ts';
 import { loadChunks } from '../../../replay/journal/files.ts';

@@ -1,6 +1,6 @@
 /** Finds the incidents that get a note, or lose a note. It looks back only as far as these incidents lie. */
 
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import {

@@ -1,6 +1,6 @@
 /** Renders the message of a notification from an earlier state. */
 
-import type { State } from '../../../../projections/state/state.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { timeZones } from '../../../base/lib/time/template-zones.ts';
 import { VERSION } from '../../../base/version.ts';
 import { previewMessage, type PreviewOptions } from '../../../connectors/notify/message-preview.ts';

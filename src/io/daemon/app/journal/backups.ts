@@ -1,7 +1,7 @@
 /** Puts the journal into a backup, and restores it from a backup. Damage to the journal only causes warnings. */
 
 import path from 'node:path';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { syncDirectory } from '../../../base/lib/durable-files.ts';
 import type { View } from '../../../base/ports/node.ts';
 import {

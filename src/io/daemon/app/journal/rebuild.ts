@@ -1,7 +1,7 @@
 /** Fills a hole of the journal by folding the local log. This runs in the history thread. */
 
 import type { LogItem } from '../../../../log/read-log.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import type { EntryPosition } from '../../../replay/journal/chunks.ts';
 import { pendingEntryOf } from '../../../replay/journal/recorder.ts';

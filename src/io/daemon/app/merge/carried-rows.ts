@@ -12,17 +12,17 @@ import type { PushedAlert } from '../../../../commands/input/alerts.ts';
 import { labelValue } from '../../../../commands/labels.ts';
 import type { Imported } from '../../../../commands/notifications/imported.ts';
 import type { OpenPage } from '../../../../commands/on-call/pages.ts';
-import { RESOLVED_KEEP_MS } from '../../../../projections/alerting/alerts/alerts.ts';
-import { IMPORTED_NOTIFICATION_ID } from '../../../../projections/alerting/notifications/imported.ts';
-import { labelHash } from '../../../../projections/alerting/notifications/label-hash.ts';
-import { certainlyNotified } from '../../../../projections/alerting/notifications/uncertain-deliveries.ts';
-import { EXPIRED_KEEP_MS } from '../../../../projections/alerting/suppressors/silences.ts';
-import { auditEvents } from '../../../../projections/state/audit.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { Alert, Group, Silence, State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+import { RESOLVED_KEEP_MS } from '../../../../projections/fold/alerting/alerts/alerts.ts';
+import { EXPIRED_KEEP_MS } from '../../../../projections/fold/alerting/muting/silences.ts';
+import { IMPORTED_NOTIFICATION_ID } from '../../../../projections/fold/alerting/notifications/imported.ts';
+import { labelHash } from '../../../../projections/fold/alerting/notifications/label-hash.ts';
+import { certainlyNotified } from '../../../../projections/fold/alerting/notifications/uncertain-deliveries.ts';
+import { auditEvents } from '../../../../projections/fold/state/audit.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { Alert, Group, Silence, State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
 
 /** The two states of a merge: the node's old state, and the state of the present cluster that it has joined. */
 export interface MergeStates {

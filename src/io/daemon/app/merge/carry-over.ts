@@ -17,22 +17,22 @@ import { LIMITS } from '../../../../commands/limits.ts';
 import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../../commands/on-call/overrides.ts';
 import { CALENDAR_LINKS_MAX } from '../../../../commands/on-call/schedules.ts';
 import { epochOf } from '../../../../log/epoch.ts';
-import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
+import { readableCommands } from '../../../../projections/decisions/readable-commands.ts';
+import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
 import {
   definitionsIn,
   refusalOfDefine,
-} from '../../../../projections/admin/definitions/refusals.ts';
+} from '../../../../projections/fold/admin/definitions/refusals.ts';
 import {
   hasRoomFor,
   overridesOf,
-} from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { readableCommands } from '../../../../projections/decisions/readable-commands.ts';
-import { auditEvents } from '../../../../projections/state/audit.ts';
-import { intakesOf } from '../../../../projections/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { auditEvents } from '../../../../projections/fold/state/audit.ts';
+import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';

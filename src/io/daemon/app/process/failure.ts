@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { LogFailed } from '../../../../log/damage.ts';
-import { UnsupportedReducerVersion } from '../../../../projections/state/reducers.ts';
+import { UnsupportedReducerVersion } from '../../../../projections/fold/state/reducers.ts';
 import { CommittedConflict } from '../../../../raft/follower.ts';
 import { EXIT, type ExitCode } from '../../../base/exit.ts';
 import type { Logger } from '../../../base/ports/system.ts';

@@ -5,8 +5,8 @@
 
 import { posix } from 'node:path';
 import { integrationKey, type Config } from '../../../../commands/config/config.ts';
-import type { AppliedConfig } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { AppliedConfig } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock } from '../../../base/ports/system.ts';

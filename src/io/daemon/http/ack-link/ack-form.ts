@@ -7,12 +7,12 @@
  */
 
 import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { ackTimeoutMsOf } from '../../../../projections/alerting/on-call/acks.ts';
-import { keepsReturning } from '../../../../projections/alerting/on-call/dips.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { existing, get } from '../../../../projections/state/store/table.ts';
-import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
+import { ackTimeoutMsOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
+import { keepsReturning } from '../../../../projections/fold/alerting/on-call/dips.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { existing, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
 import type { AckLink } from '../../../base/lib/ack-links.ts';
 import { bad } from '../../../base/lib/parsed.ts';
 import { MORNING } from '../../../base/lib/text/morning.ts';

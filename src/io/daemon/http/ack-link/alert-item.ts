@@ -1,12 +1,15 @@
 /** Renders what the page of a link says about its alerts: their texts, links, notes and acknowledgements. */
 
 import { labelValue } from '../../../../commands/labels.ts';
-import { NOTES_PER_ALERT, notesOf } from '../../../../projections/alerting/on-call/work/notes.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { existing, get } from '../../../../projections/state/store/table.ts';
-import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
-import type { Note } from '../../../../projections/state/tables/on-call/notes.ts';
-import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+import {
+  NOTES_PER_ALERT,
+  notesOf,
+} from '../../../../projections/fold/alerting/on-call/work/notes.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { existing, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
+import type { Note } from '../../../../projections/fold/state/tables/on-call/notes.ts';
+import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { isOfIntake, placeLabels } from '../../../base/lib/text/alert-places.ts';
 import { titleAmong } from '../../../base/lib/text/alert-title.ts';

@@ -5,8 +5,8 @@
  */
 
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { existing } from '../../../../projections/state/store/table.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { existing } from '../../../../projections/fold/state/store/table.ts';
 import { CONTEXT_LABELS } from '../../../base/lib/text/alert-places.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { oneLine } from '../../../base/lib/text/message-words.ts';

@@ -7,8 +7,8 @@
  */
 
 import type { Context } from 'hono';
-import { integrationOfMessage } from '../../../../projections/alerting/answers/interactive.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { integrationOfMessage } from '../../../../projections/fold/alerting/answers/interactive.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyUrlOf } from '../../../base/lib/ack-links.ts';
 import { runInSlices } from '../../../base/lib/long-work.ts';
 import type { CallKeys, KeyRequest, Reply } from '../../../base/ports/answers.ts';

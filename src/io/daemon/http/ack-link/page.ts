@@ -9,18 +9,18 @@
 import { createHash } from 'node:crypto';
 import type { Labels } from '../../../../commands/labels.ts';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { DIP_MS_MAX } from '../../../../projections/alerting/on-call/dips.ts';
-import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
+import { DIP_MS_MAX } from '../../../../projections/fold/alerting/on-call/dips.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { existing } from '../../../../projections/state/store/table.ts';
-import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
-import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { existing } from '../../../../projections/fold/state/store/table.ts';
+import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
+import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
 import { byAlertLabels } from '../../../../projections/views/alert-order.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';

@@ -8,11 +8,11 @@
 import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { notesOf } from '../../../../projections/alerting/on-call/work/notes.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { notesOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { AckLink } from '../../../base/lib/ack-links.ts';
 import { nextSteps } from '../../../service/queries/on-call/next-steps.ts';
 import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';

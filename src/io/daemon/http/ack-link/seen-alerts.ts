@@ -3,8 +3,8 @@
  * as when a severity rises, and a button must not answer for an alert that the person has not seen.
  */
 
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 

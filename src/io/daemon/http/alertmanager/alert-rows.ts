@@ -9,14 +9,14 @@ import { labelValue } from '../../../../commands/labels.ts';
 import { causesByField } from '../../../../commands/notifications/causes.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import type { Alert, Group, State } from '../../../../projections/state/state.ts';
+import type { Alert, Group, State } from '../../../../projections/fold/state/state.ts';
 import {
   firstOf,
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries, existing, get, pagesOf } from '../../../../projections/state/store/table.ts';
-import { hasTemplates } from '../../../../projections/state/tables/alerts.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, existing, get, pagesOf } from '../../../../projections/fold/state/store/table.ts';
+import { hasTemplates } from '../../../../projections/fold/state/tables/alerts.ts';
 import { byAlertLabels, byLabelSet } from '../../../../projections/views/alert-order.ts';
 import { isFiring, textsOf } from '../../../../projections/views/views.ts';
 import { alertLink } from '../../../base/lib/alert-link.ts';

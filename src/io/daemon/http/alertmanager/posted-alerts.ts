@@ -7,7 +7,7 @@
 
 import type { PushAlerts, PushedAlert } from '../../../../commands/input/alerts.ts';
 import { textLengthOf } from '../../../../commands/labels.ts';
-import { END_AHEAD_MS } from '../../../../projections/alerting/alerts/pushed-ends.ts';
+import { END_AHEAD_MS } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
 import { Oversized } from '../body/json-slices.ts';
 import { Problems } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';

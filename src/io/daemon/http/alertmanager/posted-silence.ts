@@ -3,8 +3,8 @@
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import type { SetSilence } from '../../../../commands/notifications/silences.ts';
-import { matches } from '../../../../projections/state/match/matching.ts';
-import { regexpFault, listFault } from '../../../../projections/state/match/regexps.ts';
+import { matches } from '../../../../projections/fold/state/match/matching.ts';
+import { regexpFault, listFault } from '../../../../projections/fold/state/match/regexps.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { cutMatcher } from '../../../base/lib/text/cut-labels.ts';
 import { nameFault } from './names.ts';

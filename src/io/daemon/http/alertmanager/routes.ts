@@ -11,13 +11,13 @@ import type { Command } from '../../../../commands/command.ts';
 import { withoutPeople, type Receiver } from '../../../../commands/config/config.ts';
 import { withoutReturned } from '../../../../commands/input/senders.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
-import { isPushedEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
+import { isPushedEnd } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
 import {
   EXPIRED_KEEP_MS,
   silenceStatus,
-} from '../../../../projections/alerting/suppressors/silences.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/alerting/muting/silences.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../../service/api/alertmanager.ts';

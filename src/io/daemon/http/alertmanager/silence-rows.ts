@@ -4,13 +4,13 @@ import type { Matcher } from '../../../../commands/matchers.ts';
 import {
   silenceStatus,
   type SilenceStatus,
-} from '../../../../projections/alerting/suppressors/silences.ts';
-import type { Silence, State } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/alerting/muting/silences.ts';
+import type { Silence, State } from '../../../../projections/fold/state/state.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import type { SilenceAnswer } from '../../../service/api/alertmanager.ts';
 import { alertmanagerTime } from './times.ts';

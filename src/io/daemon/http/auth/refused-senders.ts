@@ -6,7 +6,7 @@
  * but its IP address.
  */
 
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import type { Trouble } from '../../../base/ports/troubles.ts';

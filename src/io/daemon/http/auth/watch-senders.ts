@@ -2,8 +2,8 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
-import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { TOCSIN_API } from '../../../service/api/operation.ts';
 import { API } from '../../../service/api/operations.ts';

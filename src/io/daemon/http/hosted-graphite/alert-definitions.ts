@@ -8,10 +8,13 @@
  */
 
 import { labelsFrom } from '../../../../commands/labels.ts';
-import { ID_ANNOTATION, literal } from '../../../../projections/sources/conditions/composites.ts';
-import { nameInPart, PART_ESCAPES } from '../../../../projections/state/match/one-part.ts';
-import { configOf, routesOf, routingOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import {
+  ID_ANNOTATION,
+  literal,
+} from '../../../../projections/fold/sources/conditions/composites.ts';
+import { nameInPart, PART_ESCAPES } from '../../../../projections/fold/state/match/one-part.ts';
+import { configOf, routesOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { durationText, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import {

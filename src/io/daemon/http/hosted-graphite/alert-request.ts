@@ -4,12 +4,15 @@
  */
 
 import { LIMITS } from '../../../../commands/limits.ts';
-import { Mistake, parseExpression } from '../../../../projections/sources/conditions/expression.ts';
+import {
+  Mistake,
+  parseExpression,
+} from '../../../../projections/fold/sources/conditions/expression.ts';
 import {
   EXPANSION_HINT,
   expansionFault,
   parseGlob,
-} from '../../../../projections/state/match/glob.ts';
+} from '../../../../projections/fold/state/match/glob.ts';
 import {
   choiceOf,
   formOf,

@@ -4,17 +4,17 @@ import {
   alertCounts,
   checksByName,
   seriesCounts,
-} from '../../../../projections/sources/conditions/check-census.ts';
+} from '../../../../projections/fold/sources/conditions/check-census.ts';
 import {
   NEVER,
   READ_AT,
   READING,
   type Samples,
-} from '../../../../projections/sources/windows/samples.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
-import { listeningTime } from '../../../../projections/state/time/gaps.ts';
+} from '../../../../projections/fold/sources/windows/samples.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
+import { listeningTime } from '../../../../projections/fold/state/time/gaps.ts';
 import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
 import { instancesOf, type InstanceView } from '../../../../projections/views/conditions/views.ts';
 import { inputsOf, metricName, spanMs, type Input } from './alert-definitions.ts';

@@ -2,11 +2,11 @@
 
 import type { Context, Hono } from 'hono';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { teamOf } from '../../../../projections/admin/definitions/teams.ts';
-import { checksByName } from '../../../../projections/sources/conditions/check-census.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
+import { checksByName } from '../../../../projections/fold/sources/conditions/check-census.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';

@@ -5,9 +5,9 @@
 
 import type { Context } from 'hono';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { keysOfUse } from '../../../../projections/admin/definitions/references.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+import { keysOfUse } from '../../../../projections/fold/admin/definitions/references.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

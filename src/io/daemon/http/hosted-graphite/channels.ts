@@ -7,7 +7,7 @@
 
 import type { Context, Hono } from 'hono';
 import { LIMITS } from '../../../../commands/limits.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { MESSAGE_TEXT, WEBHOOK_PAYLOAD } from '../../../base/lib/channel-texts.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';

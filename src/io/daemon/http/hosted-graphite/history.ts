@@ -5,7 +5,7 @@
  */
 
 import type { Context } from 'hono';
-import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
+import { ID_ANNOTATION } from '../../../../projections/fold/sources/conditions/composites.ts';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import { DAY_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { jsonText, problem } from '../body/responses.ts';

@@ -7,13 +7,13 @@
  */
 
 import { definitionKey, type DefinitionKind } from '../../../../commands/config/definitions.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';
 import { Refusal } from './form.ts';

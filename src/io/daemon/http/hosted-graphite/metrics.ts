@@ -4,7 +4,7 @@
  */
 
 import { normalizeDots } from '../../../../commands/input/series-path.ts';
-import { globProblem } from '../../../../projections/state/match/glob.ts';
+import { globProblem } from '../../../../projections/fold/state/match/glob.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 
 export interface Metric {

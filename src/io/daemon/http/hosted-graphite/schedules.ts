@@ -4,7 +4,7 @@
  */
 
 import type { Context, Hono } from 'hono';
-import type { State } from '../../../../projections/state/state.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { WEEKDAYS } from '../../../base/lib/time/weekdays.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';

@@ -1,8 +1,8 @@
 /** Finds the alert that an action of Opsgenie's API means, if a proxy has merged the slashes of the alias in the path. */
 
-import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get, pagesOf } from '../../../../projections/state/store/table.ts';
+import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get, pagesOf } from '../../../../projections/fold/state/store/table.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { OpsgenieAction } from '../../../connectors/intakes/opsgenie.ts';
 import type { RequestWork } from '../server/request-work.ts';

@@ -1,7 +1,7 @@
 /** Receives and parses the body of a request to an intake, within the memory that the server has for bodies. */
 
 import type { Context } from 'hono';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { readBody } from '../../../connectors/intakes/body.ts';

@@ -1,7 +1,7 @@
 /** Commits the events of one request, in as many commands as their size needs. */
 
 import type { Intake, IntakeEvent, IntakeRequest } from '../../../../commands/input/intakes.ts';
-import { intakesOf, intakeWithKey } from '../../../../projections/state/config/intakes.ts';
+import { intakesOf, intakeWithKey } from '../../../../projections/fold/state/config/intakes.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { lengthOfEvent } from '../../../connectors/intakes/event.ts';

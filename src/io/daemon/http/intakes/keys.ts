@@ -2,7 +2,7 @@
 
 import type { Context } from 'hono';
 import type { Intake } from '../../../../commands/input/intakes.ts';
-import { intakeWithKey } from '../../../../projections/state/config/intakes.ts';
+import { intakeWithKey } from '../../../../projections/fold/state/config/intakes.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { fieldsOf, firstText } from '../../../connectors/intakes/draft.ts';

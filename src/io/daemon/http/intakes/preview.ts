@@ -3,8 +3,8 @@
 import type { Context } from 'hono';
 import type { Intake } from '../../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
-import { intakesOf } from '../../../../projections/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { readBody } from '../../../connectors/intakes/body.ts';
 import {
   formatOf,

@@ -7,10 +7,10 @@
 import type { Context } from 'hono';
 import { outputsOf } from '../../../../commands/input/heartbeats.ts';
 import type { Intake, IntakeFormat } from '../../../../commands/input/intakes.ts';
-import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
+import { intakesOf, openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { CLUSTER_HEADER } from '../../../base/lib/cluster-header.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
 import { fieldsOf, wordOf, type Fields } from '../../../connectors/intakes/draft.ts';

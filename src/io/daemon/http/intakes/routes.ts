@@ -1,7 +1,7 @@
 /** Mounts the routes of intakes, and tells a sender with a wrong path or method which URL it needs. */
 
 import type { Context, Hono } from 'hono';
-import { intakeWithKey } from '../../../../projections/state/config/intakes.ts';
+import { intakeWithKey } from '../../../../projections/fold/state/config/intakes.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { HIDDEN_KEY } from '../../../connectors/intakes/hidden-key.ts';

@@ -4,7 +4,7 @@
  */
 
 import { KEY_LENGTH_MIN } from '../../../../commands/input/heartbeats.ts';
-import { intakesOf } from '../../../../projections/state/config/intakes.ts';
+import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import { HOUR_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';

@@ -11,9 +11,9 @@ import {
   CODES_MAX,
   type IssueCode,
 } from '../../../../commands/on-call/channel-codes.ts';
-import { recentCodes } from '../../../../projections/admin/definitions/channel-codes.ts';
-import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { recentCodes } from '../../../../projections/fold/admin/definitions/channel-codes.ts';
+import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import {

@@ -9,12 +9,12 @@ import {
 } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
 import { CODE_TRIES_MAX } from '../../../../commands/on-call/channel-codes.ts';
-import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
-import { settingsOf } from '../../../../projections/state/config/settings.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { ChannelCode } from '../../../../projections/state/tables/on-call/channel-codes.ts';
+import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
+import { settingsOf } from '../../../../projections/fold/state/config/settings.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { ChannelCode } from '../../../../projections/fold/state/tables/on-call/channel-codes.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { noPersonText } from '../../../service/actions/may-act.ts';

@@ -5,7 +5,7 @@
 
 import type { Config } from '../../../../commands/config/config.ts';
 import { DEFINITION_KINDS, KINDS } from '../../../../commands/config/definitions.ts';
-import { itemsIn } from '../../../../projections/state/config/lists.ts';
+import { itemsIn } from '../../../../projections/fold/state/config/lists.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { TOCSIN_API } from '../../../service/api/operation.ts';
 import { OPERATIONS } from '../../../service/api/operations.ts';

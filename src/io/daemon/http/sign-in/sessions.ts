@@ -8,8 +8,8 @@
 import { createHash } from 'node:crypto';
 import type { Context } from 'hono';
 import { getCookie } from 'hono/cookie';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { Session } from '../../../../projections/state/tables/sessions.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Session } from '../../../../projections/fold/state/tables/sessions.ts';
 import { within } from '../../../base/lib/time/within.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { RefusedProposal } from '../body/responses.ts';

@@ -1,7 +1,7 @@
 /** Describes a user who has signed in with a provider or through a proxy, and looks up the user's scopes and person. */
 
-import type { State } from '../../../../projections/state/state.ts';
-import { lowerAscii } from '../../../../projections/state/store/lower-ascii.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
 import { SCOPES, type Grant, type OidcSettings, type Scope } from '../../../base/ports/sign-in.ts';
 
 export interface User {

@@ -10,7 +10,7 @@ import type { ZodType } from 'zod';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 import { bad } from '../../../base/lib/parsed.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';

@@ -1,9 +1,9 @@
 /** Serves `GET /audit`, which lists the recorded actions and their actors, newest first. */
 
 import type { Context } from 'hono';
-import { auditEvents, oldestAudited } from '../../../../projections/state/audit.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { AuditEvent } from '../../../../projections/state/state.ts';
+import { auditEvents, oldestAudited } from '../../../../projections/fold/state/audit.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { AuditEvent } from '../../../../projections/fold/state/state.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { AuditAnswer } from '../../../service/api/administration.ts';
 import { problem } from '../body/responses.ts';

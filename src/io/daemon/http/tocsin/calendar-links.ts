@@ -10,14 +10,14 @@ import {
   CALENDAR_LINKS_MAX,
   type CreateCalendarLink,
 } from '../../../../commands/on-call/schedules.ts';
-import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { calendarLinkId, tokenOfFileName } from '../../../base/lib/calendar-tokens.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';

@@ -6,11 +6,11 @@
  */
 
 import type { LocalInstant } from '../../../../commands/on-call/schedules.ts';
-import { coveredOverridesOf } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { periodText } from '../../../../projections/alerting/on-call/schedules/period-text.ts';
-import { offsetAt } from '../../../../projections/alerting/on-call/schedules/schedules.ts';
-import type { Roster } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
+import { coveredOverridesOf } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { periodText } from '../../../../projections/fold/alerting/on-call/schedules/period-text.ts';
+import { offsetAt } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
+import type { Roster } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
 import type {
   CalendarShift,
   CalendarShifts,

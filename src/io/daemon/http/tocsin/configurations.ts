@@ -3,9 +3,9 @@
  * goes back as far as the audit log in the state does.
  */
 
-import { auditEvents } from '../../../../projections/state/audit.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { AuditAction, AuditEvent } from '../../../../projections/state/tables/audit.ts';
+import { auditEvents } from '../../../../projections/fold/state/audit.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { AuditAction, AuditEvent } from '../../../../projections/fold/state/tables/audit.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { ConfigurationsAnswer } from '../../../service/api/administration.ts';
 

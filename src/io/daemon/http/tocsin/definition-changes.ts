@@ -11,12 +11,16 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
-import { titleOf } from '../../../../projections/admin/definitions/references.ts';
-import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
-import { fileConfigOf, hasItem, isInFile } from '../../../../projections/state/config/lists.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
+import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
+import {
+  fileConfigOf,
+  hasItem,
+  isInFile,
+} from '../../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
 import { withNeededTags } from '../../../base/lib/text/needed-tags.ts';
 import type {

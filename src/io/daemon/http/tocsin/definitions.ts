@@ -12,21 +12,21 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
-import { teamInFile } from '../../../../projections/admin/definitions/teams.ts';
-import { linkKeyOf } from '../../../../projections/alerting/on-call/acks.ts';
-import { isCall } from '../../../../projections/alerting/on-call/urgency.ts';
+import { teamInFile } from '../../../../projections/fold/admin/definitions/teams.ts';
+import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
+import { isCall } from '../../../../projections/fold/alerting/on-call/urgency.ts';
 import {
   checksByName,
   checksNamed,
   type AnyCheck,
-} from '../../../../projections/sources/conditions/check-census.ts';
-import { definedOfKind } from '../../../../projections/state/config/lists.ts';
-import { checkKey } from '../../../../projections/state/match/checks.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { groupBy } from '../../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+} from '../../../../projections/fold/sources/conditions/check-census.ts';
+import { definedOfKind } from '../../../../projections/fold/state/config/lists.ts';
+import { checkKey } from '../../../../projections/fold/state/match/checks.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { groupBy } from '../../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../../base/ports/definitions.ts';
 import { KIND_OPERATIONS, type DirectoryAnswer } from '../../../service/api/definitions.ts';
 import { API } from '../../../service/api/operations.ts';

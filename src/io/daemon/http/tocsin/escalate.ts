@@ -1,7 +1,7 @@
 /** Serves `POST /escalations/next`, by which a person asks for the next escalation step of some alerts. */
 
 import type { Context } from 'hono';
-import { get } from '../../../../projections/state/store/table.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { escalate } from '../../../service/actions/escalate.ts';
 import { escalateRequestSchema } from '../../../service/api/acks.ts';

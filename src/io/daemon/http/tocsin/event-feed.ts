@@ -6,7 +6,7 @@
  * {@link HTTP_LIMITS} bounds the memory.
  */
 
-import { failingCount } from '../../../../projections/alerting/notifications/deliveries.ts';
+import { failingCount } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
 import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
 import type {
   AppliedTransition,

@@ -7,10 +7,10 @@ import { LIMITS } from '../../../../commands/limits.ts';
 import {
   seriesGenerationOf,
   seriesTotal,
-} from '../../../../projections/sources/series/series-ids.ts';
-import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/sources/series/series-ids.ts';
+import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import {

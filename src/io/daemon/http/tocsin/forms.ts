@@ -2,11 +2,11 @@
 
 import type { Context } from 'hono';
 import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { rosterOf } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { hasRule, type FoldRule } from '../../../../projections/state/fold-rules.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { rosterOf } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { hasRule, type FoldRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { FormField, FormKind } from '../../../base/ports/forms.ts';
 import type { policyKeys } from '../../../replay/file-keys.ts';

@@ -8,10 +8,10 @@
 import type { Context } from 'hono';
 import type { Command } from '../../../../commands/command.ts';
 import type { Imported } from '../../../../commands/notifications/imported.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import {
   importSchema,

@@ -1,13 +1,13 @@
 /** Reports the status of each monitor, and which alerts, integrations, policies, checks, intakes, monitors and rules need attention. */
 
-import { downConnections } from '../../../../projections/alerting/answers/connections.ts';
-import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
-import { hasObstacle } from '../../../../projections/alerting/notifications/obstacles.ts';
-import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { downConnections } from '../../../../projections/fold/alerting/answers/connections.ts';
+import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import { hasObstacle } from '../../../../projections/fold/alerting/notifications/obstacles.ts';
+import { unmatchedChecks } from '../../../../projections/fold/sources/conditions/check-census.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { failingRuleNames } from '../../../../projections/views/census/rules.ts';
 import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';

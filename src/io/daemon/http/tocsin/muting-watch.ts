@@ -8,11 +8,11 @@
 
 import { hash } from 'node:crypto';
 import { causeText } from '../../../../commands/notifications/causes.ts';
-import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { causesOf } from '../../../../projections/views/views.ts';
 import type { Changed } from '../../../service/api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';

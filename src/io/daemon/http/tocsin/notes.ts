@@ -2,10 +2,10 @@
 
 import type { Context } from 'hono';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { alertTitle } from '../../../base/lib/text/alert-title.ts';

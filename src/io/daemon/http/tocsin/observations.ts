@@ -11,7 +11,7 @@
  */
 
 import { NO_TIME, timesField, type Observe } from '../../../../commands/input/observe.ts';
-import { foreignText, owns, shardOf } from '../../../../projections/state/match/ownership.ts';
+import { foreignText, owns, shardOf } from '../../../../projections/fold/state/match/ownership.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import { printable } from '../../../base/lib/text/characters.ts';
 import { loggedTime, pointSeconds } from '../../../base/lib/time/point-time.ts';

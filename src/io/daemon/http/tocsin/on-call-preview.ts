@@ -6,12 +6,12 @@
 import type { Context } from 'hono';
 import type { Config } from '../../../../commands/config/config.ts';
 import type { Model } from '../../../../commands/config/definitions.ts';
-import { storedIn } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   firstInstantAtLocalTime,
   latestLocalTime,
-} from '../../../../projections/alerting/on-call/schedules/schedules.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { onCallDraftSchema, type OnCallPreview } from '../../../service/api/forms.ts';
 import { shiftWhileAwayWarnings } from '../../../service/queries/on-call/absences.ts';

@@ -6,8 +6,8 @@
 import type { Context } from 'hono';
 import { fingerprint, labelsFrom } from '../../../../commands/labels.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../../commands/on-call/pages.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
+import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { counted } from '../../../base/lib/text/counted.ts';

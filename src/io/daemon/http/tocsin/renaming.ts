@@ -11,12 +11,12 @@ import {
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
 import { writtenMatcher } from '../../../../commands/matchers.ts';
-import { keysOfUse, titleOf } from '../../../../projections/admin/definitions/references.ts';
-import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
-import { hasItem } from '../../../../projections/state/config/lists.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+import { keysOfUse, titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
+import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
+import { hasItem } from '../../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import type { Declined, WantedChange } from '../../../base/ports/definitions.ts';
 import { Findings } from '../../../service/queries/renames/findings.ts';
 import {

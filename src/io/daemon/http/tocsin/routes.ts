@@ -4,8 +4,8 @@
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
-import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';

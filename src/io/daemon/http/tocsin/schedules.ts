@@ -7,19 +7,19 @@
 
 import type { Context } from 'hono';
 import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { teamOf } from '../../../../projections/admin/definitions/teams.ts';
-import { hasPerson } from '../../../../projections/alerting/on-call/directory.ts';
+import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
+import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   coveredOverridesOf,
   storedIn,
-} from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   rosterOf,
   type Roster,
-} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { good } from '../../../base/lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';

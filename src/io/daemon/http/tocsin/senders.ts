@@ -4,8 +4,8 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../../commands/input/senders.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { runInSlices } from '../../../base/lib/long-work.ts';
 import {
   announcementSchema,

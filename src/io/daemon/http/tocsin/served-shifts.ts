@@ -4,7 +4,10 @@
  */
 
 import type { Context } from 'hono';
-import type { Roster, Shift } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
+import type {
+  Roster,
+  Shift,
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { HISTORY_PATHS } from '../../../service/api/history.ts';
 import type { ServedShiftsAnswer } from '../../../service/api/schedules.ts';

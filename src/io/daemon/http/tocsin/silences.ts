@@ -6,15 +6,18 @@
 
 import type { Context } from 'hono';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
-import { NOTHING_WITHHELD } from '../../../../projections/alerting/suppressors/withheld.ts';
 import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import type { Alert, Silence, State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
+import { NOTHING_WITHHELD } from '../../../../projections/fold/alerting/muting/withheld.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
+import type { Alert, Silence, State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import {
+  firstOf,
+  type Interruptible,
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { matchesOfSilences } from '../../../../projections/views/silence-matches.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';

@@ -6,17 +6,17 @@
  */
 
 import { fingerprint } from '../../../../commands/labels.ts';
-import { canEscalate } from '../../../../projections/alerting/on-call/directory.ts';
-import { alertLabels, checksOf } from '../../../../projections/state/match/checks.ts';
-import type { Alert, State, Withheld } from '../../../../projections/state/state.ts';
-import { isSameList } from '../../../../projections/state/store/collections.ts';
-import { comparedRows, rowAt } from '../../../../projections/state/store/paged-table.ts';
+import { canEscalate } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { alertLabels, checksOf } from '../../../../projections/fold/state/match/checks.ts';
+import type { Alert, State, Withheld } from '../../../../projections/fold/state/state.ts';
+import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
+import { comparedRows, rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
 import {
   changedDirectories,
   changesIn,
   type RowChange,
-} from '../../../../projections/state/store/table-changes.ts';
-import type { Table } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/table-changes.ts';
+import type { Table } from '../../../../projections/fold/state/store/table.ts';
 import { hasWaitingChanged } from '../../../../projections/views/sources/registry.ts';
 import type { Changed } from '../../../service/api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';

@@ -4,9 +4,9 @@ import type { Context } from 'hono';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { labelsFrom } from '../../../../commands/labels.ts';
 import { quotedMatcher } from '../../../../commands/matchers.ts';
-import { fileConfigOf, isInFile } from '../../../../projections/state/config/lists.ts';
-import { routingWithDrafts } from '../../../../projections/state/match/draft-subscriptions.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { fileConfigOf, isInFile } from '../../../../projections/fold/state/config/lists.ts';
+import { routingWithDrafts } from '../../../../projections/fold/state/match/draft-subscriptions.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { subscriptionDraftSchema, type SubscriptionPreview } from '../../../service/api/routing.ts';
 import { overlapsOf } from '../../../service/queries/notifications/subscription-overlaps.ts';
 import {

@@ -9,17 +9,20 @@ import { LIMITS } from '../../../../commands/limits.ts';
 import {
   checksWatching,
   type AnyCheck,
-} from '../../../../projections/sources/conditions/check-census.ts';
+} from '../../../../projections/fold/sources/conditions/check-census.ts';
 import {
   EXPANSION_HINT,
   expansionFault,
   parseGlob,
   type Glob,
-} from '../../../../projections/state/match/glob.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+} from '../../../../projections/fold/state/match/glob.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type {
+  First,
+  Interruptible,
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { ALERTS_ASKED_MAX } from '../../../service/api/alertmanager.ts';
 import type { EvaluationAnswer } from '../../../service/api/evaluations.ts';

@@ -12,10 +12,10 @@ import {
   extraRowsOf,
   limitReached,
   rowsTaken,
-} from '../../../../projections/alerting/alerts/deferrals.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { ROW_BYTES } from '../../../../projections/state/row-bytes.ts';
-import type { State } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/alerting/alerts/deferrals.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { ROW_BYTES } from '../../../../projections/fold/state/row-bytes.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';

@@ -3,14 +3,14 @@
  * turns of the event loop, and reads only the pages that have changed.
  */
 
-import { summarizeFullPages } from '../../../../projections/sources/series/name-summaries.ts';
+import { summarizeFullPages } from '../../../../projections/fold/sources/series/name-summaries.ts';
 import {
   checksOf,
   type Checks,
   type Watchers,
-} from '../../../../projections/state/match/checks.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/state/match/checks.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   BreachCount,
   NO_BREACHES,

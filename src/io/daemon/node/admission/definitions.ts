@@ -10,10 +10,10 @@ import {
   type Definition,
 } from '../../../../commands/config/definitions.ts';
 import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { growthByDefine } from '../../../../projections/views/memory/reload-growth.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';

@@ -4,14 +4,14 @@
  */
 
 import type { Imported } from '../../../../commands/notifications/imported.ts';
-import { importedKey } from '../../../../projections/alerting/notifications/imported.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { RowPage } from '../../../../projections/state/store/row-page.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { importedKey } from '../../../../projections/fold/alerting/notifications/imported.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { RowPage } from '../../../../projections/fold/state/store/row-page.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import type {
   ImportedGroup,
   ImportedNotification,
-} from '../../../../projections/state/tables/imported.ts';
+} from '../../../../projections/fold/state/tables/imported.ts';
 
 const ofPages = new WeakMap<object, number>();
 

@@ -10,9 +10,9 @@
  */
 
 import { LIMITS } from '../../../../commands/limits.ts';
-import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
-import { ROW_BYTES } from '../../../../projections/state/row-bytes.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { ROW_BYTES } from '../../../../projections/fold/state/row-bytes.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   largestBytesOf,
   worstBytesOf,

@@ -8,16 +8,16 @@
 import type { Command } from '../../../../commands/command.ts';
 import type { PushedAlert } from '../../../../commands/input/alerts.ts';
 import { fingerprint, type Labels } from '../../../../commands/labels.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import {
   groupOf,
   routesOf,
   routingOf,
   type Routing,
-} from '../../../../projections/state/match/routing.ts';
-import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import { stateLimitsOf } from '../../../../projections/fold/state/state-limits.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 
 type Push = Extract<Command, { kind: 'alerts' }>;

@@ -6,8 +6,8 @@
  */
 
 import type { IntakeEvent, IntakeRequest } from '../../../../commands/input/intakes.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { intakesOf, openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 

@@ -7,10 +7,10 @@
  */
 
 import type { Observe } from '../../../../commands/input/observe.ts';
-import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { stateLimitsOf } from '../../../../projections/fold/state/state-limits.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import type { OnReadingsLost } from '../../../base/ports/ingest.ts';
 import { settleProposal, type ProposalQueue } from '../proposals/proposals.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';

@@ -12,11 +12,11 @@ import {
   definitionsIn,
   refusalOfFile,
   withRemaining,
-} from '../../../../projections/admin/definitions/refusals.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../projections/state/state-limits.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/admin/definitions/refusals.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../../projections/fold/state/state-limits.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { growthBy, type Growth } from '../../../../projections/views/memory/reload-growth.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';

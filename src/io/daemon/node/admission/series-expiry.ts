@@ -12,12 +12,12 @@
 import type { Batch, Command } from '../../../../commands/command.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import { seriesExpiryMs } from '../../../../projections/decisions/series-expiry.ts';
-import { mayForget } from '../../../../projections/sources/series/series-forgetting.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
-import { rowsVisited } from '../../../../projections/state/store/visited.ts';
-import { listenedSince, RETURN_MS } from '../../../../projections/state/time/gaps.ts';
+import { mayForget } from '../../../../projections/fold/sources/series/series-forgetting.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
+import { rowsVisited } from '../../../../projections/fold/state/store/visited.ts';
+import { listenedSince, RETURN_MS } from '../../../../projections/fold/state/time/gaps.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 
 /** The most series that one tick checks. That takes well under a millisecond. */

@@ -7,11 +7,11 @@
  */
 
 import type { Command } from '../../../../commands/command.ts';
-import { IMPORTED_KEEP_MS } from '../../../../projections/alerting/notifications/imported.ts';
-import { addsSilence } from '../../../../projections/alerting/suppressors/silences.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { stateLimitsOf } from '../../../../projections/state/state-limits.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { addsSilence } from '../../../../projections/fold/alerting/muting/silences.ts';
+import { IMPORTED_KEEP_MS } from '../../../../projections/fold/alerting/notifications/imported.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { stateLimitsOf } from '../../../../projections/fold/state/state-limits.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { newSetCount } from '../../../../projections/views/prometheus/views.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import type { StateLimitName } from '../../../base/ports/node.ts';

@@ -6,8 +6,8 @@
  * lost the newest.
  */
 
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { members } from '../../../../raft/confchange.ts';
 import type { ConfigAt, ConfState, NodeId } from '../../../../raft/types.ts';
 import type { NodeObserver } from '../../../base/ports/node.ts';

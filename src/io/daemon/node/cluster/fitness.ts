@@ -6,7 +6,7 @@
  * Transfers also cannot go in a circle while the measurements stay the same.
  */
 
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import type { Fitness, TransferReason } from '../../../base/ports/status.ts';
 
 /** A leader whose syncs take longer is unfit, because each notification needs several consecutive commits. */

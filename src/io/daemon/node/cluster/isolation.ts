@@ -5,8 +5,8 @@
  * An election, the replay of this node's own log, and a cluster of one are no trouble.
  */
 
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { members } from '../../../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { Clock } from '../../../base/ports/system.ts';

@@ -1,8 +1,8 @@
 /** Builds the status of each member of the cluster, as this node sees it. */
 
-import type { State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isVoter, members } from '../../../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { FitnessReport, MemberStatus, Role } from '../../../base/ports/status.ts';

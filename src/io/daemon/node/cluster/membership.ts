@@ -11,9 +11,9 @@
 
 import { actorOf, type Actor } from '../../../../commands/actor.ts';
 import type { Command } from '../../../../commands/command.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { isJoint, members } from '../../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';

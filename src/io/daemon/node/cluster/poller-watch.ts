@@ -7,9 +7,9 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Pollers } from '../../../../commands/input/polls.ts';
-import { needsPollers } from '../../../../projections/state/config/placement.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { needsPollers } from '../../../../projections/fold/state/config/placement.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isVoter, members } from '../../../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';

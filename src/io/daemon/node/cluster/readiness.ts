@@ -11,8 +11,8 @@
  * Stopping or replacing another member does not make this node unready, as long as the cluster keeps a leader.
  */
 
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isJoint, members } from '../../../../raft/confchange.ts';
 import type { ConfState, NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { PeerListView } from '../../../base/ports/peer-list.ts';

@@ -1,6 +1,6 @@
 /** Decides which silent member another member has replaced, so that the leader removes it without a request. */
 
-import type { Member } from '../../../../projections/state/state.ts';
+import type { Member } from '../../../../projections/fold/state/state.ts';
 import { members } from '../../../../raft/confchange.ts';
 import type { ConfState, NodeId } from '../../../../raft/types.ts';
 

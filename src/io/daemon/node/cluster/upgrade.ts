@@ -9,9 +9,9 @@
 
 import { actorOf, type Actor } from '../../../../commands/actor.ts';
 import type { Command } from '../../../../commands/command.ts';
-import type { Build } from '../../../../projections/state/reducers.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { Build } from '../../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { NodeId } from '../../../../raft/types.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { MembershipAnswer } from '../../../base/ports/membership.ts';

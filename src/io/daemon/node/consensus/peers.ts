@@ -7,7 +7,7 @@
  */
 
 import { MalformedCommand } from '../../../../commands/schema.ts';
-import { addToList } from '../../../../projections/state/store/collections.ts';
+import { addToList } from '../../../../projections/fold/state/store/collections.ts';
 import type { Message } from '../../../../raft/types.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import type { Channel, FrameProblem, Transport } from '../../../base/ports/transport.ts';

@@ -8,16 +8,16 @@
 import type { Batch } from '../../../../commands/command.ts';
 import { StringInterner } from '../../../../commands/string-interner.ts';
 import { decodeBatch } from '../../../../log/codec.ts';
-import { Projection } from '../../../../projections/projection.ts';
-import { compileExpressionChecks } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { seriesIdsOf } from '../../../../projections/sources/series/series-ids.ts';
-import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
-import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
-import type { Checks, Watchers } from '../../../../projections/state/match/checks.ts';
-import type { Build } from '../../../../projections/state/reducers.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { Transition } from '../../../../projections/state/transitions.ts';
+import { Projection } from '../../../../projections/fold/projection.ts';
+import { compileExpressionChecks } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { seriesIdsOf } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
+import type { Checks, Watchers } from '../../../../projections/fold/state/match/checks.ts';
+import type { Build } from '../../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { Transition } from '../../../../projections/fold/state/transitions.ts';
 import type { Entry } from '../../../../raft/types.ts';
 import type {
   AppliedTransition,

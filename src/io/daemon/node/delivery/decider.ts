@@ -12,12 +12,6 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Attempt } from '../../../../commands/notifications/delivery.ts';
-import {
-  AttemptQueue,
-  type SendLimits,
-} from '../../../../projections/alerting/notifications/attempt-queue.ts';
-import { lacksLinkKey } from '../../../../projections/alerting/on-call/acks.ts';
-import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
 import type { NextCronTime } from '../../../../projections/decisions/heartbeat-schedules.ts';
 import {
   firstAttempts,
@@ -27,8 +21,14 @@ import {
   type FirstAttempts,
   type NextOptions,
 } from '../../../../projections/decisions/next-commands.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
+import {
+  AttemptQueue,
+  type SendLimits,
+} from '../../../../projections/fold/alerting/notifications/attempt-queue.ts';
+import { lacksLinkKey } from '../../../../projections/fold/alerting/on-call/acks.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { budgetAfterPreparing, Turns } from '../../../base/lib/turns.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Clock, Logger, Random } from '../../../base/ports/system.ts';

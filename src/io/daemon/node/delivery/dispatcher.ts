@@ -17,15 +17,15 @@ import {
   type Attempt,
   type Outcome,
 } from '../../../../commands/notifications/delivery.ts';
-import { messageOfAttempt } from '../../../../projections/alerting/bundles/bundles.ts';
-import { receiptFor } from '../../../../projections/alerting/notifications/notifications.ts';
-import { isDetached } from '../../../../projections/alerting/notifications/superseded.ts';
-import { keyOf } from '../../../../projections/alerting/notifications/uncertain-deliveries.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { routeLabelsOf } from '../../../../projections/state/match/route-labels.ts';
-import type { Notification, State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { messageOfAttempt } from '../../../../projections/fold/alerting/bundles/bundles.ts';
+import { receiptFor } from '../../../../projections/fold/alerting/notifications/notifications.ts';
+import { isDetached } from '../../../../projections/fold/alerting/notifications/superseded.ts';
+import { keyOf } from '../../../../projections/fold/alerting/notifications/uncertain-deliveries.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { routeLabelsOf } from '../../../../projections/fold/state/match/route-labels.ts';
+import type { Notification, State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { openAttemptsInterruptibly } from '../../../../projections/views/views.ts';
 import { ackUrlOf, withoutToken } from '../../../base/lib/ack-links.ts';
 import { interactionOf } from '../../../base/lib/buttons.ts';

@@ -11,17 +11,17 @@
  * - The queues hold each alert's fingerprint at most once.
  */
 
-import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
-import { isOver } from '../../../../projections/alerting/life-cycle/successors.ts';
-import { notifiedAlert } from '../../../../projections/alerting/notifications/contents.ts';
-import type { Forward } from '../../../../projections/alerting/notifications/forwards.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
+import { isOver } from '../../../../projections/fold/alerting/life-cycle/successors.ts';
+import { notifiedAlert } from '../../../../projections/fold/alerting/notifications/contents.ts';
+import type { Forward } from '../../../../projections/fold/alerting/notifications/forwards.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   changedDirectories,
   changesIn,
-} from '../../../../projections/state/store/table-changes.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/table-changes.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { handOverMs, handOverOf } from '../../../../projections/views/shard-hand-over.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { DeliveryResult, ForwardedAlert } from '../../../base/ports/notifier.ts';

@@ -13,8 +13,8 @@ import {
   FORWARD,
   forwardsOf,
   type Forward,
-} from '../../../../projections/alerting/notifications/forwards.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
+} from '../../../../projections/fold/alerting/notifications/forwards.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
 import type {
   Confirmation,

@@ -8,7 +8,7 @@
  * expire.
  */
 
-import type { State } from '../../../../projections/state/state.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Notifier } from '../../../base/ports/notifier.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import { PROBES_MAX } from '../consensus/wire.ts';

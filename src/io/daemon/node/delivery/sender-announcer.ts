@@ -17,10 +17,13 @@ import {
   SENDER_KEEP_MS,
   senderName,
 } from '../../../../commands/input/senders.ts';
-import { FORWARD, forwardsOf } from '../../../../projections/alerting/notifications/forwards.ts';
-import { expressionChecksOf } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import {
+  FORWARD,
+  forwardsOf,
+} from '../../../../projections/fold/alerting/notifications/forwards.ts';
+import { expressionChecksOf } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
 import {
   announcementText,

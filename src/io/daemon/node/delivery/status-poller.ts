@@ -13,11 +13,11 @@ import {
 import {
   awaitingGroups,
   type Rows,
-} from '../../../../projections/alerting/notifications/followed.ts';
-import type { Notification, State } from '../../../../projections/state/state.ts';
-import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { Followed } from '../../../../projections/state/tables/followed.ts';
+} from '../../../../projections/fold/alerting/notifications/followed.ts';
+import type { Notification, State } from '../../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Followed } from '../../../../projections/fold/state/tables/followed.ts';
 import { Canceller } from '../../../base/lib/cancellation.ts';
 import type { MessageStatus } from '../../../base/ports/notifier.ts';
 import type { DispatcherModules } from './dispatcher.ts';

@@ -6,7 +6,7 @@
  * nodes use the same list and that no disk is lost during the election. A majority of the listed nodes must take part.
  */
 
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import type {
   BootstrapRequest,
   BootstrapRound,

@@ -8,7 +8,7 @@
  */
 
 import { epochOf, isLaterEpoch } from '../../../../log/epoch.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import type { MergeVerdict, PeerListView, SurveyAnswer } from '../../../base/ports/peer-list.ts';
 import { isShadowCluster } from '../cluster/cluster-id.ts';
 import type { ListedNode, Survey } from './survey.ts';

@@ -6,9 +6,9 @@
 import { actorText } from '../../../../commands/actor.ts';
 import { auditText, type Admin } from '../../../../commands/cluster/admin.ts';
 import type { Command } from '../../../../commands/command.ts';
-import { auditEvents } from '../../../../projections/state/audit.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { auditEvents } from '../../../../projections/fold/state/audit.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 

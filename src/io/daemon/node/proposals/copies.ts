@@ -16,12 +16,12 @@ import {
   type RefreshAlerts,
 } from '../../../../commands/input/alerts.ts';
 import { fingerprint, sameLabels } from '../../../../commands/labels.ts';
-import { isDone } from '../../../../projections/admin/cluster/requests.ts';
-import { isNearEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
-import { isRefreshOf } from '../../../../projections/alerting/alerts/refreshes.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { isSameList } from '../../../../projections/state/store/collections.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { isDone } from '../../../../projections/fold/admin/cluster/requests.ts';
+import { isNearEnd } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
+import { isRefreshOf } from '../../../../projections/fold/alerting/alerts/refreshes.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 
 /** An identical push within this time is a copy. A later push is a repetition, and renews `updatedAt`. */
 export const COPY_MS = 2_000;

@@ -19,10 +19,10 @@ import {
 } from '../../../../commands/config/definitions.ts';
 import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
 import { MalformedCommand } from '../../../../commands/schema.ts';
-import { compileFormula } from '../../../../projections/sources/conditions/formula.ts';
-import { patternsProblem } from '../../../../projections/state/match/exclusions.ts';
-import { compileRegexp } from '../../../../projections/state/match/regexps.ts';
-import type { Build } from '../../../../projections/state/reducers.ts';
+import { compileFormula } from '../../../../projections/fold/sources/conditions/formula.ts';
+import { patternsProblem } from '../../../../projections/fold/state/match/exclusions.ts';
+import { compileRegexp } from '../../../../projections/fold/state/match/regexps.ts';
+import type { Build } from '../../../../projections/fold/state/reducers.ts';
 
 /** Throws {@link MalformedCommand} for the first command that this build cannot fold. */
 export function requireFoldable(

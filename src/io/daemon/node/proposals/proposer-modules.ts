@@ -1,8 +1,8 @@
 /** Declares what the proposer needs from the other parts of a node. */
 
 import type { Batch } from '../../../../commands/command.ts';
-import type { Build } from '../../../../projections/state/reducers.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import type { Build } from '../../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Input, NodeId } from '../../../../raft/types.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Clock } from '../../../base/ports/system.ts';

@@ -13,11 +13,14 @@
 import type { Command } from '../../../../commands/command.ts';
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../../commands/input/alerts.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
-import { isNearEnd } from '../../../../projections/alerting/alerts/pushed-ends.ts';
-import { isRefreshOf, refreshEndOf } from '../../../../projections/alerting/alerts/refreshes.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { Alert } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { isNearEnd } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
+import {
+  isRefreshOf,
+  refreshEndOf,
+} from '../../../../projections/fold/alerting/alerts/refreshes.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { Alert } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { View } from '../../../base/ports/node.ts';
 import type { Clock } from '../../../base/ports/system.ts';

@@ -8,8 +8,8 @@
 
 import { ENTRY_BYTES_MAX } from '../../../../log/entry.ts';
 import { isLaterEpoch } from '../../../../log/epoch.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { UnusableSnapshot } from '../../../../projections/state/tables/snapshot-pages.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { UnusableSnapshot } from '../../../../projections/fold/state/tables/snapshot-pages.ts';
 import type { Input } from '../../../../raft/types.ts';
 import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../../base/ports/snapshots.ts';
 import type { Logger } from '../../../base/ports/system.ts';

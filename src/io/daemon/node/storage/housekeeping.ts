@@ -9,9 +9,9 @@
 import { readingsIn, type Batch } from '../../../../commands/command.ts';
 import { LogDamaged } from '../../../../log/damage.ts';
 import type { Log } from '../../../../log/log.ts';
-import { reducerVersionOf } from '../../../../projections/state/reducers.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { pagesIn } from '../../../../projections/state/store/paged-table.ts';
+import { reducerVersionOf } from '../../../../projections/fold/state/reducers.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { pagesIn } from '../../../../projections/fold/state/store/paged-table.ts';
 import type { ConfigAt } from '../../../../raft/types.ts';
 import type { NodeObserver, View } from '../../../base/ports/node.ts';
 import type { SnapshotStore } from '../../../base/ports/snapshots.ts';

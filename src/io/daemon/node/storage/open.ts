@@ -12,7 +12,7 @@ import type { Log } from '../../../../log/log.ts';
 import { openLog, type OpenLogResult } from '../../../../log/open-log.ts';
 import { readLogIdentity } from '../../../../log/recovery.ts';
 import { salvage } from '../../../../log/salvage.ts';
-import type { Build } from '../../../../projections/state/reducers.ts';
+import type { Build } from '../../../../projections/fold/state/reducers.ts';
 import type { LoadedSnapshot, Manifest, SnapshotStore } from '../../../base/ports/snapshots.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import { beginCluster, bytesOfHex, restore, START_ANEW, type StartPoint } from './restore.ts';

@@ -8,8 +8,8 @@
 
 import { decodeBatch } from '../../../../log/codec.ts';
 import type { Log } from '../../../../log/log.ts';
-import { Projection } from '../../../../projections/projection.ts';
-import type { Build } from '../../../../projections/state/reducers.ts';
+import { Projection } from '../../../../projections/fold/projection.ts';
+import type { Build } from '../../../../projections/fold/state/reducers.ts';
 import { emptyDisk } from '../../../../raft/bootstrap.ts';
 import { decodeConfState, EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
 import type { ConfigAt, Restored, TermRun } from '../../../../raft/types.ts';

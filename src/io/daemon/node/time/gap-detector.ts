@@ -7,7 +7,7 @@
  */
 
 import type { Command } from '../../../../commands/command.ts';
-import { GAP_MS } from '../../../../projections/state/time/gaps.ts';
+import { GAP_MS } from '../../../../projections/fold/state/time/gaps.ts';
 import type { LogClock } from './log-clock.ts';
 
 export interface GapDetectorModules {

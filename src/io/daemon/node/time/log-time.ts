@@ -6,7 +6,7 @@
  * lasting offset in the log. The time is not sent to members whose build cannot read it.
  */
 
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { Input } from '../../../../raft/types.ts';
 import type { LogTime } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';

@@ -1,8 +1,8 @@
 /** Makes the leader append a clock record whenever the log would otherwise give a wrong offset of the believed clock. */
 
 import type { Command } from '../../../../commands/command.ts';
-import { auditEvents } from '../../../../projections/state/audit.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { auditEvents } from '../../../../projections/fold/state/audit.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   clockDetail,
   clockRecordOf,

@@ -5,12 +5,15 @@
 
 import { labelValue } from '../../../../commands/labels.ts';
 import { causeWords } from '../../../../commands/notifications/causes.ts';
-import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import {
+  firstOf,
+  type Interruptible,
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import {
   alertView,
   isFiring,

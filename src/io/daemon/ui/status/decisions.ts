@@ -5,10 +5,13 @@ import type {
   Notification,
   NotificationStatus,
   State,
-} from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import {
+  firstOf,
+  type Interruptible,
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
 import { positionOf } from '../../../service/queries/notifications/notification-rows.ts';
 import { endingsOf, reasonWithoutRecovery } from '../../../service/queries/wording/endings.ts';

@@ -6,9 +6,9 @@
 import {
   deliveriesInterruptibly,
   type DeliveryView,
-} from '../../../../projections/alerting/notifications/deliveries.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
 import { section } from './section.ts';
 import { timeElement, untrusted } from './words.ts';

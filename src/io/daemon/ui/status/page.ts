@@ -9,9 +9,9 @@
  * - Each status is shown by a word and a symbol, never by colour alone.
  */
 
-import type { LocalTimeIn } from '../../../../projections/alerting/suppressors/muting.ts';
-import { unmatchedChecks } from '../../../../projections/sources/conditions/check-census.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
+import { unmatchedChecks } from '../../../../projections/fold/sources/conditions/check-census.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
 import type { PageFacts, StatusPage } from '../../../base/ports/ui.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';

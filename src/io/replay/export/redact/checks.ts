@@ -10,7 +10,7 @@ import {
 } from '../../../../commands/config/expression-checks.ts';
 import { labelPairs, labelValue } from '../../../../commands/labels.ts';
 import type { NoFields } from '../../../../commands/schema.ts';
-import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
+import { ID_ANNOTATION } from '../../../../projections/fold/sources/conditions/composites.ts';
 import { isPlain, type AnyCheck } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import type { Context } from './context.ts';

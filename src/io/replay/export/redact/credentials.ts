@@ -11,14 +11,14 @@ import {
   type Config,
   type Integration,
 } from '../../../../commands/config/config.ts';
-import { obstacleKeysOf } from '../../../../projections/alerting/notifications/obstacles.ts';
-import { recipientOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { hasCredentialsInFile } from '../../../../projections/alerting/on-call/refused-pages.ts';
-import { isCall } from '../../../../projections/alerting/on-call/urgency.ts';
-import { destinationOf } from '../../../../projections/alerting/reload/destinations.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { changedTable, emptyTable, get } from '../../../../projections/state/store/table.ts';
-import type { ObstacleRow } from '../../../../projections/state/tables/on-call/obstacles.ts';
+import { obstacleKeysOf } from '../../../../projections/fold/alerting/notifications/obstacles.ts';
+import { recipientOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { hasCredentialsInFile } from '../../../../projections/fold/alerting/on-call/refused-pages.ts';
+import { isCall } from '../../../../projections/fold/alerting/on-call/urgency.ts';
+import { destinationOf } from '../../../../projections/fold/alerting/reload/destinations.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { changedTable, emptyTable, get } from '../../../../projections/fold/state/store/table.ts';
+import type { ObstacleRow } from '../../../../projections/fold/state/tables/on-call/obstacles.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** Returns the settings that the type of an integration requires, with pseudonyms for the destination and the credentials. */

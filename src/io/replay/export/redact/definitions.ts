@@ -19,17 +19,24 @@ import {
   type WrittenRoute,
 } from '../../../../commands/config/definitions.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
-import { targetsOf, usesOf } from '../../../../projections/admin/definitions/references.ts';
+import { targetsOf, usesOf } from '../../../../projections/fold/admin/definitions/references.ts';
 import {
   changedLists,
   countsOf,
   isOfKind,
   withLists,
-} from '../../../../projections/state/config/lists.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { changedTable, emptyTable, existing } from '../../../../projections/state/store/table.ts';
-import type { DefinedRoute, MergedConfig } from '../../../../projections/state/tables/config.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+} from '../../../../projections/fold/state/config/lists.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import {
+  changedTable,
+  emptyTable,
+  existing,
+} from '../../../../projections/fold/state/store/table.ts';
+import type {
+  DefinedRoute,
+  MergedConfig,
+} from '../../../../projections/fold/state/tables/config.ts';
+import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import { optionalDuration } from '../../file-keys.ts';
 import { definitionsIn, type Put } from '../../recording/definitions.ts';
 import { NotExported } from '../not-exported.ts';

@@ -6,13 +6,13 @@
 
 import type { Config } from '../../../../commands/config/config.ts';
 import type { Labels } from '../../../../commands/labels.ts';
-import { labelHash } from '../../../../projections/alerting/notifications/label-hash.ts';
+import { labelHash } from '../../../../projections/fold/alerting/notifications/label-hash.ts';
 import {
   groupOf,
   routeAt,
   routesOf,
   routingOf,
-} from '../../../../projections/state/match/routing.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 export class Imports {

@@ -3,11 +3,11 @@
 import {
   checkWithId,
   expressionChecksOf,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../../projections/sources/conditions/instance-rows.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { existing } from '../../../../projections/state/store/table.ts';
-import type { NamedInstance } from '../../../../projections/state/tables/conditions.ts';
+} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '../../../../projections/fold/sources/conditions/instance-rows.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { existing } from '../../../../projections/fold/state/store/table.ts';
+import type { NamedInstance } from '../../../../projections/fold/state/tables/conditions.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** Returns the redacted captures of a row of `state`. A capture becomes a label, so it is redacted as that label's value. */

@@ -17,9 +17,9 @@ import {
   capturedIn,
   captureIn,
   namedPattern,
-} from '../../../../projections/sources/conditions/input-patterns.ts';
-import { globMatches, parseGlob } from '../../../../projections/state/match/glob.ts';
-import { matches } from '../../../../projections/state/match/matching.ts';
+} from '../../../../projections/fold/sources/conditions/input-patterns.ts';
+import { globMatches, parseGlob } from '../../../../projections/fold/state/match/glob.ts';
+import { matches } from '../../../../projections/fold/state/match/matching.ts';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import { NotExported } from '../not-exported.ts';
 import { FAILURES, type Pseudonyms } from './pseudonyms.ts';

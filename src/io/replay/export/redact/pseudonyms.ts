@@ -21,25 +21,25 @@ import {
   isHostLabel,
   isPathId,
   portOf,
-} from '../../../../projections/alerting/alerts/machines.ts';
-import { SEVERITY_WORDS } from '../../../../projections/alerting/alerts/severity-ranks.ts';
-import { SCHEDULE_GAP } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
+} from '../../../../projections/fold/alerting/alerts/machines.ts';
+import { SEVERITY_WORDS } from '../../../../projections/fold/alerting/alerts/severity-ranks.ts';
+import { SCHEDULE_GAP } from '../../../../projections/fold/alerting/on-call/schedules/gap-alert.ts';
 import {
   isPartial,
   type CaptureInPart,
-} from '../../../../projections/sources/conditions/input-patterns.ts';
+} from '../../../../projections/fold/sources/conditions/input-patterns.ts';
 import {
   SHARD_DOWN,
   SHARD_DOWN_SEVERITY,
-} from '../../../../projections/sources/senders/senders.ts';
+} from '../../../../projections/fold/sources/senders/senders.ts';
 import {
   PAGE_RECEIVER,
   REASSIGNED_RECEIVER,
-} from '../../../../projections/state/match/page-routes.ts';
+} from '../../../../projections/fold/state/match/page-routes.ts';
 import {
   FAILURES_ALERT_NAME,
   FAILURES_SERIES,
-} from '../../../../projections/state/tables/failures.ts';
+} from '../../../../projections/fold/state/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
 
 /** The start of the name of each series of failed deliveries. The key of an integration follows. */

@@ -12,14 +12,14 @@ import type { Define } from '../../../../commands/config/definitions.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
-import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
-import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
-import { INITIAL_STATE } from '../../../../projections/state/initial.ts';
-import { shardOf, shardText } from '../../../../projections/state/match/ownership.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { rowsOf } from '../../../../projections/state/store/paged-table.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { Transition } from '../../../../projections/state/transitions.ts';
+import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
+import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
+import { shardOf, shardText } from '../../../../projections/fold/state/match/ownership.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { rowsOf } from '../../../../projections/fold/state/store/paged-table.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Transition } from '../../../../projections/fold/state/transitions.ts';
 import {
   allChecks,
   isPlain,

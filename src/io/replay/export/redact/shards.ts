@@ -4,7 +4,7 @@
  */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { isElsewhere } from '../../../../projections/sources/conditions/check-placement.ts';
+import { isElsewhere } from '../../../../projections/fold/sources/conditions/check-placement.ts';
 
 /**
  * Appends `*` to each pattern that names a series of another shard. Without the `shard` section, a check would report a

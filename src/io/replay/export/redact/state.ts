@@ -6,54 +6,54 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
 import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
-import { withoutMachine } from '../../../../projections/alerting/alerts/machines.ts';
-import { MANY_GROUPS_TEXT } from '../../../../projections/alerting/notifications/ack-notices.ts';
-import { importedKey } from '../../../../projections/alerting/notifications/imported.ts';
+import { withoutMachine } from '../../../../projections/fold/alerting/alerts/machines.ts';
+import { MANY_GROUPS_TEXT } from '../../../../projections/fold/alerting/notifications/ack-notices.ts';
+import { importedKey } from '../../../../projections/fold/alerting/notifications/imported.ts';
 import {
   digestTimer,
   integrationOfTimer,
-} from '../../../../projections/alerting/on-call/digest-windows.ts';
-import { sizeOf } from '../../../../projections/alerting/on-call/work/notes.ts';
-import { expressionCheckKey } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
-import { checkKey } from '../../../../projections/state/match/checks.ts';
-import { formerGroupKey } from '../../../../projections/state/match/group-identity.ts';
+} from '../../../../projections/fold/alerting/on-call/digest-windows.ts';
+import { sizeOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
+import { expressionCheckKey } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
+import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
+import { checkKey } from '../../../../projections/fold/state/match/checks.ts';
+import { formerGroupKey } from '../../../../projections/fold/state/match/group-identity.ts';
 import {
   groupOf,
   routeAt,
   routingOf,
   type GroupIdentity,
-} from '../../../../projections/state/match/routing.ts';
-import { groupOfTimer, offTickTimer } from '../../../../projections/state/off-ticks.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import { groupOfTimer, offTickTimer } from '../../../../projections/fold/state/off-ticks.ts';
 import type {
   Alert,
   AuditEvent,
   Group,
   Notification,
   State,
-} from '../../../../projections/state/state.ts';
-import type { PagedTable } from '../../../../projections/state/store/paged-table.ts';
+} from '../../../../projections/fold/state/state.ts';
+import type { PagedTable } from '../../../../projections/fold/state/store/paged-table.ts';
 import {
   EMPTY_LIST,
   itemsOf,
   withItem,
   type SortedList,
-} from '../../../../projections/state/store/sorted-list.ts';
+} from '../../../../projections/fold/state/store/sorted-list.ts';
 import {
   changedTable,
   emptyTable,
   entries,
   get,
   type Table,
-} from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/table.ts';
 import {
   changedTimers,
   dueTimers,
   type Timers,
-} from '../../../../projections/state/store/timers.ts';
-import type { Origin } from '../../../../projections/state/tables/alerts.ts';
-import type { Track } from '../../../../projections/state/tables/conditions.ts';
+} from '../../../../projections/fold/state/store/timers.ts';
+import type { Origin } from '../../../../projections/fold/state/tables/alerts.ts';
+import type { Track } from '../../../../projections/fold/state/tables/conditions.ts';
 import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import type { Context, RedactConfig } from './context.ts';

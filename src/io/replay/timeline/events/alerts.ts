@@ -3,12 +3,12 @@
 import { z } from 'zod';
 import type { ForgottenBy } from '../../../../commands/input/series.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
-import { ID_ANNOTATION } from '../../../../projections/sources/conditions/composites.ts';
-import type { Alert as AlertRow } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { ClosedBy } from '../../../../projections/state/tables/alerts.ts';
-import type { ResolvedCause } from '../../../../projections/state/transitions.ts';
+import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
+import { ID_ANNOTATION } from '../../../../projections/fold/sources/conditions/composites.ts';
+import type { Alert as AlertRow } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { ClosedBy } from '../../../../projections/fold/state/tables/alerts.ts';
+import type { ResolvedCause } from '../../../../projections/fold/state/transitions.ts';
 import { ENDING_WORDS, ENDINGS_BY_CAUSE } from '../../../base/lib/text/endings.ts';
 import { numberText } from '../../../base/lib/text/evaluation-text.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';

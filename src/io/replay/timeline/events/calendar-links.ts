@@ -4,7 +4,7 @@
 
 import { z } from 'zod';
 import type { Actor } from '../../../../commands/actor.ts';
-import type { CalendarLink } from '../../../../projections/state/tables/on-call/calendar-links.ts';
+import type { CalendarLink } from '../../../../projections/fold/state/tables/on-call/calendar-links.ts';
 import { authorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';

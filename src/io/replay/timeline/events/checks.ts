@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import type { Check } from '../../../../commands/config/config.ts';
 import { labelValue } from '../../../../commands/labels.ts';
-import { alertLabels } from '../../../../projections/state/match/checks.ts';
-import type { PendingChanged } from '../../../../projections/state/transitions.ts';
+import { alertLabels } from '../../../../projections/fold/state/match/checks.ts';
+import type { PendingChanged } from '../../../../projections/fold/state/transitions.ts';
 import { checkOfAlert } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { waitsForSchema } from '../../../service/api/stories.ts';

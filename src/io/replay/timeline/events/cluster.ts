@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { actorText } from '../../../../commands/actor.ts';
 import type { AdminAction } from '../../../../commands/cluster/admin.ts';
-import { leaderBegan, longGapBefore } from '../../../../projections/state/time/gaps.ts';
+import { leaderBegan, longGapBefore } from '../../../../projections/fold/state/time/gaps.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { preciseSpanText, timeText } from '../../../base/lib/time/time-text.ts';
 import { actorName } from '../../../service/queries/wording/sentences.ts';

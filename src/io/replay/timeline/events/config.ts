@@ -11,13 +11,13 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
-import type { Renames } from '../../../../projections/alerting/reload/pairing.ts';
-import { pairingSince } from '../../../../projections/alerting/reload/renames.ts';
+import type { Renames } from '../../../../projections/fold/alerting/reload/pairing.ts';
+import { pairingSince } from '../../../../projections/fold/alerting/reload/renames.ts';
 import {
   runToCompletion,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { routeCount } from '../../../../projections/state/tables/config.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { routeCount } from '../../../../projections/fold/state/tables/config.ts';
 import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { actorName, bySuffix } from '../../../service/queries/wording/sentences.ts';

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import type { EscalationChange } from '../../../../commands/notifications/decisions.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { Pause } from '../../../../projections/state/tables/groups.ts';
-import type { EscalationEndCause } from '../../../../projections/state/transitions.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Pause } from '../../../../projections/fold/state/tables/groups.ts';
+import type { EscalationEndCause } from '../../../../projections/fold/state/transitions.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { isPartOfRise } from '../../../service/queries/why-not/replacement.ts';
 import { groupName, receiverOf, stepName } from '../../../service/queries/wording/names.ts';

@@ -8,8 +8,8 @@ import {
   INTAKE_LABEL,
 } from '../../../../commands/input/intakes.ts';
 import type { Labels } from '../../../../commands/labels.ts';
-import { openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import { INTAKE_EFFECTS } from '../../../../projections/state/tables/intakes.ts';
+import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
+import { INTAKE_EFFECTS } from '../../../../projections/fold/state/tables/intakes.ts';
 import { effectText } from '../../../service/queries/explain/intakes.ts';
 import { defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';

@@ -13,10 +13,10 @@ import {
   isReceiverStatus,
   type FinalOutcome,
 } from '../../../../commands/notifications/delivery.ts';
-import { keyOf } from '../../../../projections/alerting/notifications/uncertain-deliveries.ts';
-import type { Notification, State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { GivenUpCause } from '../../../../projections/state/transitions.ts';
+import { keyOf } from '../../../../projections/fold/alerting/notifications/uncertain-deliveries.ts';
+import type { Notification, State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { GivenUpCause } from '../../../../projections/fold/state/transitions.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { failureReason } from '../../../base/lib/text/failure-text.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';

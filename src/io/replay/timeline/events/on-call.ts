@@ -7,7 +7,7 @@ import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/ame
 import type {
   AckEndCause,
   ReassignmentEndCause,
-} from '../../../../projections/state/transitions.ts';
+} from '../../../../projections/fold/state/transitions.ts';
 import { alertName } from '../../../service/queries/wording/names.ts';
 import {
   ackEndSentence,

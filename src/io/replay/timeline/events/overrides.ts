@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { namesText } from '../../../../projections/alerting/on-call/schedules/names-text.ts';
-import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
+import { namesText } from '../../../../projections/fold/alerting/on-call/schedules/names-text.ts';
+import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { authorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
 import { anySelected, defineEvent } from '../event-definition.ts';

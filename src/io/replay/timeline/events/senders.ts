@@ -2,8 +2,11 @@
 
 import { z } from 'zod';
 import { sameLabels } from '../../../../commands/labels.ts';
-import { shardDownLabels } from '../../../../projections/sources/senders/senders.ts';
-import { SENDER_CHANGES, type SenderChange } from '../../../../projections/state/transitions.ts';
+import { shardDownLabels } from '../../../../projections/fold/sources/senders/senders.ts';
+import {
+  SENDER_CHANGES,
+  type SenderChange,
+} from '../../../../projections/fold/state/transitions.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
 

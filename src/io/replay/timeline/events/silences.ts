@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Actor } from '../../../../commands/actor.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { silenceName } from '../../../service/queries/wording/names.ts';
 import { actorName, silenceSentence, worded } from '../../../service/queries/wording/sentences.ts';

@@ -2,13 +2,13 @@
 
 import { integrationKey, type ApplyConfig } from '../../../../commands/config/config.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
 import {
   integrationsOf,
   routesOf,
   routingOf,
-} from '../../../../projections/state/match/routing.ts';
-import type { NotifiedAlert } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
 import type { WhatIfMessage } from '../results/messages.ts';
 import type { WhatIf } from '../what-if.ts';
 import { smallestWithEffect, type Probe } from './smallest.ts';

@@ -11,13 +11,13 @@ import {
   expressionCheckKey,
   globsOf,
   type CompiledExpressionCheck,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { traitsOf } from '../../../../projections/sources/steps/traits.ts';
-import { fileCommandOf } from '../../../../projections/state/config/lists.ts';
-import { inBreach } from '../../../../projections/state/match/checks.ts';
-import { globOfCheck } from '../../../../projections/state/match/exclusions.ts';
-import type { Glob } from '../../../../projections/state/match/glob.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../projections/state/state-limits.ts';
+} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { traitsOf } from '../../../../projections/fold/sources/steps/traits.ts';
+import { fileCommandOf } from '../../../../projections/fold/state/config/lists.ts';
+import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
+import { globOfCheck } from '../../../../projections/fold/state/match/exclusions.ts';
+import type { Glob } from '../../../../projections/fold/state/match/glob.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../../projections/fold/state/state-limits.ts';
 import { changeOf, definitionEdits, type RequestedChange } from '../changes.ts';
 import { editDefinition } from '../definitions.ts';
 import { canonicalText } from '../warm-up.ts';

@@ -11,16 +11,16 @@ import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
 import {
   checkWithId,
   expressionChecksOf,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { hasPointTimes, pointsAt } from '../../../../projections/sources/windows/layout.ts';
-import { summariesOf } from '../../../../projections/sources/windows/summaries.ts';
-import { GlobList } from '../../../../projections/state/match/glob-list.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { Track } from '../../../../projections/state/tables/conditions.ts';
-import { FAILURES_SERIES } from '../../../../projections/state/tables/failures.ts';
+} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { hasPointTimes, pointsAt } from '../../../../projections/fold/sources/windows/layout.ts';
+import { summariesOf } from '../../../../projections/fold/sources/windows/summaries.ts';
+import { GlobList } from '../../../../projections/fold/state/match/glob-list.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Track } from '../../../../projections/fold/state/tables/conditions.ts';
+import { FAILURES_SERIES } from '../../../../projections/fold/state/tables/failures.ts';
 import type { Recording } from '../../recording/recording.ts';
 import { snapshotTables } from '../../recording/state-at.ts';
 import { ChangeRefused, type RequestedChange } from '../changes.ts';

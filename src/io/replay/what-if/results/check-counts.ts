@@ -1,7 +1,7 @@
 /** Counts, for the checks of one name in one fold, how often they fired and how often a breach ended without firing. */
 
-import type { State } from '../../../../projections/state/state.ts';
-import type { Transition } from '../../../../projections/state/transitions.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Transition } from '../../../../projections/fold/state/transitions.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
 import { Breaches } from './breaches.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import { labelsText } from '../../../../commands/labels.ts';
-import type { AlertLimit, Transition } from '../../../../projections/state/transitions.ts';
+import type { AlertLimit, Transition } from '../../../../projections/fold/state/transitions.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
 

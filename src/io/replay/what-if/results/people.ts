@@ -1,7 +1,7 @@
 /** Counts how often each person was notified on each side of a what-if, and how often at night. */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import type { WhatIfDocument } from '../../../service/api/what-if.ts';
 import { isNight, zoneOfPerson } from '../../messages/nights.ts';
 import { isPageOf } from '../../messages/pages.ts';

@@ -13,12 +13,16 @@ import type {
   Flush,
   Verdict,
 } from '../../../../commands/notifications/decisions.ts';
-import { integrationOfTimer } from '../../../../projections/alerting/on-call/digest-windows.ts';
 import { decideGroups, type DecideOptions } from '../../../../projections/decisions/decide.ts';
-import { groupOfTimer, offTickAt, offTickTimer } from '../../../../projections/state/off-ticks.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { integrationOfTimer } from '../../../../projections/fold/alerting/on-call/digest-windows.ts';
+import {
+  groupOfTimer,
+  offTickAt,
+  offTickTimer,
+} from '../../../../projections/fold/state/off-ticks.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { sameGroupIn } from './same-group.ts';
 
 /** Ticks of one group that are at most this many milliseconds apart count as the same tick. */

@@ -4,12 +4,12 @@
  */
 
 import type { Digest } from '../../../../commands/notifications/decisions.ts';
-import { digestTimer } from '../../../../projections/alerting/on-call/digest-windows.ts';
 import { decideDigests } from '../../../../projections/decisions/on-call/digest-decisions.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { runToCompletion } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import { changedTimers } from '../../../../projections/state/store/timers.ts';
+import { digestTimer } from '../../../../projections/fold/alerting/on-call/digest-windows.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import { changedTimers } from '../../../../projections/fold/state/store/timers.ts';
 import { contentKey } from '../../messages/message.ts';
 import { sameTimerIn, type DecisionOutcome, type Options } from './decision-outcomes.ts';
 

@@ -13,9 +13,9 @@ import { fingerprint } from '../../../../commands/labels.ts';
 import {
   indexRules,
   type ConfiguredRule,
-} from '../../../../projections/sources/prometheus/definitions.ts';
-import { withLacking } from '../../../../projections/sources/prometheus/replicas.ts';
-import type { State } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/sources/prometheus/definitions.ts';
+import { withLacking } from '../../../../projections/fold/sources/prometheus/replicas.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   groupStatus,
   presentSets,

@@ -6,16 +6,16 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import type { Intake, IntakeRequest } from '../../../../commands/input/intakes.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
-import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
-import { withIntakeName } from '../../../../projections/sources/intakes/edits.ts';
+import { intakeOriginOf } from '../../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
+import { withIntakeName } from '../../../../projections/fold/sources/intakes/edits.ts';
 import {
   intakesOf,
   intakeWithKey,
   openAlertKey,
-} from '../../../../projections/state/config/intakes.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { isSameData } from '../../../../projections/state/store/collections.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/config/intakes.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { isSameData } from '../../../../projections/fold/state/store/collections.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 
 /** The recorded state (`a`) and the state of the second fold (`b`). */
 interface States {

@@ -4,9 +4,9 @@
  */
 
 import { isNotice, type Flush } from '../../../../commands/notifications/decisions.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { Transition } from '../../../../projections/state/transitions.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Transition } from '../../../../projections/fold/state/transitions.ts';
 
 export class NotificationIds {
   readonly #toB = new Map<string, string>();

@@ -7,17 +7,17 @@
  */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { PAGE_ROUTE } from '../../../../projections/state/match/page-routes.ts';
+import { PAGE_ROUTE } from '../../../../projections/fold/state/match/page-routes.ts';
 import {
   allRoutes,
   groupOf,
   routeAt,
   routingOf,
   type Routing,
-} from '../../../../projections/state/match/routing.ts';
-import type { Group, State } from '../../../../projections/state/state.ts';
-import { addToList } from '../../../../projections/state/store/collections.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { Group, State } from '../../../../projections/fold/state/state.ts';
+import { addToList } from '../../../../projections/fold/state/store/collections.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 
 export interface KeyedGroup {
   readonly key: string;

@@ -8,10 +8,10 @@
 
 import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
 import type { ForgetSeries } from '../../../../commands/input/series.ts';
-import type { Projection } from '../../../../projections/projection.ts';
-import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+import type { Projection } from '../../../../projections/fold/projection.ts';
+import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
 
 /** `a` is the recorded state before the command, and `b` is the second fold. */
 interface Sides {

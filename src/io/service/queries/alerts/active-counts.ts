@@ -3,10 +3,10 @@
  * alerts and expired silences for a while.
  */
 
-import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 

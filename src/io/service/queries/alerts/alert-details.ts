@@ -2,46 +2,51 @@
 
 import { labelValue } from '../../../../commands/labels.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
-import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
-import { notifiedAlert } from '../../../../projections/alerting/notifications/contents.ts';
+import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
+import { intakeOriginOf } from '../../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
+import { notifiedAlert } from '../../../../projections/fold/alerting/notifications/contents.ts';
 import {
   isUnansweredCall,
   type DeliveryView,
-} from '../../../../projections/alerting/notifications/deliveries.ts';
-import { isOccurrenceBefore } from '../../../../projections/alerting/on-call/acks.ts';
-import { keepsReturning } from '../../../../projections/alerting/on-call/dips.ts';
+} from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import { isOccurrenceBefore } from '../../../../projections/fold/alerting/on-call/acks.ts';
+import { keepsReturning } from '../../../../projections/fold/alerting/on-call/dips.ts';
 import {
   escalatesIn,
   policyOf,
   receiverOfKey,
   recipientOf,
-} from '../../../../projections/alerting/on-call/directory.ts';
-import { unstaffedPolicyOf } from '../../../../projections/alerting/on-call/pauses.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { unstaffedPolicyOf } from '../../../../projections/fold/alerting/on-call/pauses.ts';
+import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
 import {
   hasAnybody,
   notifiedBy,
   stepAfter,
-} from '../../../../projections/alerting/on-call/step-targets.ts';
-import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
-import { notesOf } from '../../../../projections/alerting/on-call/work/notes.ts';
-import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
+} from '../../../../projections/fold/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
+import { notesOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
 import {
   configOf,
   integrationsOf,
   ownRoutesOf,
   routeOfGroup,
   routingOf,
-} from '../../../../projections/state/match/routing.ts';
-import type { Alert, Group, Notification, State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { Escalation } from '../../../../projections/state/tables/groups.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import type {
+  Alert,
+  Group,
+  Notification,
+  State,
+} from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Escalation } from '../../../../projections/fold/state/tables/groups.ts';
 import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 import { isFiring, textsOf } from '../../../../projections/views/views.ts';
 import { describeBreach } from '../../../base/lib/text/breach-text.ts';

@@ -4,10 +4,10 @@
  */
 
 import { labelValue } from '../../../../commands/labels.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { TopN } from '../top-n.ts';
 

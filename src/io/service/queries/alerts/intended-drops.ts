@@ -6,8 +6,8 @@
  */
 
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { sourceOfRoute } from '../../../../projections/state/match/own-routes.ts';
-import type { RouteNode, Routing } from '../../../../projections/state/match/routing.ts';
+import { sourceOfRoute } from '../../../../projections/fold/state/match/own-routes.ts';
+import type { RouteNode, Routing } from '../../../../projections/fold/state/match/routing.ts';
 import { severityOf, type Severity } from '../../api/severity.ts';
 
 /** Matches the words of a name such as `null`, `dev-null`, `monitoring/main/null` or `BlackHole`. */

@@ -10,17 +10,17 @@ import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
 import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
 import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { intakeOriginOf } from '../../../../projections/alerting/life-cycle/shared-alerts.ts';
-import { directoryOf, policyOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { hasAnybody } from '../../../../projections/alerting/on-call/step-targets.ts';
-import { serves } from '../../../../projections/alerting/on-call/urgency.ts';
-import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { matchersTo } from '../../../../projections/state/match/example-alerts.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import { sourceOfRoute } from '../../../../projections/state/match/own-routes.ts';
+import { intakeOriginOf } from '../../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
+import { directoryOf, policyOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { hasAnybody } from '../../../../projections/fold/alerting/on-call/step-targets.ts';
+import { serves } from '../../../../projections/fold/alerting/on-call/urgency.ts';
+import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
+import { matchersTo } from '../../../../projections/fold/state/match/example-alerts.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
+import { sourceOfRoute } from '../../../../projections/fold/state/match/own-routes.ts';
 import {
   configOf,
   integrationsOf,
@@ -28,11 +28,11 @@ import {
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../../projections/state/match/routing.ts';
-import type { Alert, AlertingState } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { Alert, AlertingState } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { causesOf, isFiring } from '../../../../projections/views/views.ts';
 import type { AlertDetails } from '../../api/alert-details.ts';
 import { SEVERITY_RANKS, type Severity } from '../../api/severity.ts';

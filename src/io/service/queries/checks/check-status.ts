@@ -12,14 +12,14 @@ import {
   type AlertTally,
   type AnyCheck,
   type SeriesCounts,
-} from '../../../../projections/sources/conditions/check-census.ts';
-import type { CompiledExpressionCheck } from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { seriesTotal } from '../../../../projections/sources/series/series-ids.ts';
-import { withoutExclusions } from '../../../../projections/state/match/exclusions.ts';
-import type { Glob } from '../../../../projections/state/match/glob.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+} from '../../../../projections/fold/sources/conditions/check-census.ts';
+import type { CompiledExpressionCheck } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { withoutExclusions } from '../../../../projections/fold/state/match/exclusions.ts';
+import type { Glob } from '../../../../projections/fold/state/match/glob.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
 import type { Note } from '../../../../projections/views/census/notes.ts';
 import {
   instanceCountOf,

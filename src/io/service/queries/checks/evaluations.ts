@@ -6,33 +6,36 @@
  */
 
 import { fingerprint, labelValue, sameLabels, type Labels } from '../../../../commands/labels.ts';
-import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
-import { checksByName } from '../../../../projections/sources/conditions/check-census.ts';
+import { limitReached } from '../../../../projections/fold/alerting/alerts/deferrals.ts';
+import { checksByName } from '../../../../projections/fold/sources/conditions/check-census.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { engineOf } from '../../../../projections/sources/conditions/engines.ts';
-import type { Evaluation } from '../../../../projections/sources/conditions/evaluation.ts';
-import { instanceKey } from '../../../../projections/sources/conditions/instance-rows.ts';
+} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { engineOf } from '../../../../projections/fold/sources/conditions/engines.ts';
+import type { Evaluation } from '../../../../projections/fold/sources/conditions/evaluation.ts';
+import { instanceKey } from '../../../../projections/fold/sources/conditions/instance-rows.ts';
 import {
   rowsOfState,
   seriesOfInputs,
   type ConditionRows,
   type SharedResults,
-} from '../../../../projections/sources/conditions/instance-series.ts';
-import { firesAtOf } from '../../../../projections/sources/conditions/levels.ts';
+} from '../../../../projections/fold/sources/conditions/instance-series.ts';
+import { firesAtOf } from '../../../../projections/fold/sources/conditions/levels.ts';
 import {
   NEVER,
   READ_AT,
   READ_AT_LOG_TIME,
   READING,
   type Samples,
-} from '../../../../projections/sources/windows/samples.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { firstOf, type Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
-import { endOfWait, listeningTime } from '../../../../projections/state/time/gaps.ts';
+} from '../../../../projections/fold/sources/windows/samples.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import {
+  firstOf,
+  type Interruptible,
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
+import { endOfWait, listeningTime } from '../../../../projections/fold/state/time/gaps.ts';
 import { waitsForPoint } from '../../../../projections/views/census/notes.ts';
 import {
   isNamedEvaluated,

@@ -1,17 +1,17 @@
 /** Chooses the series that a request to forget may remove, and finds out afterwards what the request has done. */
 
 import { STALE_AFTER_MS } from '../../../../commands/config/expression-checks.ts';
-import { forCandidates } from '../../../../projections/sources/series/matching-series.ts';
-import { readTimeOf } from '../../../../projections/sources/series/read-times.ts';
-import { mayForget } from '../../../../projections/sources/series/series-forgetting.ts';
-import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
-import { READ_AT } from '../../../../projections/sources/windows/samples.ts';
-import { globMatches, type Glob } from '../../../../projections/state/match/glob.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { rowAt, rowsOf } from '../../../../projections/state/store/paged-table.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
-import { listeningTime } from '../../../../projections/state/time/gaps.ts';
+import { forCandidates } from '../../../../projections/fold/sources/series/matching-series.ts';
+import { readTimeOf } from '../../../../projections/fold/sources/series/read-times.ts';
+import { mayForget } from '../../../../projections/fold/sources/series/series-forgetting.ts';
+import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { READ_AT } from '../../../../projections/fold/sources/windows/samples.ts';
+import { globMatches, type Glob } from '../../../../projections/fold/state/match/glob.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowAt, rowsOf } from '../../../../projections/fold/state/store/paged-table.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
+import { listeningTime } from '../../../../projections/fold/state/time/gaps.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';

@@ -1,25 +1,28 @@
 /** Lists the series or instances of a check, most urgent first, with an offset and a limit. */
 
 import { fingerprint, type Labels } from '../../../../commands/labels.ts';
-import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
-import { valueOfBreach } from '../../../../projections/alerting/alerts/values.ts';
-import type { AnyCheck } from '../../../../projections/sources/conditions/check-census.ts';
+import { limitReached } from '../../../../projections/fold/alerting/alerts/deferrals.ts';
+import { valueOfBreach } from '../../../../projections/fold/alerting/alerts/values.ts';
+import type { AnyCheck } from '../../../../projections/fold/sources/conditions/check-census.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
-} from '../../../../projections/sources/conditions/compiled-checks.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
+} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import {
   alertLabels,
   inBreach,
   type CompiledCheck,
-} from '../../../../projections/state/match/checks.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { First, Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { idAt, pagesIn, rowAt } from '../../../../projections/state/store/paged-table.ts';
-import { breachOf } from '../../../../projections/state/tables/series.ts';
-import { firesAt } from '../../../../projections/state/time/gaps.ts';
+} from '../../../../projections/fold/state/match/checks.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import type {
+  First,
+  Interruptible,
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { idAt, pagesIn, rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
+import { breachOf } from '../../../../projections/fold/state/tables/series.ts';
+import { firesAt } from '../../../../projections/fold/state/time/gaps.ts';
 import {
   isUnknown,
   INSTANCE_STATUSES,

@@ -1,11 +1,11 @@
 /** Explains in words why the alert of one level of an expression check fires, waits, or does not fire. */
 
 import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import type { OpenCause } from '../../../../projections/sources/conditions/evaluation.ts';
-import { resultOfLevel } from '../../../../projections/sources/conditions/levels.ts';
-import { inBreach } from '../../../../projections/state/match/checks.ts';
-import type { LevelAlert } from '../../../../projections/state/tables/conditions.ts';
-import type { AlertLimit } from '../../../../projections/state/transitions.ts';
+import type { OpenCause } from '../../../../projections/fold/sources/conditions/evaluation.ts';
+import { resultOfLevel } from '../../../../projections/fold/sources/conditions/levels.ts';
+import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
+import type { LevelAlert } from '../../../../projections/fold/state/tables/conditions.ts';
+import type { AlertLimit } from '../../../../projections/fold/state/transitions.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { waitingText } from '../wording/waiting.ts';

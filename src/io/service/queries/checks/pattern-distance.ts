@@ -9,7 +9,7 @@ import {
   tagValues,
   type Glob,
   type Part,
-} from '../../../../projections/state/match/glob.ts';
+} from '../../../../projections/fold/state/match/glob.ts';
 import { editDistance, EDITED_LENGTH_MAX } from '../../../base/lib/text/edit-distance.ts';
 
 const COSTS = { typingError: 1, tags: 2, absentPart: 3, otherPart: 4 } as const;

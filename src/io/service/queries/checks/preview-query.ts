@@ -3,16 +3,16 @@
  * no access to that state.
  */
 
-import { seriesGenerationOf } from '../../../../projections/sources/series/series-ids.ts';
+import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
 import {
   changedLists,
   fileConfigOf,
   withLists,
-} from '../../../../projections/state/config/lists.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/state/store/paged-table.ts';
+} from '../../../../projections/fold/state/config/lists.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
 import {
   patternsOf,
   PREVIEW_LIMITS,

@@ -4,10 +4,10 @@ import {
   NOT_READ,
   readTimeOf,
   staleAfterOf,
-} from '../../../../projections/sources/series/read-times.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { CompiledCheck } from '../../../../projections/state/match/checks.ts';
-import type { State } from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/sources/series/read-times.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { CompiledCheck } from '../../../../projections/fold/state/match/checks.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { editOf, type UnknownCause } from '../../../../projections/views/census/statuses.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';

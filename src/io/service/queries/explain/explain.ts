@@ -9,35 +9,40 @@
 import { integrationKey } from '../../../../commands/config/config.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { causesByField, causeText } from '../../../../commands/notifications/causes.ts';
-import {
-  hasReached,
-  isUnconfirmedAlert,
-} from '../../../../projections/alerting/notifications/followed.ts';
-import { recordedKeys } from '../../../../projections/alerting/on-call/announced.ts';
-import { receiverOfKey } from '../../../../projections/alerting/on-call/directory.ts';
 import { repeatsAt } from '../../../../projections/decisions/decide.ts';
 import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import { isShortOfRecover } from '../../../../projections/state/match/checks.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
+import {
+  hasReached,
+  isUnconfirmedAlert,
+} from '../../../../projections/fold/alerting/notifications/followed.ts';
+import { recordedKeys } from '../../../../projections/fold/alerting/on-call/announced.ts';
+import { receiverOfKey } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { isShortOfRecover } from '../../../../projections/fold/state/match/checks.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
 import {
   configOf,
   integrationsOf,
   routeOfGroup,
   routingOf,
-} from '../../../../projections/state/match/routing.ts';
-import type { Alert, Group, Notification, State } from '../../../../projections/state/state.ts';
-import { addToList } from '../../../../projections/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import type {
+  Alert,
+  Group,
+  Notification,
+  State,
+} from '../../../../projections/fold/state/state.ts';
+import { addToList } from '../../../../projections/fold/state/store/collections.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import {
   firstOf,
   type First,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import { logTimeOf } from '../../../../projections/state/time/client-time.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
 import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 import { alertView, isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import { numberText } from '../../../base/lib/text/evaluation-text.ts';

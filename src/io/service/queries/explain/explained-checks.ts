@@ -8,14 +8,14 @@ import {
   checksByName,
   inputsOf,
   type AnyCheck,
-} from '../../../../projections/sources/conditions/check-census.ts';
-import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
-import { ruleIndexOf } from '../../../../projections/sources/prometheus/definitions.ts';
-import { intakesOf } from '../../../../projections/state/config/intakes.ts';
-import { exclusionOf } from '../../../../projections/state/match/exclusions.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/sources/conditions/check-census.ts';
+import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
+import { ruleIndexOf } from '../../../../projections/fold/sources/prometheus/definitions.ts';
+import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
+import { exclusionOf } from '../../../../projections/fold/state/match/exclusions.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { nearestName } from '../../../base/lib/text/edit-distance.ts';
 import {

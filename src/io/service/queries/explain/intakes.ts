@@ -2,13 +2,13 @@
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { expiryOf } from '../../../../projections/sources/intakes/open-alerts.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/state/config/intakes.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { Origin } from '../../../../projections/state/tables/alerts.ts';
-import type { LastEvent } from '../../../../projections/state/tables/intakes.ts';
+import { expiryOf } from '../../../../projections/fold/sources/intakes/open-alerts.ts';
+import { intakesOf, openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Origin } from '../../../../projections/fold/state/tables/alerts.ts';
+import type { LastEvent } from '../../../../projections/fold/state/tables/intakes.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { nearestName } from '../../../base/lib/text/edit-distance.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';

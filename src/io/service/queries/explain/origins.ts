@@ -2,16 +2,16 @@
 
 import type { Condition } from '../../../../commands/config/config.ts';
 import { labelValue, sameLabels, type Labels } from '../../../../commands/labels.ts';
-import { valueOf } from '../../../../projections/alerting/alerts/values.ts';
-import { gapSummary } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
-import { checksByName } from '../../../../projections/sources/conditions/check-census.ts';
+import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
+import { gapSummary } from '../../../../projections/fold/alerting/on-call/schedules/gap-alert.ts';
+import { checksByName } from '../../../../projections/fold/sources/conditions/check-census.ts';
 import {
   ruleIndexOf,
   type ConfiguredRule,
-} from '../../../../projections/sources/prometheus/definitions.ts';
-import { alertLabels } from '../../../../projections/state/match/checks.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/sources/prometheus/definitions.ts';
+import { alertLabels } from '../../../../projections/fold/state/match/checks.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { awaitsEvaluation, ruleStatus } from '../../../../projections/views/prometheus/views.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';

@@ -1,9 +1,9 @@
 /** Summarizes the deliveries of each integration, from the notifications that are still in the state. */
 
-import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
-import type { Notification, State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import type { Notification, State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { IntegrationAnswer } from '../../api/notifications.ts';
 

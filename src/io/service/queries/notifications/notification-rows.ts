@@ -6,12 +6,12 @@ import type {
   Notification,
   NotificationStatus,
   State,
-} from '../../../../projections/state/state.ts';
+} from '../../../../projections/fold/state/state.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';

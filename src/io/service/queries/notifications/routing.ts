@@ -3,16 +3,16 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
 import { fingerprint, type Labels } from '../../../../commands/labels.ts';
-import { teamOf } from '../../../../projections/admin/definitions/teams.ts';
-import { deliveriesInterruptibly } from '../../../../projections/alerting/notifications/deliveries.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { targetsOf } from '../../../../projections/alerting/on-call/step-targets.ts';
-import { CatchAlls } from '../../../../projections/alerting/on-call/work/catch-alls.ts';
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { fileConfigOf } from '../../../../projections/state/config/lists.ts';
-import { nodesOfOwner } from '../../../../projections/state/match/defined-nodes.ts';
-import { sourceOfRoute } from '../../../../projections/state/match/own-routes.ts';
+import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
+import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { targetsOf } from '../../../../projections/fold/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
+import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
+import { nodesOfOwner } from '../../../../projections/fold/state/match/defined-nodes.ts';
+import { sourceOfRoute } from '../../../../projections/fold/state/match/own-routes.ts';
 import {
   configOf,
   groupOf,
@@ -20,10 +20,10 @@ import {
   routingInterruptibly,
   type RouteNode,
   type Routing,
-} from '../../../../projections/state/match/routing.ts';
-import { yieldsOf } from '../../../../projections/state/match/subscriptions.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import { yieldsOf } from '../../../../projections/fold/state/match/subscriptions.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import type { FailingIntegration } from '../../api/alert-details.ts';
 import {

@@ -4,12 +4,16 @@ import type { Matcher } from '../../../../commands/matchers.ts';
 import {
   routingWithDrafts,
   type DraftSubscription,
-} from '../../../../projections/state/match/draft-subscriptions.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import { configOf, ownRoutesOf, routingOf } from '../../../../projections/state/match/routing.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/match/draft-subscriptions.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
+import {
+  configOf,
+  ownRoutesOf,
+  routingOf,
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { isFiring } from '../../../../projections/views/views.ts';
 
 /**

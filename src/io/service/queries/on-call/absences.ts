@@ -3,23 +3,26 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { ABSENCES, type Absence } from '../../../../commands/on-call/overrides.ts';
 import { peopleInRotations, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { directoryOf, isPersonIn } from '../../../../projections/alerting/on-call/directory.ts';
+import {
+  directoryOf,
+  isPersonIn,
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   overlaps,
   type StoredOverrides,
-} from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   rosterOf,
   type Shift,
-} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import {
   Covers,
   Moment,
   type Span,
-} from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
 import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
 import type { ListedAbsence } from '../../api/schedules.ts';

@@ -2,25 +2,30 @@
 
 import type { Matcher } from '../../../../commands/matchers.ts';
 import type { Reach } from '../../../../commands/notifications/decisions.ts';
-import { hasReached } from '../../../../projections/alerting/notifications/followed.ts';
-import { isOccurrenceBefore } from '../../../../projections/alerting/on-call/acks.ts';
-import { isInDip, suspendedAck } from '../../../../projections/alerting/on-call/dips.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { hasReached } from '../../../../projections/fold/alerting/notifications/followed.ts';
+import { isOccurrenceBefore } from '../../../../projections/fold/alerting/on-call/acks.ts';
+import { isInDip, suspendedAck } from '../../../../projections/fold/alerting/on-call/dips.ts';
 import {
   policyOfGroup,
   receiverOfKey,
-} from '../../../../projections/alerting/on-call/directory.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { matchesAll } from '../../../../projections/state/match/matching.ts';
-import type { Alert, AlertingState, Group, State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
+import type {
+  Alert,
+  AlertingState,
+  Group,
+  State,
+} from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
-import type { Escalation } from '../../../../projections/state/tables/groups.ts';
-import type { Ack } from '../../../../projections/state/tables/on-call/acks.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Escalation } from '../../../../projections/fold/state/tables/groups.ts';
+import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { AckAnswer, EscalationAnswer } from '../../api/acks.ts';

@@ -6,7 +6,7 @@
  * whoever else comes or goes.
  */
 
-import { firstInstantAtLocalTime } from '../../../../projections/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import {
   isSameShift,
   partsOf,
@@ -14,8 +14,8 @@ import {
   uncutStart,
   type Roster,
   type Shift,
-} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 
 /** How far a feed reaches into the past. */

@@ -9,10 +9,10 @@ import {
   uncutStart,
   type Roster,
   type Shift,
-} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Span } from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
-import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import type { Span } from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { Period } from './replacement.ts';

@@ -14,8 +14,8 @@ import {
 import {
   peopleOfShift,
   shiftNumber,
-} from '../../../../projections/alerting/on-call/schedules/schedules.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { endOfShift, isInChain, localTimeText } from './moved-shifts.ts';
 
 export interface Deferral {

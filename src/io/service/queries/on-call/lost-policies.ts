@@ -7,10 +7,14 @@ import type { Config } from '../../../../commands/config/config.ts';
 import {
   directoryOf,
   policiesOfCriticalAlert,
-} from '../../../../projections/alerting/on-call/directory.ts';
-import { allRoutes, configOf, routingOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
+import {
+  allRoutes,
+  configOf,
+  routingOf,
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { NAMED_MAX } from './moved-shifts.ts';
 

@@ -15,15 +15,15 @@ import {
   latestLocalTime,
   peopleOfRotations,
   shiftNumber,
-} from '../../../../projections/alerting/on-call/schedules/schedules.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import {
   newName,
   NOTHING_CHANGED,
   pairingOf,
   type Pairing,
-} from '../../../../projections/alerting/reload/pairing.ts';
-import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/reload/pairing.ts';
+import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
 import type { MovedShift } from '../../api/forms.ts';
 

@@ -1,27 +1,27 @@
 /** Says whether a person can escalate some alerts now, and whom the next step would notify. */
 
-import { dipEndOf, isInDip } from '../../../../projections/alerting/on-call/dips.ts';
+import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
+import { dipEndOf, isInDip } from '../../../../projections/fold/alerting/on-call/dips.ts';
 import {
   escalatingRoutesOf,
   policyOf,
-} from '../../../../projections/alerting/on-call/directory.ts';
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   continuedEscalation,
   StepRequests,
-} from '../../../../projections/alerting/on-call/requested-steps.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
+} from '../../../../projections/fold/alerting/on-call/requested-steps.ts';
+import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
 import {
   hasAnybody,
   notifiedBy,
   stepAfter,
-} from '../../../../projections/alerting/on-call/step-targets.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { ruleRefusal } from '../../../../projections/state/fold-rules.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { Alert } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/alerting/on-call/step-targets.ts';
+import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { Alert } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { ackInForce, firingAmong } from './acks.ts';
 
 /** The step that an `escalate` command would take in one group. */

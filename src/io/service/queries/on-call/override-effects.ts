@@ -1,15 +1,15 @@
 /** Finds what a new override does besides putting its people on call, and words the warnings about that. */
 
-import { namesText } from '../../../../projections/alerting/on-call/schedules/names-text.ts';
-import type { StoredOverrides } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
+import { namesText } from '../../../../projections/fold/alerting/on-call/schedules/names-text.ts';
+import type { StoredOverrides } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   partsOf,
   RANGE_DAYS_MAX,
   SEARCHED_PARTS_MAX,
   type Roster,
-} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { AddedOverride } from '../../api/schedules.ts';
 import { absencesDuring, awayText, comingAbsences } from './absences.ts';

@@ -4,15 +4,15 @@
  */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { namesText } from '../../../../projections/alerting/on-call/schedules/names-text.ts';
+import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { namesText } from '../../../../projections/fold/alerting/on-call/schedules/names-text.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
-} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { newName, pairingOf } from '../../../../projections/alerting/reload/pairing.ts';
-import { isSameData } from '../../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { newName, pairingOf } from '../../../../projections/fold/alerting/reload/pairing.ts';
+import { isSameData } from '../../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { timeTextIn } from '../../../base/lib/time/time-text.ts';
 import type { BackupOffer } from '../../api/schedules.ts';

@@ -1,10 +1,13 @@
 /** Says whom a new page by hand notifies at once, and whom next if nobody acknowledges it. */
 
-import { policyOf } from '../../../../projections/alerting/on-call/directory.ts';
-import type { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
-import { reachableIn, skipsWait } from '../../../../projections/alerting/on-call/step-targets.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
+import { policyOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import type { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import {
+  reachableIn,
+  skipsWait,
+} from '../../../../projections/fold/alerting/on-call/step-targets.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { durationText, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import type { PageCourse } from '../../api/pages.ts';

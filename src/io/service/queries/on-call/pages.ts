@@ -1,18 +1,18 @@
 /** Queries of pages by hand. */
 
 import { labelValue } from '../../../../commands/labels.ts';
-import { teamOf, teamsOfPerson } from '../../../../projections/admin/definitions/teams.ts';
-import { directoryOf } from '../../../../projections/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../../projections/alerting/on-call/schedules/on-call-now.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { routingOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { teamOf, teamsOfPerson } from '../../../../projections/fold/admin/definitions/teams.ts';
+import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import type { PageAnswer, PageList } from '../../api/pages.ts';
 import { nextSteps } from './next-steps.ts';

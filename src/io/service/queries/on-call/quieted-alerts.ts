@@ -7,10 +7,10 @@ import {
   canEscalate,
   hasPerson,
   policyOfGroup,
-} from '../../../../projections/alerting/on-call/directory.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { alertsText } from '../wording/names.ts';
 

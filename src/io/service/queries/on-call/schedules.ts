@@ -3,9 +3,9 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { overridePeopleFields, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
 import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { isPersonIn } from '../../../../projections/alerting/on-call/directory.ts';
-import { coveredOverridesOf } from '../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { isOverrideInEffect } from '../../../../projections/alerting/on-call/schedules/schedules.ts';
+import { isPersonIn } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { coveredOverridesOf } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { isOverrideInEffect } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
@@ -14,11 +14,11 @@ import {
   partsOf,
   type Roster,
   type Shift,
-} from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { absentPerson } from '../../../../projections/alerting/on-call/schedules/stand-ins.ts';
-import { isSameList } from '../../../../projections/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import type { Override } from '../../../../projections/state/tables/on-call/overrides.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { absentPerson } from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type {

@@ -8,15 +8,15 @@ import { definitionKey, type WrittenRoute } from '../../../../commands/config/de
 import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
-import { titleOf } from '../../../../projections/admin/definitions/references.ts';
-import { gapLabels } from '../../../../projections/alerting/on-call/schedules/gap-alert.ts';
-import { silenceStatus } from '../../../../projections/alerting/suppressors/silences.ts';
-import { matches } from '../../../../projections/state/match/matching.ts';
-import { configOf, ownerOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../projections/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
+import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
+import { gapLabels } from '../../../../projections/fold/alerting/on-call/schedules/gap-alert.ts';
+import { matches } from '../../../../projections/fold/state/match/matching.ts';
+import { configOf, ownerOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import {
   allChecks,
   capturesOf,

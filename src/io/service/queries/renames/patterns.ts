@@ -2,18 +2,18 @@
 
 import type { Config, Monitor } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { titleOf } from '../../../../projections/admin/definitions/references.ts';
+import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
 import {
   namedPattern,
   singlePattern,
-} from '../../../../projections/sources/conditions/input-patterns.ts';
-import { globMatches, type Glob } from '../../../../projections/state/match/glob.ts';
-import { configOf } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { rowsOf } from '../../../../projections/state/store/paged-table.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/state/tables/definitions.ts';
+} from '../../../../projections/fold/sources/conditions/input-patterns.ts';
+import { globMatches, type Glob } from '../../../../projections/fold/state/match/glob.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { rowsOf } from '../../../../projections/fold/state/store/paged-table.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
 import type { Findings } from './findings.ts';
 import type { LabelChange } from './matchers.ts';

@@ -10,13 +10,13 @@ import {
   type MovedSeries,
 } from '../../../../commands/input/senders.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
-import { isHeld } from '../../../../projections/alerting/alerts/forward-holds.ts';
-import { settledMs } from '../../../../projections/alerting/alerts/shard-moves.ts';
-import { owns } from '../../../../projections/state/match/ownership.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+import { isHeld } from '../../../../projections/fold/alerting/alerts/forward-holds.ts';
+import { settledMs } from '../../../../projections/fold/alerting/alerts/shard-moves.ts';
+import { owns } from '../../../../projections/fold/state/match/ownership.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import type { Announcement, MovedAnswer } from '../../../base/ports/announcement.ts';
 import type { View } from '../../../base/ports/node.ts';
 

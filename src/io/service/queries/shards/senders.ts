@@ -2,10 +2,10 @@
 
 import { senderOf } from '../../../../commands/input/senders.ts';
 import { byCodePoint } from '../../../../commands/labels.ts';
-import { isHeld } from '../../../../projections/alerting/alerts/forward-holds.ts';
-import { isMoving } from '../../../../projections/alerting/alerts/shard-moves.ts';
-import type { Alert, State } from '../../../../projections/state/state.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+import { isHeld } from '../../../../projections/fold/alerting/alerts/forward-holds.ts';
+import { isMoving } from '../../../../projections/fold/alerting/alerts/shard-moves.ts';
+import type { Alert, State } from '../../../../projections/fold/state/state.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { SendersAnswer } from '../../api/senders.ts';
 

@@ -11,13 +11,17 @@ import type { Matcher } from '../../../../commands/matchers.ts';
 import {
   forwardsOf,
   onlyForwards,
-} from '../../../../projections/alerting/notifications/forwards.ts';
-import { matches } from '../../../../projections/state/match/matching.ts';
-import { allRoutes, routeOfGroup, routingOf } from '../../../../projections/state/match/routing.ts';
-import type { RouteNode } from '../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/alerting/notifications/forwards.ts';
+import { matches } from '../../../../projections/fold/state/match/matching.ts';
+import {
+  allRoutes,
+  routeOfGroup,
+  routingOf,
+} from '../../../../projections/fold/state/match/routing.ts';
+import type { RouteNode } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 
 export interface ForwardingShard {
   readonly name: string;

@@ -1,13 +1,13 @@
 /** The status of a heartbeat. */
 
-import { deadlineOf, dueAtOf } from '../../../../projections/sources/heartbeats/deadlines.ts';
-import { heartbeatsOf } from '../../../../projections/sources/heartbeats/definitions.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import { deadlineOf, dueAtOf } from '../../../../projections/fold/sources/heartbeats/deadlines.ts';
+import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import {
   heartbeatState,
   type DownReason,
-} from '../../../../projections/state/tables/heartbeats.ts';
+} from '../../../../projections/fold/state/tables/heartbeats.ts';
 import { nextCronTime } from '../../../base/lib/time/cron.ts';
 import type { PingAnswer } from '../../api/definitions.ts';
 

@@ -1,12 +1,12 @@
 /** The status of a monitor, which is the same on every member. */
 
 import type { Monitor } from '../../../../commands/config/config.ts';
-import { lacksRules } from '../../../../projections/sources/prometheus/definitions.ts';
-import { membersOf } from '../../../../projections/state/config/placement.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { PollFailure } from '../../../../projections/state/tables/polls.ts';
+import { lacksRules } from '../../../../projections/fold/sources/prometheus/definitions.ts';
+import { membersOf } from '../../../../projections/fold/state/config/placement.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { PollFailure } from '../../../../projections/fold/state/tables/polls.ts';
 import type { MonitorReport } from '../../../base/ports/status.ts';
 
 interface MonitorStatus {

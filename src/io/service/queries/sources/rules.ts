@@ -7,8 +7,8 @@
 
 import type { AlertingRule, RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import { isRuleStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { RuleRow } from '../../../../projections/state/tables/prometheus.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { RuleRow } from '../../../../projections/fold/state/tables/prometheus.ts';
 import {
   activeSets,
   awaitsEvaluation,

@@ -10,15 +10,15 @@ import { matcherText } from '../../../../commands/matchers.ts';
 import { causeFrom } from '../../../../commands/notifications/causes.ts';
 import type { Reason } from '../../../../commands/notifications/decisions.ts';
 import { UNDELIVERED_DETAIL } from '../../../../commands/notifications/delivery.ts';
-import { isWaitingForBundle } from '../../../../projections/alerting/bundles/bundles.ts';
-import { REASSIGNED_RECEIVER } from '../../../../projections/state/match/page-routes.ts';
+import { isWaitingForBundle } from '../../../../projections/fold/alerting/bundles/bundles.ts';
+import { REASSIGNED_RECEIVER } from '../../../../projections/fold/state/match/page-routes.ts';
 import type {
   AlertingState,
   LastNotified,
   Notification,
-} from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { AlertLimit } from '../../../../projections/state/transitions.ts';
+} from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { AlertLimit } from '../../../../projections/fold/state/transitions.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { WaitsFor } from '../../api/stories.ts';

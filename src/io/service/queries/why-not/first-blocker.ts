@@ -12,22 +12,22 @@ import {
   sameLabels,
   type Labels,
 } from '../../../../commands/labels.ts';
-import { limitReached } from '../../../../projections/alerting/alerts/deferrals.ts';
-import { isUnconfirmedAlert } from '../../../../projections/alerting/notifications/followed.ts';
-import { isQuiet } from '../../../../projections/alerting/on-call/urgency.ts';
+import { limitReached } from '../../../../projections/fold/alerting/alerts/deferrals.ts';
+import { isUnconfirmedAlert } from '../../../../projections/fold/alerting/notifications/followed.ts';
+import { isQuiet } from '../../../../projections/fold/alerting/on-call/urgency.ts';
 import {
   configOf,
   integrationsOf,
   routeOfGroup,
   routingOf,
-} from '../../../../projections/state/match/routing.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
 import type {
   Alert,
   AlertingState,
   Group,
   NotifiedAlert,
-} from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+} from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { namesakesOf } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { waitingAlertOf } from '../../../../projections/views/sources/registry.ts';
 import type { StateView } from '../../../../projections/views/sources/source.ts';

@@ -2,8 +2,8 @@
 
 import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { labelValue } from '../../../../commands/labels.ts';
-import type { Alert, AlertingState } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
+import type { Alert, AlertingState } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 
 export interface Replacement {
   /** The fingerprints of the successors. Absent if the alert was not replaced. */

@@ -16,19 +16,19 @@ import {
   policyOf,
   receiverOfKey,
   recipientOf,
-} from '../../../../projections/alerting/on-call/directory.ts';
-import { serves } from '../../../../projections/alerting/on-call/urgency.ts';
-import { REASSIGNED_RECEIVER } from '../../../../projections/state/match/page-routes.ts';
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { serves } from '../../../../projections/fold/alerting/on-call/urgency.ts';
+import { REASSIGNED_RECEIVER } from '../../../../projections/fold/state/match/page-routes.ts';
 import {
   integrationsOf,
   routesOfAlert,
   routingOf,
   type RouteNode,
-} from '../../../../projections/state/match/routing.ts';
-import { yieldsOf } from '../../../../projections/state/match/subscriptions.ts';
-import type { Alert } from '../../../../projections/state/state.ts';
-import type { Reassignment } from '../../../../projections/state/tables/alerts.ts';
-import type { Escalation } from '../../../../projections/state/tables/groups.ts';
+} from '../../../../projections/fold/state/match/routing.ts';
+import { yieldsOf } from '../../../../projections/fold/state/match/subscriptions.ts';
+import type { Alert } from '../../../../projections/fold/state/state.ts';
+import type { Reassignment } from '../../../../projections/fold/state/tables/alerts.ts';
+import type { Escalation } from '../../../../projections/fold/state/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
 /** How far the escalation of an alert has progressed. */

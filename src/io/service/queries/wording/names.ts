@@ -3,10 +3,10 @@
 import { integrationKey } from '../../../../commands/config/config.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
 import type { Verdict } from '../../../../commands/notifications/decisions.ts';
-import { routingOf } from '../../../../projections/state/match/routing.ts';
-import type { AlertingState } from '../../../../projections/state/state.ts';
-import { get } from '../../../../projections/state/store/table.ts';
-import type { OnCallContext } from '../../../../projections/state/tables/notifications.ts';
+import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { AlertingState } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { OnCallContext } from '../../../../projections/fold/state/tables/notifications.ts';
 import { noticeText } from '../../../../projections/views/shift-notice-text.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';

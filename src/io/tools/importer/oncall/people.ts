@@ -5,7 +5,7 @@
  * are not Tocsin's two urgencies. A person gets the rules of each set that some step uses for that person.
  */
 
-import { uniqueBy } from '../../../../projections/state/store/collections.ts';
+import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
 import { SECOND_MS } from '../../../base/lib/time/durations.ts';
 import type { Member, Method, NotificationRule, Person, Shift } from '../account.ts';
 import { noteFields } from '../fields.ts';

@@ -4,7 +4,7 @@
  */
 
 import { TURNS_MAX } from '../../../../commands/on-call/schedules.ts';
-import { firstInstantAtLocalTime } from '../../../../projections/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { localTimeIn, offsetAt, zoneNamed } from '../../../base/lib/time/zone.ts';
 import type { Period, Rotation, Schedule } from '../account.ts';

@@ -1,6 +1,6 @@
 /** Reads OnCall's schedules, with their shifts, overrides and swaps, and the shifts that OnCall has computed. */
 
-import { uniqueBy } from '../../../../projections/state/store/collections.ts';
+import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
 import { DAY_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
 import type { Member, Period, Schedule, Shift } from '../account.ts';
 import { dateText } from '../calendar.ts';

@@ -1,6 +1,6 @@
 /** Translates the criteria of Opsgenie's routing rules to conditions on the labels of an alert. */
 
-import { regexpFault } from '../../../../projections/state/match/regexps.ts';
+import { regexpFault } from '../../../../projections/fold/state/match/regexps.ts';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import type { Condition } from '../account.ts';
 import { search, templateCondition } from '../body-conditions.ts';

@@ -1,6 +1,6 @@
 /** Looks up what a reference in Opsgenie's answers names, and collects the notes of the translation. */
 
-import { uniqueBy } from '../../../../projections/state/store/collections.ts';
+import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import type { Member } from '../account.ts';
 import { noteFields } from '../fields.ts';

@@ -1,7 +1,7 @@
 /** What all of PagerDuty's REST routes have in common: references, times, zones and pages. */
 
 import { z } from 'zod';
-import { uniqueBy } from '../../../../projections/state/store/collections.ts';
+import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
 import { isZoneName } from '../../../base/lib/time/zone-database.ts';
 import type { Member } from '../account.ts';
 import { audited, type Audited } from '../fields.ts';

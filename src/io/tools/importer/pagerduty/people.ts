@@ -1,7 +1,7 @@
 /** Reads PagerDuty's users, with their contact methods and notification rules. */
 
 import { z } from 'zod';
-import { uniqueBy } from '../../../../projections/state/store/collections.ts';
+import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
 import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import type { Method, NotificationRule, Person, ShiftReminder } from '../account.ts';
 import { noteFields } from '../fields.ts';

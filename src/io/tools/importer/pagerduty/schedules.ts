@@ -1,7 +1,7 @@
 /** Reads PagerDuty's two kinds of schedules, with the shifts that PagerDuty computes for them. */
 
 import { z } from 'zod';
-import { uniqueBy } from '../../../../projections/state/store/collections.ts';
+import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
 import { DAY_MS, SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
 import type { Member, Period, Rotation, Schedule, Shift } from '../account.ts';
 import { dailyWindows, dateText, DAY_MINUTES, instantText, WEEK_MS } from '../calendar.ts';

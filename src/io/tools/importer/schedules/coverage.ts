@@ -1,8 +1,8 @@
 /** Says who is on call at each instant of a range, by the vendor's shifts or by a definition, and compares the two. */
 
 import { DEFINITION_TEXT_MAX } from '../../../../commands/config/definitions.ts';
-import { partsOf } from '../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { isSameList } from '../../../../projections/state/store/collections.ts';
+import { partsOf } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
 import { readConfig } from '../../../config/read.ts';
 import type { Period } from '../account.ts';

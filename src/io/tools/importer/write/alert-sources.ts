@@ -5,7 +5,7 @@
 
 import { OWN_ROUTES_MAX } from '../../../../commands/config/definitions.ts';
 import { writtenMatcher } from '../../../../commands/matchers.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import type { JsonObject } from '../../../base/lib/text/json-values.ts';
 import { inUnits, fits, truncate } from '../../../base/lib/text/truncate.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';

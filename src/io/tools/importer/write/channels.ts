@@ -6,7 +6,7 @@
  * quote, backslash or space.
  */
 
-import { phoneNumber } from '../../../../projections/alerting/reload/phone-number.ts';
+import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
 import { isObject, type JsonObject } from '../../../base/lib/text/json-values.ts';
 import { GLOBAL_DEFAULTS } from '../../../base/schema/global.ts';
 import { Scalar } from '../../../base/schema/tree.ts';

@@ -8,8 +8,8 @@
 import { DEFINITIONS_MAX, TEAMS_MAX } from '../../../../commands/config/definitions.ts';
 import { ESCALATIONS_MAX } from '../../../../commands/on-call/escalations.ts';
 import { SCHEDULES_MAX } from '../../../../commands/on-call/schedules.ts';
-import { uniqueBy } from '../../../../projections/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import type { Account, Target } from '../account.ts';
 import type { Conversion, Definition } from '../conversion.ts';
 import { distinctNotes, type Note, type SubjectKind } from '../notes.ts';

@@ -5,7 +5,7 @@
  */
 
 import { HEARTBEAT_NAME_MAX } from '../../../../commands/input/heartbeats.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import { fits, inUnits, truncate } from '../../../base/lib/text/truncate.ts';
 import { durationText, SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
 import { heartbeatNameOf } from '../../../connectors/intakes/opsgenie.ts';

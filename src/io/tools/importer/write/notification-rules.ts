@@ -6,7 +6,7 @@
  */
 
 import { DEFINITION_TEXT_MAX } from '../../../../commands/config/definitions.ts';
-import { compareStrings } from '../../../../projections/state/store/compare-strings.ts';
+import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import type { JsonObject } from '../../../base/lib/text/json-values.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { METHODS, type Method, type NotificationRule, type Person } from '../account.ts';

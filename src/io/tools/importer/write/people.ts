@@ -1,6 +1,6 @@
 /** Writes the people of an account, with their identities and channels. */
 
-import { groupBy } from '../../../../projections/state/store/collections.ts';
+import { groupBy } from '../../../../projections/fold/state/store/collections.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { membersOf, type Account, type Person, type Schedule } from '../account.ts';
 import type { Definition } from '../conversion.ts';

@@ -7,7 +7,7 @@ import {
   type Definition,
 } from '../../../../commands/config/definitions.ts';
 import { OVERRIDE_KEEP_MS } from '../../../../commands/on-call/overrides.ts';
-import { wasDefined } from '../../../../projections/admin/definitions/define.ts';
+import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { readDefinition } from '../../../config/definitions/read.ts';
 import { readConfig } from '../../../config/read.ts';

@@ -5,10 +5,10 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import { labelPairs, labelValue } from '../../../../commands/labels.ts';
-import { isQuiet } from '../../../../projections/alerting/on-call/urgency.ts';
-import { hasRule } from '../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../projections/state/state.ts';
-import type { Transition } from '../../../../projections/state/transitions.ts';
+import { isQuiet } from '../../../../projections/fold/alerting/on-call/urgency.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Transition } from '../../../../projections/fold/state/transitions.ts';
 import { SeededRandom } from '../../../base/lib/seeded-random.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { labelValue } from '../../../../../src/commands/labels.ts';
-import { entries, get } from '../../../../../src/projections/state/store/table.ts';
+import { entries, get } from '../../../../../src/projections/fold/state/store/table.ts';
 import { NOON } from '../../http/harness.ts';
 import { ANA, EXTERNAL, PhoneHarness } from './phone-harness.ts';
 

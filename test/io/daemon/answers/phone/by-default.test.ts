@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { globalIn, readConfig } from '../../../../../src/io/config/read.ts';
 import { startDefinitions } from '../../../../../src/io/daemon/app/config/follow-global.ts';
 import { realClock, realRandom } from '../../../../../src/io/daemon/app/process/system-ports.ts';
-import { interactiveIntegrations } from '../../../../../src/projections/alerting/answers/interactive.ts';
+import { interactiveIntegrations } from '../../../../../src/projections/fold/alerting/answers/interactive.ts';
 import { twilioProvider } from '../../http/me/rig.ts';
 import { ANA, BEN, EXTERNAL, PhoneHarness, settled } from './phone-harness.ts';
 import { OUR_NUMBER, type Call } from './twilio-mock.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { StatusPoller } from '../../../../../src/io/daemon/node/delivery/status-poller.ts';
 import { notifiedAndTried } from '../../../../../src/io/service/queries/on-call/acks.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { ANA, BEN, EXTERNAL, PhoneHarness, settled } from './phone-harness.ts';
 import type { Call } from './twilio-mock.ts';
 

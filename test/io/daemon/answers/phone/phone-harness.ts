@@ -12,9 +12,9 @@ import { readConfig } from '../../../../../src/io/config/read.ts';
 import { createNotifiers } from '../../../../../src/io/connectors/notify/notifiers.ts';
 import { takeSms } from '../../../../../src/io/daemon/answers/sms.ts';
 import { integrationAt } from '../../../../../src/io/daemon/node/delivery/integrations.ts';
-import { messageOfAttempt } from '../../../../../src/projections/alerting/bundles/bundles.ts';
-import type { State } from '../../../../../src/projections/state/state.ts';
-import { entries, get } from '../../../../../src/projections/state/store/table.ts';
+import { messageOfAttempt } from '../../../../../src/projections/fold/alerting/bundles/bundles.ts';
+import type { State } from '../../../../../src/projections/fold/state/state.ts';
+import { entries, get } from '../../../../../src/projections/fold/state/store/table.ts';
 import { NOON, openHarness, type ApiHarness } from '../../http/harness.ts';
 import { TwilioMock } from './twilio-mock.ts';
 

@@ -7,7 +7,7 @@ import { readConfig } from '../../../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../../../src/io/config/redact.ts';
 import { otherServerWarningsOfApi } from '../../../../../src/io/daemon/app/config/other-servers.ts';
 import { heldBackBy } from '../../../../../src/io/daemon/app/config/versioned-settings.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../../config/reading.ts';
 import { openHarness } from '../../http/harness.ts';
 import { ANA } from './phone-harness.ts';

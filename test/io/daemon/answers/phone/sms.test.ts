@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { smsCodeOf } from '../../../../../src/io/base/lib/ack-links.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { NOON } from '../../http/harness.ts';
 import { ANA, BEN, PhoneHarness, settled, STRANGER } from './phone-harness.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock } from './twilio-mock.ts';

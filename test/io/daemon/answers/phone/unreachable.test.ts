@@ -6,7 +6,7 @@ import { sendTest } from '../../../../../src/io/connectors/notify/test-notificat
 import { reportTest } from '../../../../../src/io/daemon/answers/obstacle-reports.ts';
 import { runAnswers } from '../../../../../src/io/daemon/answers/run-answers.ts';
 import type { Unreachable } from '../../../../../src/io/service/api/unreachable.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { sendThrough } from '../../../connectors/notify/send-through.ts';
 import { NOON } from '../../http/harness.ts';
 import { started } from '../chat/adapter.ts';

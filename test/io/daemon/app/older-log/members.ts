@@ -25,7 +25,7 @@ import { encodeBatch } from '../../../../../src/log/codec.ts';
 import type { LogEntry, LogPoint } from '../../../../../src/log/entry.ts';
 import type { Log } from '../../../../../src/log/log.ts';
 import { openLog } from '../../../../../src/log/open-log.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
 import { NEW_CLUSTER } from '../../../../support/scenario-fold.ts';
 import { scratch, until } from '../../../../system/blackbox/program.ts';

@@ -6,7 +6,7 @@ import { SESSION_MS } from '../../../../../src/commands/actor.ts';
 import type { Grant } from '../../../../../src/io/base/ports/sign-in.ts';
 import { OPEN, type WebSettings } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { HTTP_LIMITS } from '../../../../../src/io/daemon/http/limits.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { EventReader } from '../../../../support/event-reader.ts';
 import {
   CLIENT_ID,

@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { openHarness, type ApiResponse } from '../harness.ts';
 
 /** No test here sends a notification or polls. */

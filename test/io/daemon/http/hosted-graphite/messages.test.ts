@@ -7,7 +7,7 @@ import {
 } from '../../../../../src/io/base/lib/channel-texts.ts';
 import { keyHashOf } from '../../../../../src/io/base/lib/key-hash.ts';
 import { INTEGRATIONS } from '../../../../../src/io/connectors/notify/registry.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { alert, notification } from '../../../connectors/notify/notifications.ts';
 import { sendThrough } from '../../../connectors/notify/send-through.ts';
 import { FILE, HOOK, LOAD, openClient } from './client.ts';

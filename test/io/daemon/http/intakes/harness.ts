@@ -2,7 +2,7 @@
 
 import type { Intake } from '../../../../../src/commands/input/intakes.ts';
 import type { HttpOptions } from '../../../../../src/io/daemon/http/modules.ts';
-import { entries, get } from '../../../../../src/projections/state/store/table.ts';
+import { entries, get } from '../../../../../src/projections/fold/state/store/table.ts';
 import { heartbeat } from '../../../../support/scenario-config.ts';
 import { intake, KEY, objectOf } from '../../../connectors/intakes/fixtures.ts';
 import { openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';

@@ -5,7 +5,7 @@ import { hashSync } from 'bcryptjs';
 import { onTestFinished } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
-import { get } from '../../../../../src/projections/state/store/table.ts';
+import { get } from '../../../../../src/projections/fold/state/store/table.ts';
 import { listenOnNewPort } from '../../../../support/listen.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock } from '../../answers/phone/twilio-mock.ts';
 import { openHarness, type ApiResponse } from '../harness.ts';

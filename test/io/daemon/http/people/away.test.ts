@@ -9,7 +9,7 @@ import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import type { PageList } from '../../../../../src/io/service/api/pages.ts';
 import type { AwayAnswer, LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
 import type { OnCallAnswer } from '../../../../../src/io/service/api/schedules.ts';
-import { overridesOf } from '../../../../../src/projections/alerting/on-call/schedules/overrides.ts';
+import { overridesOf } from '../../../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
 import { override } from '../../../../support/schedules.ts';
 import { NOON } from '../harness.ts';
 import { Company, day, shiftsText, weekly } from './company.ts';

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Config } from '../../../../../src/commands/config/config.ts';
 import { ackUrlOf } from '../../../../../src/io/base/lib/ack-links.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { receiver, route } from '../../../../support/scenario-config.ts';
 import { rotation } from '../../../../support/schedules.ts';
 import { NOON, openHarness } from '../harness.ts';

@@ -7,8 +7,8 @@ import { ackUrlOf, previewAckUrl, withoutToken } from '../../../../../src/io/bas
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
 import { stateChanges } from '../../../../../src/io/daemon/http/tocsin/state-changes.ts';
 import { decide } from '../../../../../src/projections/decisions/decide.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { check, config, inhibit, receiver, route } from '../../../../support/scenario-config.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 

@@ -8,7 +8,7 @@ import { failureReason } from '../../../../../src/io/base/lib/text/failure-text.
 import { status } from '../../../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { override } from '../../../../support/schedules.ts';
 import { Captured } from '../../../cli/recording.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig, whyUnstorable } from '../../../../../src/io/config/read.ts';
-import { FOLD_RULES } from '../../../../../src/projections/state/fold-rules.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { FOLD_RULES } from '../../../../../src/projections/fold/state/fold-rules.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { config, receiver } from '../../../../support/scenario-config.ts';
 import { define, put as putModel } from '../../../../support/scenario-definitions.ts';
 import { openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';

@@ -9,7 +9,7 @@ import { urgentAlertLines } from '../../../../../src/io/cli/client/urgent-alerts
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { AlertDetails } from '../../../../../src/io/service/api/alert-details.ts';
 import { forgottenSchema } from '../../../../../src/io/service/api/forgetting.ts';
-import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
+import { rowsOf } from '../../../../../src/projections/fold/state/store/paged-table.ts';
 import { Captured } from '../../../cli/recording.ts';
 import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { fingerprint } from '../../../../../src/commands/labels.ts';
 import { ackUrlOf } from '../../../../../src/io/base/lib/ack-links.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { onCall } from '../../../../projections/on-call/scenario.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { lacksLinkKey } from '../../../../../src/projections/alerting/on-call/acks.ts';
-import { get } from '../../../../../src/projections/state/store/table.ts';
+import { lacksLinkKey } from '../../../../../src/projections/fold/alerting/on-call/acks.ts';
+import { get } from '../../../../../src/projections/fold/state/store/table.ts';
 import { openHarness } from '../harness.ts';
 
 interface Channel {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import { movedShiftWarnings } from '../../../../../src/io/service/queries/on-call/moved-shifts.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
+import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const FILE = {

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { NotificationAnswer } from '../../../../../src/io/service/api/notifications.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { openHarness } from '../harness.ts';
 
 const FILE = `route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1m}

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
 import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 

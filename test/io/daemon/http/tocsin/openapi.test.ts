@@ -15,7 +15,7 @@ import { HISTORY_PATHS } from '../../../../../src/io/service/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../../../src/io/service/api/operation.ts';
 import { API, OPERATIONS } from '../../../../../src/io/service/api/operations.ts';
 import { PREVIEW_PATH } from '../../../../../src/io/service/api/preview.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { check, heartbeat, receiver } from '../../../../support/scenario-config.ts';
 import { calendarLink, override, PEOPLE, rotation } from '../../../../support/schedules.ts';
 import { intake } from '../../../connectors/intakes/fixtures.ts';

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { RoutingAnswer, TakenRoute } from '../../../../../src/io/service/api/routing.ts';
 import { lostPolicies } from '../../../../../src/io/web/views/definitions/editor/lost-policies.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const hook = (name: string): string =>

@@ -7,7 +7,7 @@ import {
   carriedDefinition,
   definitionsToCarry,
 } from '../../../../../src/io/daemon/app/merge/carried-changes.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const KEY = 'a-key-that-nobody-can-guess';

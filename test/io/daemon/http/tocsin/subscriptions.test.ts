@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { problemsOf, warningsOf } from '../../../config/reading.ts';
 import { openHarness, type ApiResponse } from '../harness.ts';
 

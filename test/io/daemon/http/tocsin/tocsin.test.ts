@@ -1,7 +1,7 @@
 /** Tocsin's own API: readings and explanations. */
 
 import { describe, expect, it } from 'vitest';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { check, config, receiver } from '../../../../support/scenario-config.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 

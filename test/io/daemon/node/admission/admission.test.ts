@@ -13,8 +13,8 @@ import type { Imported } from '../../../../../src/commands/notifications/importe
 import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
 import { Admission } from '../../../../../src/io/daemon/node/admission/admission.ts';
 import type { MemoryPressure } from '../../../../../src/io/daemon/node/admission/memory-pressure.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
+import { rowsOf } from '../../../../../src/projections/fold/state/store/paged-table.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import {
   evaluationOf,

@@ -1,7 +1,7 @@
 /** A leader tells the fold how much room the heap has for alerts of checks. */
 
 import { expect, it } from 'vitest';
-import { deferredCount } from '../../../../../src/projections/alerting/alerts/deferrals.ts';
+import { deferredCount } from '../../../../../src/projections/fold/alerting/alerts/deferrals.ts';
 import { check, config, expressionCheck, heartbeat } from '../../../../support/scenario-config.ts';
 import { World } from '../world.ts';
 

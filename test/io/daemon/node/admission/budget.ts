@@ -5,7 +5,7 @@ import {
   MemoryBudget,
   type MemoryBudgetModules,
 } from '../../../../../src/io/daemon/node/admission/memory-budget.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
 import {
   NO_BREACHES,
   type BreachBytes,

@@ -6,8 +6,8 @@ import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
 import { neededBytes } from '../../../../../src/io/daemon/node/admission/memory-budget.ts';
 import { SHORT_PERCENT } from '../../../../../src/io/daemon/node/admission/memory-pressure.ts';
 import { NAMES_PER_ENTRY_MAX } from '../../../../../src/io/daemon/node/proposals/reading-parts.ts';
-import { seriesTotal } from '../../../../../src/projections/sources/series/series-ids.ts';
-import { breachBytes } from '../../../../../src/projections/state/match/checks.ts';
+import { seriesTotal } from '../../../../../src/projections/fold/sources/series/series-ids.ts';
+import { breachBytes } from '../../../../../src/projections/fold/state/match/checks.ts';
 import { check, config, expressionCheck } from '../../../../support/scenario-config.ts';
 import { World } from '../world.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { IntakeEvent, IntakeRequest } from '../../../../../src/commands/input/intakes.ts';
 import { Admission } from '../../../../../src/io/daemon/node/admission/admission.ts';
 import type { MemoryPressure } from '../../../../../src/io/daemon/node/admission/memory-pressure.ts';
-import { get } from '../../../../../src/projections/state/store/table.ts';
+import { get } from '../../../../../src/projections/fold/state/store/table.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import { InstantNode } from '../../../../support/instant-node.ts';
 import { config } from '../../../../support/scenario-config.ts';

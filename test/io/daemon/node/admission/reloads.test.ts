@@ -15,12 +15,12 @@ import {
 } from '../../../../../src/io/daemon/node/admission/admission.ts';
 import type { MemoryBudget } from '../../../../../src/io/daemon/node/admission/memory-budget.ts';
 import { requireFoldable } from '../../../../../src/io/daemon/node/proposals/foldable.ts';
-import { Projection } from '../../../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../../src/projections/state/state-limits.ts';
-import type { State } from '../../../../../src/projections/state/state.ts';
-import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
+import { Projection } from '../../../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../../../src/projections/fold/state/state-limits.ts';
+import type { State } from '../../../../../src/projections/fold/state/state.ts';
+import { freezeStates } from '../../../../../src/projections/fold/state/transaction.ts';
 import { NO_BREACHES } from '../../../../../src/projections/views/memory/breach-bytes.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 import {

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import { SeriesExpiry } from '../../../../../src/io/daemon/node/admission/series-expiry.ts';
-import { rowsOf } from '../../../../../src/projections/state/store/paged-table.ts';
+import { rowsOf } from '../../../../../src/projections/fold/state/store/paged-table.ts';
 import { check, config } from '../../../../support/scenario-config.ts';
 import { Scenario } from '../../../../support/scenario.ts';
 

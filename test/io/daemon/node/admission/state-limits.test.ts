@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import type { StateLimits } from '../../../../../src/commands/config/config.ts';
 import { proposeInTurn } from '../../../../../src/io/base/lib/proposals.ts';
 import type { LostReadings } from '../../../../../src/io/base/ports/ingest.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../../src/projections/state/state-limits.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../../../src/projections/fold/state/state-limits.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { check, config, route } from '../../../../support/scenario-config.ts';
 import { configCommand, pushed, silence, START, World } from '../world.ts';
 

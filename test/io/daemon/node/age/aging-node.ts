@@ -29,10 +29,10 @@ import { encodeBatch } from '../../../../../src/log/codec.ts';
 import type { LogEntry } from '../../../../../src/log/entry.ts';
 import type { Log } from '../../../../../src/log/log.ts';
 import { openLog } from '../../../../../src/log/open-log.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import type { State } from '../../../../../src/projections/state/state.ts';
-import type { Transition } from '../../../../../src/projections/state/transitions.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../../../src/projections/fold/state/state.ts';
+import type { Transition } from '../../../../../src/projections/fold/state/transitions.ts';
 import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
 
 const TERM = 1;

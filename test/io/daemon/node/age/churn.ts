@@ -16,9 +16,9 @@ import { personDraft, type Draft } from '../../../../../src/io/tools/sample/stor
 import { missedIncident } from '../../../../../src/io/tools/sample/story/incidents.ts';
 import { ping, PushedAlerts } from '../../../../../src/io/tools/sample/story/senders.ts';
 import type { Script, Stage } from '../../../../../src/io/tools/sample/story/stage.ts';
-import { wasDefined } from '../../../../../src/projections/admin/definitions/define.ts';
-import { seriesGenerationOf } from '../../../../../src/projections/sources/series/series-ids.ts';
-import { configOf } from '../../../../../src/projections/state/match/routing.ts';
+import { wasDefined } from '../../../../../src/projections/fold/admin/definitions/define.ts';
+import { seriesGenerationOf } from '../../../../../src/projections/fold/sources/series/series-ids.ts';
+import { configOf } from '../../../../../src/projections/fold/state/match/routing.ts';
 
 /** The value of `before` with which an answer covers every firing so far. */
 const ANY_INDEX = 2 ** 48 - 1;

@@ -32,11 +32,11 @@ import {
   type StoryLog,
 } from '../../../../../src/io/tools/sample/story/stage.ts';
 import { encodeBatch } from '../../../../../src/log/codec.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import type { State } from '../../../../../src/projections/state/state.ts';
-import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
-import type { Transition } from '../../../../../src/projections/state/transitions.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
+import type { State } from '../../../../../src/projections/fold/state/state.ts';
+import { freezeStates } from '../../../../../src/projections/fold/state/transaction.ts';
+import type { Transition } from '../../../../../src/projections/fold/state/transitions.ts';
 import { thorough } from '../../../../support/thorough.ts';
 import { temporaryFolder } from '../../../cli/recording.ts';
 import { recordingOf, storiesIn } from '../../../replay/journal/journals.ts';

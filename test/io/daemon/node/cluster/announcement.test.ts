@@ -3,9 +3,9 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import { Announcement } from '../../../../../src/io/daemon/node/cluster/announcement.ts';
-import { Projection } from '../../../../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
+import { Projection } from '../../../../../src/projections/fold/projection.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
 import { config } from '../../../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 

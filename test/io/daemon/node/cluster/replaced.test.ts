@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { findReplaced, type Roster } from '../../../../../src/io/daemon/node/cluster/replaced.ts';
-import type { Member } from '../../../../../src/projections/state/state.ts';
+import type { Member } from '../../../../../src/projections/fold/state/state.ts';
 import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
 
 const SILENT_SINCE = 1e9;

@@ -9,10 +9,14 @@ import {
 } from '../../../../../src/commands/notifications/delivery.ts';
 import type { DeliveryResult, Notifier } from '../../../../../src/io/base/ports/notifier.ts';
 import { Dispatcher } from '../../../../../src/io/daemon/node/delivery/dispatcher.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import type { Group, Notification, State } from '../../../../../src/projections/state/state.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
-import { changedTable, emptyTable } from '../../../../../src/projections/state/store/table.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import type {
+  Group,
+  Notification,
+  State,
+} from '../../../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
+import { changedTable, emptyTable } from '../../../../../src/projections/fold/state/store/table.ts';
 import { config } from '../../../../support/scenario-config.ts';
 import { VirtualClock } from '../../../../support/simulator/virtual-clock.ts';
 import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';

@@ -2,8 +2,8 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { LIMITS } from '../../../../../src/commands/limits.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
-import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
+import { freezeStates } from '../../../../../src/projections/fold/state/transaction.ts';
 import { config, receiver } from '../../../../support/scenario-config.ts';
 import { World } from '../world.ts';
 

@@ -1,7 +1,7 @@
 /** A resize of shards resolves nothing at the notifying cluster, however it goes. */
 
 import { expect, test } from 'vitest';
-import { owns } from '../../../../../src/projections/state/match/ownership.ts';
+import { owns } from '../../../../../src/projections/fold/state/match/ownership.ts';
 import { thorough } from '../../../../support/thorough.ts';
 import { configOf } from '../../../config/reading.ts';
 import { configCommand, type World } from '../world.ts';

@@ -7,9 +7,9 @@ import { withMark, withSender, withVia } from '../../../../../src/commands/input
 import { announcementText, SENDER_HEADER } from '../../../../../src/io/base/ports/announcement.ts';
 import type { Notifier } from '../../../../../src/io/base/ports/notifier.ts';
 import { SenderAnnouncer } from '../../../../../src/io/daemon/node/delivery/sender-announcer.ts';
-import { owns } from '../../../../../src/projections/state/match/ownership.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { owns } from '../../../../../src/projections/fold/state/match/ownership.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { check, config, receiver, route } from '../../../../support/scenario-config.ts';
 import { Scenario } from '../../../../support/scenario.ts';
 import { openHarness } from '../../http/harness.ts';

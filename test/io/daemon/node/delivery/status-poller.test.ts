@@ -5,7 +5,7 @@ import type { Config, Receiver } from '../../../../../src/commands/config/config
 import { fingerprint, labelsFrom } from '../../../../../src/commands/labels.ts';
 import type { MessageStatus } from '../../../../../src/io/base/ports/notifier.ts';
 import { notifiedAndTried } from '../../../../../src/io/service/queries/on-call/acks.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { checkState } from '../../../../support/invariants/state.ts';
 import { config, receiver, route, span } from '../../../../support/scenario-config.ts';
 import { FOLLOWED_TYPE } from '../../../../support/simulator/receivers.ts';

@@ -11,8 +11,8 @@ import { readDefinition } from '../../../../../src/io/config/definitions/read.ts
 import { openRecording } from '../../../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../../../src/io/replay/recording/state-at.ts';
 import { encodeBatch } from '../../../../../src/log/codec.ts';
-import { configOf as appliedIn } from '../../../../../src/projections/state/match/routing.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { configOf as appliedIn } from '../../../../../src/projections/fold/state/match/routing.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { define, remove } from '../../../../support/scenario-definitions.ts';
 import { record, temporaryFolder } from '../../../cli/recording.ts';
 import { configOf } from '../../../config/reading.ts';

@@ -18,8 +18,8 @@ import {
   movedSeries,
   shouldAsk,
 } from '../../../../../src/io/service/queries/shards/moved-series.ts';
-import { runToCompletion } from '../../../../../src/projections/state/store/interruptible.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { span } from '../../../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 import type { VirtualTime } from '../../../../support/simulator/virtual-time.ts';

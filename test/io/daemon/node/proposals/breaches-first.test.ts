@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
 import { ProposalQueue } from '../../../../../src/io/daemon/node/proposals/proposals.ts';
-import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../../../src/projections/fold/state/transaction.ts';
 import { namesInBreach } from '../../../../../src/projections/views/conditions/first-readings.ts';
 import { check, config, expressionCheck } from '../../../../support/scenario-config.ts';
 import { alert, threeMembers } from '../../../../system/sim/cluster-by-hand.ts';

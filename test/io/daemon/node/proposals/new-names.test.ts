@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
+import { freezeStates } from '../../../../../src/projections/fold/state/transaction.ts';
 import { check, config, route } from '../../../../support/scenario-config.ts';
 import { observed, World } from '../world.ts';
 

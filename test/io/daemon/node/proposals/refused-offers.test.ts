@@ -8,8 +8,8 @@ import { ProposalQueue } from '../../../../../src/io/daemon/node/proposals/propo
 import { Proposer } from '../../../../../src/io/daemon/node/proposals/proposer.ts';
 import { GapDetector } from '../../../../../src/io/daemon/node/time/gap-detector.ts';
 import type { LogClock } from '../../../../../src/io/daemon/node/time/log-clock.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import { THIS_BUILD } from '../../../../../src/projections/state/reducers.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import { THIS_BUILD } from '../../../../../src/projections/fold/state/reducers.ts';
 import { HandClock } from '../../../../support/hand-clock.ts';
 
 const READINGS: Observe = {

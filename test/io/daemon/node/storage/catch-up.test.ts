@@ -7,7 +7,7 @@ import type {
   SnapshotStore,
 } from '../../../../../src/io/base/ports/snapshots.ts';
 import { CatchUp } from '../../../../../src/io/daemon/node/storage/catch-up.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
 import { KeepingLogger } from '../../../connectors/monitors/world.ts';
 
 /** A read of the leader's store ends in its next turn, and each of its turns lasts one tick of the other member. */

@@ -6,7 +6,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { labelValue } from '../../../../../src/commands/labels.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { openAttempts } from '../../../../../src/projections/views/views.ts';
 import { check, config, route, span } from '../../../../support/scenario-config.ts';
 import type { ReceivedNotification } from '../../../../support/simulator/receivers.ts';

@@ -5,7 +5,7 @@ import type { Command } from '../../../../../src/commands/command.ts';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
 import { labelValue } from '../../../../../src/commands/labels.ts';
 import type { Proposed } from '../../../../../src/io/base/ports/ingest.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { check, config } from '../../../../support/scenario-config.ts';
 import { thorough } from '../../../../support/thorough.ts';
 import { configCommand, pushed, silence, World } from '../world.ts';

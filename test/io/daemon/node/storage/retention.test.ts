@@ -16,9 +16,9 @@ import {
 } from '../../../../../src/io/daemon/node/storage/retention.ts';
 import { nodeDigest } from '../../../../../src/io/storage/disk/digest.ts';
 import type { Log } from '../../../../../src/log/log.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import type { State } from '../../../../../src/projections/state/state.ts';
-import { freezeStates } from '../../../../../src/projections/state/transaction.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import type { State } from '../../../../../src/projections/fold/state/state.ts';
+import { freezeStates } from '../../../../../src/projections/fold/state/transaction.ts';
 import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
 import { entries, open } from '../../../../log/world.ts';
 import { collectGarbage } from '../../../../support/garbage.ts';

@@ -1,7 +1,7 @@
 /** How a single node starts and restarts. */
 
 import { describe, expect, test } from 'vitest';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { check, config } from '../../../../support/scenario-config.ts';
 import { snapshotIndexes } from '../../../../support/simulator/stored-snapshots.ts';
 import { START, World } from '../world.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { PushAlerts } from '../../../../../src/commands/input/alerts.ts';
 import { withPassedEnds } from '../../../../../src/io/daemon/http/alertmanager/posted-alerts.ts';
-import { entries } from '../../../../../src/projections/state/store/table.ts';
+import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { config } from '../../../../support/scenario-config.ts';
 import { Scenario } from '../../../../support/scenario.ts';
 import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';

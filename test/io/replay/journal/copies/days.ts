@@ -10,8 +10,8 @@ import { backupFor } from '../../../../../src/io/daemon/app/journal/backups.ts';
 import { FileWriter } from '../../../../../src/io/replay/journal/file-writer.ts';
 import { JOURNAL_FORMAT, listJournal } from '../../../../../src/io/replay/journal/files.ts';
 import type { Section } from '../../../../../src/io/replay/journal/sections.ts';
-import { INITIAL_STATE } from '../../../../../src/projections/state/initial.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/state/reducers.ts';
+import { INITIAL_STATE } from '../../../../../src/projections/fold/state/initial.ts';
+import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { scratch } from '../../../../system/blackbox/program.ts';
 
 export const CLUSTER = '5b9e3a52-0000-4000-8000-000000000001';

@@ -15,7 +15,7 @@ import {
   writeSchedule,
   type WrittenSchedule,
 } from '../../../../../src/io/tools/importer/schedules/schedules.ts';
-import { partsOf } from '../../../../../src/projections/alerting/on-call/schedules/shifts.ts';
+import { partsOf } from '../../../../../src/projections/fold/alerting/on-call/schedules/shifts.ts';
 
 export const HOUR = 3_600_000;
 export const DAY = 24 * HOUR;

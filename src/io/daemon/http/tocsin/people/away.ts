@@ -11,28 +11,28 @@ import {
   type Absence,
 } from '../../../../../commands/on-call/overrides.ts';
 import { peopleInRotations } from '../../../../../commands/on-call/schedules.ts';
-import { hasPerson } from '../../../../../projections/alerting/on-call/directory.ts';
+import { hasPerson } from '../../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   hasRoomFor,
   overlaps,
   overridesOf,
   storedIn,
   type StoredOverrides,
-} from '../../../../../projections/alerting/on-call/schedules/overrides.ts';
+} from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
   type Roster,
-} from '../../../../../projections/alerting/on-call/schedules/shifts.ts';
+} from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import {
   absentPerson,
   type Span,
-} from '../../../../../projections/alerting/on-call/schedules/stand-ins.ts';
-import { hasRule, ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
-import { configOf } from '../../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
-import type { Override } from '../../../../../projections/state/tables/on-call/overrides.ts';
+} from '../../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import { hasRule, ruleRefusal } from '../../../../../projections/fold/state/fold-rules.ts';
+import { configOf } from '../../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
+import type { Override } from '../../../../../projections/fold/state/tables/on-call/overrides.ts';
 import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';

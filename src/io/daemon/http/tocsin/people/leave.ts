@@ -1,6 +1,6 @@
 /**
  * Serves `POST /people/{name}/leave`. One `define` command deletes the person, and puts the successor in their place in
- * every definition. The fold then does the rest: see `projections/admin/definitions/leavers.ts`.
+ * every definition. The fold then does the rest: see `projections/fold/admin/definitions/leavers.ts`.
  */
 
 import type { Context } from 'hono';
@@ -11,17 +11,20 @@ import {
   isLeaversName,
   isOverrideOf,
   isPageTo,
-} from '../../../../../projections/admin/definitions/leavers.ts';
-import { titleOf } from '../../../../../projections/admin/definitions/references.ts';
-import { suspendedAck } from '../../../../../projections/alerting/on-call/dips.ts';
-import { directoryOf, hasPerson } from '../../../../../projections/alerting/on-call/directory.ts';
-import { storedIn } from '../../../../../projections/alerting/on-call/schedules/overrides.ts';
-import { listShifts } from '../../../../../projections/alerting/on-call/schedules/shifts.ts';
-import { ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
-import { configOf, routingOf } from '../../../../../projections/state/match/routing.ts';
-import type { State } from '../../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
-import { entries, get } from '../../../../../projections/state/store/table.ts';
+} from '../../../../../projections/fold/admin/definitions/leavers.ts';
+import { titleOf } from '../../../../../projections/fold/admin/definitions/references.ts';
+import { suspendedAck } from '../../../../../projections/fold/alerting/on-call/dips.ts';
+import {
+  directoryOf,
+  hasPerson,
+} from '../../../../../projections/fold/alerting/on-call/directory.ts';
+import { storedIn } from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { listShifts } from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { ruleRefusal } from '../../../../../projections/fold/state/fold-rules.ts';
+import { configOf, routingOf } from '../../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../../projections/fold/state/store/table.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';

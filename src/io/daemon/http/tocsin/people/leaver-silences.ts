@@ -1,12 +1,12 @@
 /** Warns of the silences that a leaver has created. They outlast the leaver, and nobody else may know why they exist. */
 
 import { matcherText } from '../../../../../commands/matchers.ts';
-import { isLeaversName } from '../../../../../projections/admin/definitions/leavers.ts';
-import { silenceStatus } from '../../../../../projections/alerting/suppressors/silences.ts';
-import { configOf, routingOf } from '../../../../../projections/state/match/routing.ts';
-import type { Silence, State } from '../../../../../projections/state/state.ts';
-import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
-import { entries } from '../../../../../projections/state/store/table.ts';
+import { isLeaversName } from '../../../../../projections/fold/admin/definitions/leavers.ts';
+import { silenceStatus } from '../../../../../projections/fold/alerting/muting/silences.ts';
+import { configOf, routingOf } from '../../../../../projections/fold/state/match/routing.ts';
+import type { Silence, State } from '../../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
+import { entries } from '../../../../../projections/fold/state/store/table.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import { TopN } from '../../../../service/queries/top-n.ts';

@@ -14,9 +14,9 @@ import {
   despiteField,
   overridesOf,
   type StoredOverrides,
-} from '../../../../../projections/alerting/on-call/schedules/overrides.ts';
-import type { Roster } from '../../../../../projections/alerting/on-call/schedules/shifts.ts';
-import type { Interruptible } from '../../../../../projections/state/store/interruptible.ts';
+} from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import type { Roster } from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
 import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
 import { replacing, type Period } from '../../../../service/queries/on-call/replacement.ts';
 import { editedOverrides } from '../../../../service/queries/on-call/resulting-shifts.ts';

@@ -2,16 +2,16 @@
 
 import type { Context } from 'hono';
 import { auditText } from '../../../../../commands/cluster/admin.ts';
-import { ruleRefusal } from '../../../../../projections/state/fold-rules.ts';
-import type { State } from '../../../../../projections/state/state.ts';
-import { compareStrings } from '../../../../../projections/state/store/compare-strings.ts';
+import { ruleRefusal } from '../../../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../../../projections/fold/state/store/compare-strings.ts';
 import {
   sortInterruptibly,
   type Interruptible,
-} from '../../../../../projections/state/store/interruptible.ts';
-import { lowerAscii } from '../../../../../projections/state/store/lower-ascii.ts';
-import { entries } from '../../../../../projections/state/store/table.ts';
-import type { Session } from '../../../../../projections/state/tables/sessions.ts';
+} from '../../../../../projections/fold/state/store/interruptible.ts';
+import { lowerAscii } from '../../../../../projections/fold/state/store/lower-ascii.ts';
+import { entries } from '../../../../../projections/fold/state/store/table.ts';
+import type { Session } from '../../../../../projections/fold/state/tables/sessions.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';

@@ -1,0 +1,301 @@
+/**
+ * Begins and ends holds. Under a policy with `ack_hold`, an acknowledgement by hand covers the incident for a bounded
+ * time: it begins a hold, which acknowledges the alike alerts of the group that fire later. Alerts are alike if they
+ * differ only in the machine that they name: see `likenessOf`.
+ *
+ * A hold is stored in the row of its group, and needs no timer: the acknowledgement of each held alert expires at the
+ * end of the hold, and the alert then escalates like any alert whose acknowledgement has expired.
+ */
+
+import { castDraft } from 'immer';
+import type { Flush } from '../../../../commands/notifications/decisions.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import { groupOf } from '../../state/match/routing.ts';
+import type { Alert, Group } from '../../state/state.ts';
+import { compareStrings } from '../../state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import type { AckHold } from '../../state/tables/groups.ts';
+import type { Ack } from '../../state/tables/on-call/acks.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { isOccurrenceBefore } from './acks.ts';
+import {
+  directoryOf,
+  escalatesIn,
+  escalatingRoutesOf,
+  hasPerson,
+  policyOfGroup,
+} from './directory.ts';
+import { lastStepOf } from './escalations.ts';
+import {
+  holdAlert,
+  likenessKey,
+  likenessOf,
+  releaseAlert,
+  reviewAllHeld,
+  reviewHeld,
+  runningHolds,
+  type Likeness,
+} from './held-alerts.ts';
+import { mutedAmong } from './pauses.ts';
+
+/** The most holds in one group. A further acknowledgement covers only its own alerts. */
+export const ACK_HOLDS_MAX = 256;
+
+/** The alike alerts of one group that a command names. */
+interface AlikeAlerts extends Likeness {
+  readonly alerts: Set<string>;
+}
+
+/**
+ * Sorts the alerts of a command by the key of each group that has a policy, and then by {@link likenessKey}. In a storm
+ * at an intake, each alert has its own likeness.
+ */
+function* alikeByGroup(
+  tx: Transaction,
+  alerts: Iterable<string>,
+): Interruptible<ReadonlyMap<string, ReadonlyMap<string, AlikeAlerts>>> {
+  const byGroup = new Map<string, Map<string, AlikeAlerts>>();
+  if (tx.config === null || !directoryOf(tx.config.command.config).hasAckHolds) return byGroup;
+  for (const fingerprint of alerts) {
+    yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert === undefined || alert.page !== undefined) continue;
+    const likeness = likenessOf(tx, alert);
+    const alikeKey = likenessKey(likeness);
+    for (const node of escalatingRoutesOf(tx, alert)) {
+      const { key } = groupOf(node, alert.labels);
+      const named = byGroup.get(key) ?? new Map<string, AlikeAlerts>();
+      byGroup.set(key, named);
+      const alike = named.get(alikeKey);
+      if (alike === undefined) named.set(alikeKey, { ...likeness, alerts: new Set([fingerprint]) });
+      else alike.alerts.add(fingerprint);
+    }
+  }
+  return byGroup;
+}
+
+/** Indexes the holds of one group by {@link likenessKey}. Of alike holds, the first counts. */
+function byLikeness<Hold extends AckHold>(holds: readonly Hold[]): Map<string, Hold> {
+  return new Map(holds.map((hold) => [likenessKey(hold), hold] as const).reverse());
+}
+
+/**
+ * Begins the holds for the acknowledgements of one command, which are keyed by fingerprint. A running hold goes on, but
+ * follows a take-over, and a change of the acknowledgement that began it.
+ */
+export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): Interruptible<void> {
+  const changed = new Map<Group, readonly AckHold[]>();
+  for (const [key, named] of yield* alikeByGroup(tx, acks.keys())) {
+    const group = tx.get('groups', key);
+    const policy = group && policyOfGroup(tx, group);
+    if (group === undefined || group.alerts.length === 0 || policy?.ackHoldMs === undefined)
+      continue;
+    const holds = [...runningHolds(tx, group)];
+    const running = byLikeness(holds);
+    const begun: AckHold[] = [];
+    for (const [alikeKey, alike] of named) {
+      yield;
+      const hold = running.get(alikeKey);
+      if (hold === undefined && holds.length + begun.length >= ACK_HOLDS_MAX) continue;
+      const { alerts, ...likeness } = alike;
+      const own = [...alerts].map((each) => acks.get(each) as Ack);
+      const { author, comment, expiresAt: ackExpiresAt, lastSteps: recorded = [] } = own[0] as Ack;
+      const terms = { author, comment, ackExpiresAt };
+      if (hold === undefined) {
+        const { escalation } = group;
+        const lastSteps =
+          escalation === undefined
+            ? recorded.filter(({ name }) => name === policy.name)
+            : [lastStepOf(escalation)];
+        const times = { since: tx.at, until: tx.at + policy.ackHoldMs };
+        begun.push({
+          ...likeness,
+          ...terms,
+          ...times,
+          begunBy: [...alerts],
+          announced: [],
+          lastSteps,
+        });
+        continue;
+      }
+      const isTakenOver = own.some(({ takenFrom }) => takenFrom === hold.author);
+      const isEdited = hold.author === author && hold.begunBy.some((each) => alerts.has(each));
+      if (isTakenOver || isEdited)
+        holds[holds.indexOf(hold)] = {
+          ...hold,
+          ...terms,
+          begunBy: isTakenOver ? [...alerts] : hold.begunBy,
+        };
+    }
+    setHolds(tx, key, [...holds, ...begun]);
+    changed.set(group, begun);
+  }
+  // An alert is held only if all its groups hold it, so all holds must be stored first.
+  const isAnnounced = announcedBySteps(tx);
+  for (const [{ alerts }, begun] of changed) {
+    yield* reviewHeld(tx, alerts);
+    if (begun.length === 0) continue;
+    const begunHolds = byLikeness(begun);
+    // Sort the alerts, because their order in a group differs between members.
+    for (const fingerprint of yield* sortInterruptibly(alerts, compareStrings)) {
+      yield;
+      const alert = tx.get('alerts', fingerprint);
+      if (alert?.resolved !== false || tx.get('acks', fingerprint) !== undefined) continue;
+      if (begunHolds.has(likenessKey(likenessOf(tx, alert))) && !isAnnounced(fingerprint, alert))
+        holdAlert(tx, fingerprint, alert);
+    }
+  }
+}
+
+/**
+ * Returns a test of whether a step has announced an alert. A hold leaves such an alert open, because the author has
+ * seen it in the page, and has chosen not to acknowledge it.
+ */
+export function announcedBySteps(tx: Transaction): (fingerprint: string, alert: Alert) => boolean {
+  const escalated = new Map<string, ReadonlySet<string>>();
+  return (fingerprint, alert) =>
+    alert.groups.some((key) => {
+      const escalation = tx.get('groups', key)?.escalation;
+      if (escalation === undefined) return false;
+      const alerts = escalated.get(key) ?? new Set(escalation.alerts);
+      escalated.set(key, alerts);
+      return (
+        alerts.has(fingerprint) &&
+        isOccurrenceBefore(alert, escalation.stepIndex ?? escalation.index)
+      );
+    });
+}
+
+/** Ends the holds that the withdrawn acknowledgements of `alerts` had begun. */
+export function endHoldsBegunBy(
+  tx: Transaction,
+  alerts: ReadonlyMap<string, Alert>,
+): Interruptible<void> {
+  return endHolds(tx, alerts.keys(), ({ begunBy }) => begunBy.some((each) => alerts.has(each)));
+}
+
+/** Ends the holds on `alerts` and on their alike alerts. `isEnded` can spare some of these holds. */
+export function* endHolds(
+  tx: Transaction,
+  alerts: Iterable<string>,
+  isEnded: (hold: AckHold) => boolean = () => true,
+): Interruptible<void> {
+  for (const [key, named] of yield* alikeByGroup(tx, alerts)) {
+    yield;
+    const group = tx.get('groups', key);
+    if (group?.ackHolds === undefined) continue;
+    const kept = group.ackHolds.filter((hold) => !(named.has(likenessKey(hold)) && isEnded(hold)));
+    yield* keepHolds(tx, key, kept);
+  }
+}
+
+/**
+ * Updates the holds of a group after a tick. A hold ends if none of its alerts fires, so an alert that returns later
+ * pages again. A held alert that is muted does not count: a host under maintenance would keep the hold alive.
+ *
+ * A silenced alert leaves its hold. The author is not told of it, so it must page when its silence ends.
+ */
+export function* tickHolds(
+  tx: Transaction,
+  { firing, group: key, muted }: Flush,
+): Interruptible<void> {
+  const group = tx.get('groups', key);
+  if (group?.ackHolds === undefined) return;
+  const [listed, isMuted] = [new Set(firing), new Set(muted.map((each) => each.fingerprint))];
+  const holds = runningHolds(tx, group).map((hold) => ({ ...hold, announced: [] as string[] }));
+  const begunBy = new Set(holds.flatMap((hold) => hold.begunBy));
+  const holdsByLikeness = byLikeness(holds);
+  const alive = new Set<AckHold>();
+  const { silenced } = yield* mutedAmong(group.alerts, muted);
+  // Sort the alerts, because their order in a group differs between members.
+  for (const fingerprint of yield* sortInterruptibly(group.alerts, compareStrings)) {
+    yield;
+    const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
+    if (ack === undefined || alert === undefined || !escalatesIn(alert, group)) continue;
+    if (ack.isHeld === true && silenced.has(fingerprint)) releaseAlert(tx, fingerprint);
+    const hold = holdsByLikeness.get(likenessKey(likenessOf(tx, alert)));
+    // A new summary can turn a held alert into another problem.
+    if (hold === undefined && ack.isHeld === true && hasRule(tx, 'alikeMachines'))
+      yield* reviewHeld(tx, [fingerprint]);
+    if (hold === undefined || (ack.isHeld === true && isMuted.has(fingerprint))) continue;
+    // An acknowledgement from before the hold belongs to an earlier incident.
+    if (ack.at >= hold.since || begunBy.has(fingerprint)) alive.add(hold);
+    if (ack.isHeld === true && listed.has(fingerprint)) hold.announced.push(fingerprint);
+  }
+  const kept = holds.filter((each) => alive.has(each));
+  yield* keepHolds(tx, key, kept);
+}
+
+/**
+ * Follows an edit of people: a hold takes the new name of its author, and ends if the author has left. The held alerts
+ * are reviewed at the end of the entry.
+ */
+export function followHoldAuthors(
+  tx: Transaction,
+  key: string,
+  renames: ReadonlyMap<string, string>,
+): void {
+  const group = tx.get('groups', key);
+  if (group?.ackHolds === undefined) return;
+  const holds = group.ackHolds.flatMap((hold) => {
+    const author = renames.get(hold.author) ?? hold.author;
+    return hasPerson(tx.base, hold.author) && !hasPerson(tx, author) ? [] : { ...hold, author };
+  });
+  setHolds(tx, key, holds);
+}
+
+/**
+ * Narrows the running holds when a fold rule changes which alerts are alike. Each hold keeps only the likenesses of the
+ * alerts that began it, so all other held alerts page.
+ */
+export function* narrowHolds(tx: Transaction): Interruptible<void> {
+  const holding = yield* tx.selected('groups', ({ ackHolds }) => ackHolds !== undefined);
+  for (const [key, group] of holding) {
+    const holds: AckHold[] = [];
+    for (const hold of group.ackHolds ?? []) holds.push(...(yield* splitByLikeness(tx, hold)));
+    setHolds(tx, key, holds.slice(0, ACK_HOLDS_MAX));
+  }
+  if (holding.size > 0) yield* reviewAllHeld(tx);
+}
+
+/**
+ * Returns one hold for each likeness of the alerts that began `hold`. If the state has forgotten these alerts, nothing
+ * says what the author has acknowledged, and the hold ends. Reducer version 11 keeps such a hold.
+ */
+function* splitByLikeness(tx: Transaction, hold: AckHold): Interruptible<readonly AckHold[]> {
+  const isByMachine = hasRule(tx, 'alikeMachines');
+  const { environment: _environment, ...terms } = hold;
+  const parts = new Map<string, AckHold & { readonly begunBy: string[] }>();
+  for (const fingerprint of hold.begunBy) {
+    yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert === undefined) continue;
+    const likeness = likenessOf(tx, alert);
+    const part = parts.get(likenessKey(likeness));
+    // The announced alerts count for the whole group, so one copy of that list is enough.
+    const announced = isByMachine && parts.size > 0 ? [] : hold.announced;
+    if (part !== undefined) part.begunBy.push(fingerprint);
+    else if (parts.size < ACK_HOLDS_MAX)
+      parts.set(likenessKey(likeness), {
+        ...terms,
+        ...likeness,
+        announced,
+        begunBy: [fingerprint],
+      });
+  }
+  return parts.size === 0 && !isByMachine ? [hold] : [...parts.values()];
+}
+
+export function setHolds(tx: Transaction, key: string, holds: readonly AckHold[]): void {
+  tx.update('groups', key, (group) => {
+    if (holds.length === 0) delete group.ackHolds;
+    else group.ackHolds = castDraft(holds);
+  });
+}
+
+/** Replaces the holds of a group with `kept`, and releases the alerts of the other holds. */
+function* keepHolds(tx: Transaction, key: string, kept: readonly AckHold[]): Interruptible<void> {
+  const group = tx.get('groups', key) as Group;
+  setHolds(tx, key, kept);
+  if (kept.length !== group.ackHolds?.length) yield* reviewHeld(tx, group.alerts);
+}

@@ -1,0 +1,177 @@
+/**
+ * Keeps the acknowledgements of held alerts in line with the holds of their groups. An alert is held only while each of
+ * its groups that has a policy holds it. `ack-holds.ts` begins and ends the holds.
+ */
+
+import {
+  fingerprint as hashOf,
+  labelPairs,
+  labelsFrom,
+  labelValue,
+  sameLabels,
+  type Labels,
+} from '../../../../commands/labels.ts';
+import { openAlertKey } from '../../state/config/intakes.ts';
+import { hasRule } from '../../state/fold-rules.ts';
+import type { Alert, Group, State } from '../../state/state.ts';
+import { compareStrings } from '../../state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import type { AckHold } from '../../state/tables/groups.ts';
+import type { Ack } from '../../state/tables/on-call/acks.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { ID_LABELS, summaryWithoutMachine, withoutMachine } from '../alerts/machines.ts';
+import { endAck, putAck } from './acks.ts';
+import { escalatesIn, policyOfGroup } from './directory.ts';
+
+/** The labels that commonly tell staging from production, or one site from another. */
+const ENVIRONMENT_LABELS = ['cluster', 'env', 'environment', 'namespace', 'region', 'stage'];
+
+/** What alike alerts have in common. */
+export type Likeness = Pick<
+  AckHold,
+  'alertname' | 'environment' | 'severity' | 'sharedLabels' | 'summaryHash'
+>;
+
+/** Returns the likeness of an alert. Alerts are alike if they report the same problem, on any machine. */
+export function likenessOf(
+  state: Pick<State, 'reducers'>,
+  alert: Pick<Alert, 'annotations' | 'labels' | 'origin'>,
+): Likeness {
+  if (!hasRule(state, 'alikeMachines')) return broadLikenessOf(state, alert);
+  const { labels } = alert;
+  // The sender of an intake may number its problems with `id` or `uid`. Only the summary then says what is wrong.
+  const hasId = ID_LABELS.some((name) => labelValue(labels, name) !== '');
+  const summary = hasId ? summaryWithoutMachine(alert) : '';
+  return {
+    alertname: labelValue(labels, 'alertname'),
+    severity: labelValue(labels, 'severity'),
+    sharedLabels: withoutMachine(labels),
+    ...(summary !== '' && { summaryHash: hashOf([summary]) }),
+  };
+}
+
+/**
+ * Returns only the name, the severity and the environment of an alert. Bundles and the search of incidents compare alerts
+ * by these, and so do holds without the fold rule `alikeMachines`. Without `origin`, the id that an intake has given the
+ * alert is ignored.
+ */
+export function broadLikenessOf(
+  state: Pick<State, 'reducers'>,
+  { labels, origin }: Pick<Alert, 'labels'> & Partial<Pick<Alert, 'origin'>>,
+): Likeness {
+  const name = labelValue(labels, 'alertname');
+  // Most alerts of an intake have the intake's name, whatever their problem is. Such an alert is like no other alert.
+  const isUnnamed = origin?.kind === 'intake' && origin.check === name;
+  const alertname = isUnnamed ? openAlertKey(name, origin.intakeId ?? '') : name;
+  const environment = hasRule(state, 'alikeEnvironments') ? environmentOf(labels) : [];
+  return {
+    alertname,
+    severity: labelValue(labels, 'severity'),
+    ...(environment.length > 0 && { environment }),
+  };
+}
+
+/** Returns the labels that say in which environment an alert fires. */
+export function environmentOf(labels: Labels): Labels {
+  return labelsFrom([...labelPairs(labels)].filter(([name]) => ENVIRONMENT_LABELS.includes(name)));
+}
+
+export function areAlike(a: Likeness, b: Likeness): boolean {
+  return (
+    a.alertname === b.alertname &&
+    a.severity === b.severity &&
+    a.summaryHash === b.summaryHash &&
+    sameLabels(a.sharedLabels ?? a.environment ?? [], b.sharedLabels ?? b.environment ?? [])
+  );
+}
+
+/** Returns a text that is the same exactly for alike alerts and their holds. */
+export function likenessKey(likeness: Likeness): string {
+  const { alertname, environment = [], severity, sharedLabels, summaryHash = '' } = likeness;
+  return JSON.stringify(
+    sharedLabels ? [summaryHash, sharedLabels] : [alertname, severity, ...environment],
+  );
+}
+
+/** Returns the time at which a hold ends, unless something ends it earlier. */
+export function endOfHold({ ackExpiresAt, until }: AckHold): number {
+  return ackExpiresAt === 0 ? until : Math.min(until, ackExpiresAt);
+}
+
+/** Returns the holds of a group that have not expired. A policy that has lost `ack_hold` has no running holds. */
+export function runningHolds(tx: Transaction, group: Group): readonly AckHold[] {
+  if (group.ackHolds === undefined || policyOfGroup(tx, group)?.ackHoldMs === undefined) return [];
+  return group.ackHolds.filter((hold) => tx.at < endOfHold(hold));
+}
+
+/** Returns the acknowledgement that the holds of its groups give an alert, or undefined if they do not hold it. */
+function heldAckOf(tx: Transaction, alert: Alert): Ack | undefined {
+  const holds: AckHold[] = [];
+  const likeness = likenessOf(tx, alert);
+  for (const key of alert.groups) {
+    const group = tx.get('groups', key);
+    if (group === undefined || policyOfGroup(tx, group) === undefined) continue;
+    if (!escalatesIn(alert, group)) continue;
+    const hold = runningHolds(tx, group).find((each) => areAlike(each, likeness));
+    if (hold === undefined) return undefined;
+    holds.push(hold);
+  }
+  if (holds[0] === undefined) return undefined;
+  const { author, comment } = holds[0];
+  const expiresAt = Math.min(...holds.map(endOfHold));
+  const lastSteps = holds.flatMap((each) => each.lastSteps);
+  return {
+    author,
+    comment,
+    at: tx.at,
+    expiresAt,
+    isHeld: true,
+    ...(lastSteps.length > 0 && { lastSteps }),
+  };
+}
+
+/** Acknowledges a firing, unacknowledged alert if its groups hold it. */
+export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): void {
+  const ack = heldAckOf(tx, alert);
+  if (ack === undefined) return;
+  putAck(tx, fingerprint, ack);
+  tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: null });
+  tx.acknowledgedAlerts.add(fingerprint);
+  for (const key of alert.groups) tx.escalationsToReview.add(key);
+}
+
+/** Ends the acknowledgement of a held alert. */
+export function releaseAlert(tx: Transaction, fingerprint: string): void {
+  endAck(tx, fingerprint, 'hold ended');
+  // A hold earlier in this entry must not end an escalation when the entry is reviewed.
+  tx.acknowledgedAlerts.delete(fingerprint);
+}
+
+/** Ends or updates the acknowledgement of each held alert among `alerts`, after holds have ended or changed. */
+export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Interruptible<void> {
+  // Sort the alerts, because their order in a group or a table differs between members.
+  for (const fingerprint of yield* sortInterruptibly(alerts, compareStrings)) {
+    yield;
+    const [before, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
+    if (before?.isHeld !== true || alert === undefined) continue;
+    const due = heldAckOf(tx, alert);
+    if (due === undefined) {
+      releaseAlert(tx, fingerprint);
+    } else if (
+      due.author !== before.author ||
+      due.expiresAt !== before.expiresAt ||
+      due.comment !== before.comment
+    ) {
+      const ack = { ...before, author: due.author, comment: due.comment, expiresAt: due.expiresAt };
+      putAck(tx, fingerprint, ack);
+      tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: null });
+    }
+  }
+}
+
+/** Reviews all held alerts, after an edit that may have changed their groups, their labels or their policies. */
+export function* reviewAllHeld(tx: Transaction): Interruptible<void> {
+  if (!tx.mayHaveRows('acks')) return;
+  const held = yield* tx.selected('acks', ({ isHeld }) => isHeld === true);
+  yield* reviewHeld(tx, [...held.keys()]);
+}

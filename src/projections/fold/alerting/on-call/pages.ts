@@ -1,0 +1,66 @@
+/**
+ * Folds pages by hand. A page is an alert that a person creates. It takes its own route (`match/page-routes.ts`), and
+ * from there escalates like any other alert. It resolves when it is closed, or by the timer of its alert after a day.
+ */
+
+import { annotationsFrom, fingerprint } from '../../../../commands/labels.ts';
+import {
+  PAGE_LASTS_MS,
+  type ClosePage,
+  type OpenPage,
+} from '../../../../commands/on-call/pages.ts';
+import { closeByHand } from '../../sources/intakes/events.ts';
+import { audit } from '../../state/audit.ts';
+import type { Alert } from '../../state/state.ts';
+import type { Transaction } from '../../state/transaction.ts';
+import { beginFiring, resolveAlert } from '../alerts/alerts.ts';
+import { tickNow } from '../alerts/groups.ts';
+import { intakeOriginOf } from '../life-cycle/shared-alerts.ts';
+
+/** Folds a `page` command. A command that arrives twice opens one page. */
+export function openPage(tx: Transaction, { actor, author, labels, summary, to }: OpenPage): void {
+  const key = fingerprint(labels);
+  if (tx.get('alerts', key) !== undefined)
+    return tx.note({ kind: 'ignored', command: 'page', subject: key, why: 'the page exists' });
+  const texts = { summary, description: `Paged by ${author}` };
+  const alert: Alert = {
+    labels,
+    // Only a redacted log has a page without a summary, and its alerts have no annotations.
+    annotations: summary === '' ? [] : annotationsFrom(Object.entries(texts)),
+    generatorUrl: '',
+    origin: null,
+    page: { to, author },
+    startsAt: tx.at,
+    endsAt: tx.at + PAGE_LASTS_MS,
+    endsByTimeout: false,
+    resolved: false,
+    updatedAt: tx.at,
+    wakeAt: 0,
+    groups: [],
+  };
+  tx.added.alerts++;
+  beginFiring(tx, key, alert, { check: null, value: null, pushedBy: null });
+  tx.note({ kind: 'pageOpened', fingerprint: key, labels, to, author, actor: actor ?? null });
+  audit(tx, { action: 'page', subject: to, detail: summary, actor, createdBy: author });
+}
+
+/** Folds a `closePage` command. The people who were paged learn of the end at once. */
+export function closePage(tx: Transaction, command: ClosePage): void {
+  const { actor, fingerprint: key } = command;
+  const alert = tx.get('alerts', key);
+  const intake = alert?.resolved === false ? intakeOriginOf(alert) : undefined;
+  if (intake !== undefined) return closeByHand(tx, intake, command);
+  if (alert?.page === undefined || alert.resolved)
+    return tx.note({
+      kind: 'ignored',
+      command: 'closePage',
+      subject: key,
+      why: 'no such open page',
+    });
+  const { labels, page } = alert;
+  tx.note({ kind: 'pageClosed', fingerprint: key, labels, ...page, actor: actor ?? null });
+  audit(tx, { action: 'closePage', subject: page.to, detail: key, actor });
+  resolveAlert(tx, key, { ...alert, endsAt: tx.at, resolved: true, updatedAt: tx.at }, 'closed');
+  for (const each of alert.groups)
+    if (tx.get('groups', each)?.pageTo !== undefined) tickNow(tx, each);
+}

@@ -1,0 +1,314 @@
+/**
+ * Folds overrides, which put people, or nobody, on call in a schedule for a limited time. Absences are stored
+ * like overrides, and are folded here too.
+ *
+ * The fold does not validate an override against the configuration, so the override survives a reload that temporarily
+ * removes its schedule or person. If a reload renames the schedule or the person, the override is updated.
+ */
+
+import {
+  ABSENCE_ITEMS_MAX,
+  ABSENCES,
+  OVERRIDES_PER_SCHEDULE_MAX,
+  overridePeopleFields,
+  peopleOfOverride,
+  withRenamedOverridePeople,
+  type CancelOverride,
+  type CoveredShift,
+  type SetOverride,
+} from '../../../../../commands/on-call/overrides.ts';
+import { audit, verifiedUser } from '../../../state/audit.ts';
+import { hasRule } from '../../../state/fold-rules.ts';
+import { configOf } from '../../../state/match/routing.ts';
+import type { State } from '../../../state/state.ts';
+import type { Interruptible } from '../../../state/store/interruptible.ts';
+import { get } from '../../../state/store/table.ts';
+import type { Override } from '../../../state/tables/on-call/overrides.ts';
+import type { Transaction } from '../../../state/transaction.ts';
+import { newName, type Renames } from '../../reload/pairing.ts';
+import { namesText } from './names-text.ts';
+import { absencesOfPerson, absentPerson, type Span } from './stand-ins.ts';
+import { noteIndirectChanges, noteOverrideChange } from './watches.ts';
+
+/** Returns the overrides of a schedule, oldest first. */
+export function overridesOf(
+  state: Pick<State, 'overrides'>,
+  schedule: string,
+): readonly Override[] {
+  return get(state.overrides, schedule)?.list ?? [];
+}
+
+/** Returns the overrides of a schedule, or all absences for the key `ABSENCES`. A dry run adds what it has not stored. */
+export type StoredOverrides = (key: string) => readonly Override[];
+
+export function storedIn(state: Pick<State, 'overrides'>): StoredOverrides {
+  return (key) => overridesOf(state, key);
+}
+
+/** Whether the list with this key has room for the new overrides, or for the new absences. */
+export function hasRoomFor(
+  key: string,
+  list: readonly Override[],
+  added: readonly Pick<Override, 'coveredShifts'>[],
+): boolean {
+  const all = [...list, ...added];
+  const count = all.reduce((sum, { coveredShifts = [] }) => sum + 1 + coveredShifts.length, 0);
+  return count <= limitOf(key);
+}
+
+function limitOf(key: string): number {
+  return key === ABSENCES ? ABSENCE_ITEMS_MAX : OVERRIDES_PER_SCHEDULE_MAX;
+}
+
+export function overlaps(a: Span, b: Span): boolean {
+  return a.startsAt < b.endsAt && b.startsAt < a.endsAt;
+}
+
+/** Returns the field `despite` of a new override: whoever names a person who is away already means that person. */
+export function despiteField(
+  absences: readonly Override[],
+  people: readonly string[],
+  span: Span,
+): Pick<Override, 'despite'> {
+  const beaten = people.flatMap((person) => absencesOfPerson(absences, person));
+  const despite = beaten.filter((each) => overlaps(each, span)).map(({ id }) => id);
+  return despite.length === 0 ? {} : { despite };
+}
+
+/**
+ * Returns the covered shifts of an absence that were not returned, each as an override. With `schedule`, returns only the
+ * shifts in that schedule.
+ */
+export function coveredOverridesOf(
+  absence: Override,
+  schedule?: string,
+): readonly (Override & CoveredShift)[] {
+  return (absence.coveredShifts ?? [])
+    .filter((each) => each.isReturned !== true && each.schedule === (schedule ?? each.schedule))
+    .map((each) => {
+      const { coveredShifts: _all, ...shared } = absence;
+      return { ...shared, ...each };
+    });
+}
+
+export function setOverride(tx: Transaction, command: SetOverride): void {
+  const { actor, author, comment, endsAt, forgetAt, id, schedule, startsAt } = command;
+  const list = listOf(tx, schedule);
+  if (list.some((each) => each.id === id)) return ignore(tx, command, 'its id is in use');
+  if (!hasRoomFor(schedule, list, [command])) {
+    const full = `the schedule has ${OVERRIDES_PER_SCHEDULE_MAX} overrides`;
+    return ignore(tx, command, schedule === ABSENCES ? 'there are too many absences' : full);
+  }
+  if (endsAt <= startsAt || forgetAt <= tx.at) return ignore(tx, command, 'it covers no time');
+  const people = overridePeopleFields(peopleOfOverride(command));
+  const by = { author, ...verifiedUser(tx, actor) };
+  const { absence, coveredShifts = [] } = command;
+  const reason = { comment, ...(absence && hasRule(tx, 'absences') && { absence }) };
+  const rest =
+    schedule === ABSENCES
+      ? { coveredShifts }
+      : despiteField(listOf(tx, ABSENCES), peopleOfOverride(command), command);
+  const override = {
+    id,
+    ...people,
+    startsAt,
+    endsAt,
+    ...by,
+    ...reason,
+    at: tx.at,
+    forgetAt,
+    ...rest,
+  };
+  store(tx, schedule, [...list, override]);
+  if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
+  noteChange(tx, schedule, override, 'created');
+  tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
+  const detail = detailOf(schedule, override);
+  audit(tx, { action: 'createOverride', subject: id, detail, actor, createdBy: author });
+}
+
+export function cancelOverride(tx: Transaction, command: CancelOverride): void {
+  const { actor, id, schedule } = command;
+  const list = listOf(tx, schedule);
+  const listed = list.find((each) => each.id === id);
+  const override = listed ?? returnCoveredShift(tx, command);
+  if (override === undefined) return ignore(tx, command, 'there is no such override');
+  if (listed !== undefined)
+    store(
+      tx,
+      schedule,
+      list.filter((each) => each !== listed),
+    );
+  if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
+  noteChange(tx, schedule, override, 'cancelled');
+  tx.note({ kind: 'overrideCancelled', schedule, override, actor: actor ?? null });
+  audit(tx, { action: 'cancelOverride', subject: id, detail: detailOf(schedule, override), actor });
+}
+
+/** Gives a covered shift back to the person who is away. Returns the shift as an override, or undefined if it is unknown. */
+function returnCoveredShift(
+  tx: Transaction,
+  { id, schedule }: CancelOverride,
+): Override | undefined {
+  const absences = listOf(tx, ABSENCES);
+  const shift = absences
+    .flatMap((each) => coveredOverridesOf(each, schedule))
+    .find((each) => each.id === id);
+  if (shift === undefined) return undefined;
+  // An absence that was entered twice has the shift twice.
+  const returned = (each: CoveredShift): CoveredShift =>
+    each.schedule === schedule && overlaps(each, shift) ? { ...each, isReturned: true } : each;
+  const edited = absences.map((each) =>
+    absentPerson(each) === absentPerson(shift)
+      ? { ...each, coveredShifts: (each.coveredShifts ?? []).map(returned) }
+      : each,
+  );
+  store(tx, ABSENCES, edited);
+  return shift;
+}
+
+/** Has the people of a changed override or absence told, and notes the other schedules whose shifts can move with it. */
+function noteChange(
+  tx: Transaction,
+  key: string,
+  override: Override,
+  event: 'created' | 'cancelled',
+): void {
+  if (key === ABSENCES)
+    for (const each of coveredOverridesOf(override))
+      noteOverrideChange(tx, each.schedule, each, event);
+  else noteOverrideChange(tx, key, override, event);
+  if (tx.config === null) return;
+  const { escalations = [], schedules = [] } = configOf(tx).command.config;
+  // An absence also applies to the steps that name a person.
+  if (key === ABSENCES) for (const { name } of escalations) tx.changedPolicies.add(name);
+  noteIndirectChanges(
+    tx,
+    schedules.filter(({ backsUp }) => key === ABSENCES || backsUp === key),
+  );
+}
+
+/** Handles the timer of a schedule's overrides: removes the overrides whose `forgetAt` has passed. */
+export function overridesDue(tx: Transaction, schedule: string): void {
+  const kept = listOf(tx, schedule).filter(({ forgetAt }) => forgetAt > tx.at);
+  store(tx, schedule, kept);
+}
+
+/**
+ * Delays the removal of all overrides after log time has jumped forward. Otherwise a wrong clock could make the fold
+ * delete overrides that are still needed.
+ */
+export function* postponeOverrides(tx: Transaction, jumpMs: number): Interruptible<void> {
+  for (const [schedule, { list }] of tx.entries('overrides')) {
+    yield;
+    const moved = list.map((each) => ({ ...each, forgetAt: each.forgetAt + jumpMs }));
+    store(tx, schedule, moved);
+  }
+}
+
+/**
+ * Updates the overrides after a reload has renamed schedules or people. All affected rows are removed before any is
+ * stored again, because two schedules may have swapped their names.
+ */
+export function* renameOverrides(
+  tx: Transaction,
+  schedules: Renames,
+  people: Renames,
+): Interruptible<void> {
+  const moved: (readonly [schedule: string, list: readonly Override[]])[] = [];
+  for (const [schedule, { list }] of tx.entries('overrides')) {
+    yield;
+    const hasRenamedPerson = list.some((each) =>
+      peopleOfOverride(each)
+        .concat(each.absence?.person ?? [])
+        .some((name) => people.has(name)),
+    );
+    if (!schedules.has(schedule) && !hasRenamedPerson && schedule !== ABSENCES) continue;
+    const renamed = list.map((each) => ({
+      ...withRenamedPeople(each, (name) => newName(people, name), schedules),
+      ...(each.absence && {
+        absence: { ...each.absence, person: newName(people, each.absence.person) },
+      }),
+    }));
+    moved.push([newName(schedules, schedule), renamed]);
+    store(tx, schedule, []);
+  }
+  for (const [schedule, list] of moved) {
+    yield;
+    // The new name may still have the overrides of a schedule that was removed earlier. Merge the two lists.
+    const all = [...listOf(tx, schedule), ...list].sort((a, b) => a.at - b.at);
+    store(tx, schedule, all.slice(-limitOf(schedule)));
+  }
+}
+
+/** Renames the people whom an override or an absence puts on call, and the `schedules` of its covered shifts. */
+function withRenamedPeople(
+  override: Override,
+  rename: (person: string) => string,
+  schedules: Renames = new Map(),
+): Override {
+  const coveredShifts = override.coveredShifts?.map((each) => ({
+    ...each,
+    person: rename(each.person),
+    schedule: newName(schedules, each.schedule),
+  }));
+  return {
+    ...withRenamedOverridePeople(override, rename),
+    ...(coveredShifts && { coveredShifts }),
+  };
+}
+
+interface HandOver extends Pick<SetOverride, 'actor'> {
+  readonly leaver: string;
+  readonly successor: string;
+  readonly isTaken: (override: Override) => boolean;
+}
+
+/** Puts the successor in the place of a person who leaves. Each override keeps its id, and its rank among the others. */
+export function* handOverOverrides(
+  tx: Transaction,
+  schedule: string,
+  { actor, isTaken, leaver, successor }: HandOver,
+): Interruptible<void> {
+  const list = [...listOf(tx, schedule)];
+  for (const [i, former] of list.entries()) {
+    yield;
+    if (!isTaken(former)) continue;
+    const override = withRenamedPeople(former, (name) => (name === leaver ? successor : name));
+    list[i] = override;
+    noteChange(tx, schedule, override, 'created');
+    tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
+  }
+  store(tx, schedule, list);
+  tx.changedSchedules.add(schedule);
+}
+
+export function overridesTimer(schedule: string): string {
+  return `overrides:${schedule}`;
+}
+
+export function firstForgetAt(list: readonly Override[]): number {
+  return Math.min(...list.map(({ forgetAt }) => forgetAt));
+}
+
+function listOf(tx: Transaction, schedule: string): readonly Override[] {
+  return tx.get('overrides', schedule)?.list ?? [];
+}
+
+function store(tx: Transaction, schedule: string, list: readonly Override[]): void {
+  const [before, timer] = [listOf(tx, schedule), overridesTimer(schedule)];
+  if (before.length > 0) tx.clearTimer('foldTimers', timer, firstForgetAt(before));
+  if (list.length === 0) return tx.remove('overrides', schedule);
+  tx.put('overrides', schedule, { list });
+  tx.setTimer('foldTimers', timer, firstForgetAt(list));
+}
+
+function detailOf(schedule: string, override: Override): string {
+  const { comment } = override;
+  const where = schedule === ABSENCES ? `for ${absentPerson(override)}` : `on ${schedule}`;
+  return `${namesText(peopleOfOverride(override))} ${where}${comment === '' ? '' : `: ${comment}`}`;
+}
+
+function ignore(tx: Transaction, { id, kind }: SetOverride | CancelOverride, why: string): void {
+  tx.note({ kind: 'ignored', command: kind, subject: id, why });
+}

@@ -1,0 +1,439 @@
+/**
+ * The fold, which builds the state by applying all commands of the log in order.
+ *
+ * The same log gives the same state, page for page, on every node and in every replay. The fold reads no clock: the
+ * current time is the `at` of the entry. For each entry, the timers due by `at` fire first, then the commands are
+ * applied, and finally deferred alerts fire if there is capacity left.
+ */
+
+import type { BeginRequest } from '../../commands/cluster/membership.ts';
+import type { Batch, Command } from '../../commands/command.ts';
+import type { Attempt } from '../../commands/notifications/delivery.ts';
+import type { TakeAnswer } from '../../commands/on-call/acks.ts';
+import { forgetMember, setMember } from './admin/cluster/members.ts';
+import { beginRequest } from './admin/cluster/requests.ts';
+import { endSession, startSession } from './admin/cluster/sessions.ts';
+import { switchVersion } from './admin/cluster/version-switch.ts';
+import { withCheckEdits } from './admin/config/check-edits.ts';
+import { applyConfig } from './admin/config/config.ts';
+import { foldChannelCode } from './admin/definitions/channel-codes.ts';
+import { define } from './admin/definitions/define.ts';
+import { moveAlerts } from './admin/definitions/reroute.ts';
+import { postponeAlerts, pushAlerts, refreshAlerts } from './alerting/alerts/alerts.ts';
+import { deferredCount, limitReached, setAlertCapacity } from './alerting/alerts/deferrals.ts';
+import { flush } from './alerting/alerts/flushes.ts';
+import { postponeGroups } from './alerting/alerts/groups.ts';
+import { takeAnswer } from './alerting/answers/answers.ts';
+import { reportConnections } from './alerting/answers/connections.ts';
+import { recordEdits } from './alerting/answers/messages.ts';
+import {
+  attemptOrBundle,
+  outcomeOfMessage,
+  reviewWaitingPages,
+} from './alerting/bundles/bundles.ts';
+import { duringEdit, releaseReplaced } from './alerting/life-cycle/successors.ts';
+import { expireSilence, postponeSilences, setSilence } from './alerting/muting/silences.ts';
+import { announceAcks } from './alerting/notifications/ack-notices.ts';
+import { reportObstacle } from './alerting/notifications/failures.ts';
+import { importNotified } from './alerting/notifications/imported.ts';
+import { attempt } from './alerting/notifications/notifications.ts';
+import { acknowledge, unacknowledge } from './alerting/on-call/ack-commands.ts';
+import { postponeAcks, setLinkKey } from './alerting/on-call/acks.ts';
+import { digest } from './alerting/on-call/digests.ts';
+import { reviewEscalations } from './alerting/on-call/escalation-ends.ts';
+import { reviewAllHeld } from './alerting/on-call/held-alerts.ts';
+import { closePage, openPage } from './alerting/on-call/pages.ts';
+import { wakeAffected } from './alerting/on-call/pauses.ts';
+import { resendRefusedPages, wakeObstructed } from './alerting/on-call/refused-pages.ts';
+import { requestNextStep, requestStepsOfReturns } from './alerting/on-call/requested-steps.ts';
+import {
+  createCalendarLink,
+  revokeCalendarLink,
+} from './alerting/on-call/schedules/calendar-links.ts';
+import {
+  cancelOverride,
+  postponeOverrides,
+  setOverride,
+} from './alerting/on-call/schedules/overrides.ts';
+import { reviewSchedule } from './alerting/on-call/schedules/reviews.ts';
+import { addLateNote, withdrawNote } from './alerting/on-call/work/amendments.ts';
+import { tickCatchAlls } from './alerting/on-call/work/catch-alls.ts';
+import { addNote } from './alerting/on-call/work/note-commands.ts';
+import { trimNotes } from './alerting/on-call/work/notes.ts';
+import { reassign, reviewReassignments } from './alerting/on-call/work/reassignments.ts';
+import { followSuccessors } from './alerting/reload/successor-escalations.ts';
+import { fireTimers } from './fire-timers.ts';
+import { expressionChecksOf } from './sources/conditions/compiled-checks.ts';
+import { evaluateMarkedInstances } from './sources/conditions/named-instances.ts';
+import { evaluateMarkedTracks } from './sources/conditions/tracks.ts';
+import { ping, postponeHeartbeats, schedule } from './sources/heartbeats/heartbeats.ts';
+import { takeEvents } from './sources/intakes/events.ts';
+import { notePoll, reloadPolls, reportPolls, setPollers } from './sources/monitors/polls.ts';
+import { evaluate } from './sources/prometheus/evaluations.ts';
+import { senderSignal } from './sources/senders/senders.ts';
+import { fireDeferred } from './sources/series/breaches.ts';
+import { forgetSeries } from './sources/series/series-forgetting.ts';
+import { seriesIdsOf } from './sources/series/series-ids.ts';
+import { observe } from './sources/series/series.ts';
+import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
+import { admin } from './state/audit.ts';
+import type { Checks, Watchers } from './state/match/checks.ts';
+import { THIS_BUILD, type Build } from './state/reducers.ts';
+import type { State } from './state/state.ts';
+import { IdSet } from './state/store/id-set.ts';
+import { runToCompletion, type Interruptible } from './state/store/interruptible.ts';
+import type { NameIndex } from './state/store/name-index.ts';
+import { resumeListening } from './state/time/gaps.ts';
+import { Transaction, type SeriesIndex } from './state/transaction.ts';
+import type { Transition } from './state/transitions.ts';
+
+/** The result of folding one entry. */
+export interface Applied {
+  /**
+   * The batch without the requests that were duplicates, or the original object if there were none. Metrics count the
+   * commands of this batch.
+   */
+  readonly batch: Batch;
+  /** The transitions that the entry caused, for timelines and logs. */
+  readonly transitions: readonly Transition[];
+}
+
+/**
+ * Holds the current state and folds entries into it. It also keeps the index of series names, which every reading
+ * needs.
+ */
+export class Projection {
+  #state: State;
+  readonly #build: Build;
+  readonly #series: SeriesIndex;
+
+  /** Pass `ids` if the index of the state's series names has already been built. */
+  constructor(
+    state: State,
+    build: Build = THIS_BUILD,
+    ids: NameIndex = runToCompletion(seriesIdsOf(state)),
+  ) {
+    this.#state = state;
+    this.#build = build;
+    const recorded = { readTime: 0, bits: new Int32Array(0) };
+    this.#series = { ids, watchers: new WeakMap(), withoutBreach: new IdSet(), recorded };
+    // Compile the expression checks now, before the node serves requests, because compiling cannot yield to the event
+    // loop.
+    expressionChecksOf(state);
+  }
+
+  get state(): State {
+    return this.#state;
+  }
+
+  /**
+   * Lets readings change windows in place, which is faster. The current state stays intact, but each later state is
+   * valid only until the next entry is folded. To keep or hash such a state and fold on, call this again.
+   */
+  changeWindowsInPlace(): void {
+    this.#series.ownTracks = [];
+  }
+
+  /** Returns the id of a series, or -1 if the series is unknown. */
+  seriesId(name: string): number {
+    return this.#series.ids.get(name) ?? -1;
+  }
+
+  /**
+   * Returns the cache of which of `checks` match each series. It covers only the series that the fold has seen since
+   * these checks were loaded.
+   */
+  watchers(checks: Checks): Readonly<Watchers> {
+    return this.#series.watchers.get(checks) ?? [];
+  }
+
+  /** Folds the entry at `index`; see {@link fold} for the details. */
+  apply(index: number, batch: Batch): readonly Transition[] {
+    return this.fold(index, batch).transitions;
+  }
+
+  /**
+   * Like {@link fold}, but in the returned batch each `refresh` command is replaced by the full push that it stands
+   * for.
+   */
+  applyExpanding(index: number, batch: Batch): Applied {
+    const expansions: Transaction['expansions'] = new Map();
+    const { transitions } = runToCompletion(this.foldInterruptibly(index, batch, expansions));
+    if (expansions.size === 0) return { batch, transitions };
+    const commands = batch.commands.map((each) =>
+      each.kind === 'refresh' ? (expansions.get(each) ?? each) : each,
+    );
+    return { batch: { at: batch.at, commands }, transitions };
+  }
+
+  /** Folds attempts as if they were the last commands of the entry that was just folded. No further timers fire. */
+  applyAttempts(index: number, at: number, attempts: readonly Attempt[]): readonly Transition[] {
+    const tx = new Transaction(this.#state, this.#series, { index, at });
+    for (const command of attempts) attempt(tx, command);
+    this.#state = runToCompletion(tx.finish());
+    return tx.transitions;
+  }
+
+  /** Folds the entry at `index`. Throws `UnsupportedReducerVersion` when this build is too old for the log. */
+  fold(index: number, batch: Batch): Applied {
+    return runToCompletion(this.foldInterruptibly(index, batch));
+  }
+
+  /**
+   * Like {@link fold}, but yields every few milliseconds, because one entry can change every row; a reload that
+   * regroups all alerts does. The state changes only at the very end, so an abandoned fold has no effect.
+   */
+  *foldInterruptibly(
+    index: number,
+    batch: Batch,
+    expansions: Transaction['expansions'] = null,
+  ): Interruptible<Applied> {
+    const tx = new Transaction(this.#state, this.#series, { index, at: batch.at });
+    tx.expansions = expansions;
+    const [first] = batch.commands;
+    // Fold a new leader's `lead` command before firing timers. It records the gap in which no node listened, and timers
+    // must not count that gap.
+    const leads = first?.kind === 'lead';
+    if (leads) yield* postpone(tx, resumeListening(tx, first));
+    yield* fireTimers(tx);
+    const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
+    if (tx.tracksToEvaluate.size > 0) yield* evaluateMarkedTracks(tx);
+    if (tx.instancesToEvaluate.size > 0) yield* evaluateMarkedInstances(tx);
+    yield* reviewGroups(tx);
+    const state = yield* tx.finish();
+    const took = commands === batch.commands ? batch : { at: batch.at, commands };
+    if (deferredCount(state) === 0 || limitReached(state) !== null) {
+      this.#state = state;
+      return { batch: took, transitions: tx.transitions };
+    }
+    // Fire deferred alerts in a second transaction, because the sizes of the tables are known only after the first has
+    // finished.
+    const rest = new Transaction(state, this.#series, { index, at: batch.at });
+    yield* fireDeferred(rest);
+    yield* reviewGroups(rest);
+    this.#state = yield* rest.finish();
+    return { batch: took, transitions: tx.transitions.concat(rest.transitions) };
+  }
+}
+
+/** Does the work on alerts, groups and escalations that reducers have queued for the end of the entry. */
+function* reviewGroups(tx: Transaction): Interruptible<void> {
+  if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
+  if (tx.alertsToMove.size > 0) {
+    yield* moveAlerts(tx, tx.alertsToMove);
+    yield* tickCatchAlls(tx);
+  }
+  if (tx.linkedAlerts.size > 0) yield* followSuccessors(tx);
+  if (tx.config !== tx.base.config) yield* reviewReassignments(tx);
+  if (tx.facts.notesSize !== tx.base.facts.notesSize) yield* trimNotes(tx);
+  if (tx.config !== tx.base.config || tx.hasReplacedAlerts) yield* reviewAllHeld(tx);
+  if (tx.escalatedReturns.size > 0) yield* requestStepsOfReturns(tx);
+  if (tx.acknowledgedAlerts.size > 0) yield* announceAcks(tx);
+  if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
+  if (tx.hasSetSilence && tx.mayHaveRows('allowances')) yield* reviewWaitingPages(tx);
+  if (tx.hasEndedObstacle) yield* resendRefusedPages(tx);
+  if (tx.mayHaveRows('obstacles')) yield* wakeObstructed(tx);
+  if (tx.changedSchedules.size + tx.changedPolicies.size > 0 || tx.hasEndedInhibition)
+    yield* wakeAffected(tx);
+}
+
+/**
+ * Folds the commands from index `first` on, skipping requests that were already folded. Returns the commands that were
+ * not skipped, which is the original list if there was no duplicate.
+ */
+function* reduceFrom(
+  first: number,
+  tx: Transaction,
+  commands: readonly Command[],
+  build: Build,
+): Interruptible<readonly Command[]> {
+  let isRepetition = false;
+  /** The number of commands that remain of an answer which was taken before. */
+  let replayed = 0;
+  let kept: Command[] | null = null;
+  for (const [i, command] of commands.entries()) {
+    if (i < first) continue;
+    if (command.kind === 'request') isRepetition = !beginRequest(tx, command);
+    else if (isRepetition) continue;
+    else if (replayed > 0) replayed--;
+    else if (command.kind === 'answer') replayed = takeAnswer(tx, command);
+    else yield* reduce(tx, command, build);
+    // Most commands are quick, but an entry can hold thousands of them.
+    yield;
+    if (isRepetition) kept ??= commands.slice(0, i);
+    else kept?.push(command);
+  }
+  return kept ?? commands;
+}
+
+/**
+ * Shifts the stored times after log time has jumped forward by `jumpMs`, so that the jump neither makes anything due
+ * earlier nor shortens it.
+ */
+function* postpone(tx: Transaction, jumpMs: number): Interruptible<void> {
+  if (jumpMs <= 0) return;
+  yield* postponeAlerts(tx, jumpMs);
+  yield* postponeSilences(tx, jumpMs);
+  yield* postponeGroups(tx, jumpMs);
+  yield* postponeAcks(tx, jumpMs);
+  yield* postponeOverrides(tx, jumpMs);
+  yield* postponeHeartbeats(tx, jumpMs);
+}
+
+function* reduce(
+  tx: Transaction,
+  command: Exclude<Command, BeginRequest | TakeAnswer>,
+  build: Build,
+): Interruptible<void> {
+  switch (command.kind) {
+    case 'observe':
+      yield* observe(tx, command);
+      notePoll(tx, command.source);
+      return;
+    case 'alerts':
+      yield* pushAlerts(tx, command);
+      return;
+    case 'refresh':
+      yield* refreshAlerts(tx, command);
+      return;
+    case 'config':
+      yield* withCheckEdits(tx, duringEdit(tx, applyConfig(tx, command)));
+      yield* reloadPolls(tx);
+      return;
+    case 'define':
+      yield* withCheckEdits(tx, duringEdit(tx, define(tx, command)));
+      return;
+    case 'lead':
+      yield* postpone(tx, resumeListening(tx, command));
+      return;
+    case 'silence':
+      setSilence(tx, command);
+      return;
+    case 'expireSilence':
+      expireSilence(tx, command);
+      return;
+    case 'ack':
+      yield* acknowledge(tx, command);
+      return;
+    case 'unack':
+      yield* unacknowledge(tx, command);
+      return;
+    case 'escalate':
+      yield* requestNextStep(tx, command);
+      return;
+    case 'note':
+      yield* addNote(tx, command);
+      return;
+    case 'lateNote':
+      return addLateNote(tx, command);
+    case 'withdrawNote':
+      return yield* withdrawNote(tx, command);
+    case 'reassign':
+      yield* reassign(tx, command);
+      return;
+    case 'edited':
+      recordEdits(tx, command);
+      return;
+    case 'connections':
+      reportConnections(tx, command);
+      return;
+    case 'obstacle':
+      yield* reportObstacle(tx, command);
+      return;
+    case 'page':
+      openPage(tx, command);
+      return;
+    case 'closePage':
+      closePage(tx, command);
+      return;
+    case 'issueCode':
+    case 'tryCode':
+      return foldChannelCode(tx, command);
+    case 'linkKey':
+      setLinkKey(tx, command);
+      return;
+    case 'override':
+      setOverride(tx, command);
+      return;
+    case 'cancelOverride':
+      cancelOverride(tx, command);
+      return;
+    case 'calendarLink':
+      createCalendarLink(tx, command);
+      return;
+    case 'revokeCalendarLink':
+      revokeCalendarLink(tx, command);
+      return;
+    case 'scheduleReview':
+      yield* reviewSchedule(tx, command);
+      return;
+    case 'flush':
+      yield* flush(tx, command);
+      return;
+    case 'digest':
+      yield* digest(tx, command);
+      return;
+    case 'attempt':
+      yield* attemptOrBundle(tx, command);
+      return;
+    case 'outcome':
+      yield* outcomeOfMessage(tx, command);
+      return;
+    case 'member':
+      setMember(tx, command);
+      return;
+    case 'forgetMember':
+      forgetMember(tx, command);
+      return;
+    case 'reducers':
+      yield* switchVersion(tx, command, build);
+      return;
+    case 'admin':
+      admin(tx, command);
+      return;
+    case 'signIn':
+      yield* startSession(tx, command);
+      return;
+    case 'signOut':
+      endSession(tx, command.id);
+      return;
+    case 'imported':
+      importNotified(tx, command);
+      return;
+    case 'forgetSeries':
+      yield* forgetSeries(tx, command);
+      return;
+    case 'room':
+      setAlertCapacity(tx, command);
+      return;
+    case 'ping':
+      ping(tx, command);
+      return;
+    case 'intake':
+      yield* takeEvents(tx, command);
+      return;
+    case 'sender':
+      yield* senderSignal(tx, command);
+      return;
+    case 'takeOver':
+      yield* acceptHandOver(tx, command);
+      return;
+    case 'schedule':
+      schedule(tx, command);
+      return;
+    case 'pollers':
+      yield* setPollers(tx, command);
+      return;
+    case 'polls':
+      reportPolls(tx, command);
+      return;
+    case 'lost':
+      tx.note(command);
+      return;
+    case 'evaluation':
+      yield* evaluate(tx, command);
+      return;
+    case 'clock':
+      return;
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Builds the routes of pages by hand and of reassignments. Such a route is outside the routing tree, so no alert can
+ * reach it by its labels. It has no integrations of its own, and only escalates.
+ */
+
+import type { Config, Route } from '../../../../commands/config/config.ts';
+import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
+import type { Group } from '../state.ts';
+import type { RouteNode } from './route-nodes.ts';
+
+/** The position that the routes of all pages share. It lies between the routes of the file and the routes of the API. */
+export const PAGE_ROUTE = 999_999_999;
+/** The receiver that views show for the group of a page. The configuration does not define this receiver. */
+export const PAGE_RECEIVER = '(page by hand)';
+/** The receiver that views show for the group of a reassignment. */
+export const REASSIGNED_RECEIVER = '(reassigned)';
+/** How often a page that could not go out is tried again, because it was muted or nobody was on call. */
+const PAGE_INTERVAL_MS = 60_000;
+
+export class PageRoutes {
+  /** The route of a page without its escalation policy. It serves code that knows only the position of a route. */
+  readonly base: RouteNode;
+  readonly #config: Config;
+  readonly #root: RouteNode;
+  readonly #reassignments = new Map<string | undefined, Route>();
+  readonly #byName = new Map<string, RouteNode>();
+  #names: ReadonlySet<string> | undefined;
+
+  constructor(config: Config, root: RouteNode) {
+    const route: Route = {
+      receiver: PAGE_RECEIVER,
+      matchers: [{ name: 'alertname', op: '=', value: PAGE_ALERT_NAME }],
+      groupBy: [],
+      groupByAll: true,
+      groupWaitMs: 0,
+      groupIntervalMs: PAGE_INTERVAL_MS,
+      repeatIntervalMs: root.route.repeatIntervalMs,
+      continue: false,
+      muteIntervals: [],
+      activeIntervals: [],
+      routes: [],
+    };
+    const key = `${root.key}/{alertname="${PAGE_ALERT_NAME}"}`;
+    this.base = { index: PAGE_ROUTE, key, route, parent: null, children: [] };
+    this.#config = config;
+    this.#root = root;
+  }
+
+  /** The names that can be paged: all escalation policies, schedules and people. */
+  get names(): ReadonlySet<string> {
+    const { escalations = [], receivers, schedules = [] } = this.#config;
+    this.#names ??= new Set(
+      [...escalations, ...schedules, ...receivers.filter(({ isPerson }) => isPerson === true)].map(
+        ({ name }) => name,
+      ),
+    );
+    return this.#names;
+  }
+
+  /** Returns the route of a page to `name`, or undefined if that name cannot be paged. */
+  to(name: string): RouteNode | undefined {
+    if (!this.names.has(name)) return undefined;
+    const node = this.#byName.get(name) ?? {
+      ...this.base,
+      route: { ...this.base.route, escalation: name },
+    };
+    this.#byName.set(name, node);
+    return node;
+  }
+
+  /**
+   * Returns the route of the alerts that were reassigned to policy `to` at the time `at`. Each reassignment has its own
+   * groups, so it begins at step 1 and meets no earlier hold. If the policy is gone, the route does not escalate.
+   */
+  reassignment(to: string | undefined, at: number): RouteNode {
+    const route: Route = this.#reassignments.get(to) ?? {
+      ...this.base.route,
+      receiver: REASSIGNED_RECEIVER,
+      matchers: [],
+      groupBy: ['alertname'],
+      groupByAll: false,
+      groupIntervalMs: this.#root.route.groupIntervalMs,
+      ...(to !== undefined &&
+        this.#config.escalations?.some(({ name }) => name === to) && { escalation: to }),
+    };
+    this.#reassignments.set(to, route);
+    return { ...this.base, key: `${this.#root.key}/{reassigned="${at}"}`, route };
+  }
+}
+
+/** Returns the fields from which a new group on this route finds its route again. Ordinary groups have none. */
+export function pageFieldsOf({
+  index,
+  route,
+}: RouteNode): Pick<Group, 'isReassignment' | 'pageTo'> {
+  if (index !== PAGE_ROUTE) return {};
+  return {
+    ...(route.escalation !== undefined && { pageTo: route.escalation }),
+    ...(route.receiver === REASSIGNED_RECEIVER && { isReassignment: true }),
+  };
+}
