@@ -116,8 +116,9 @@ async function announce(what, command) {
 export function manualSources() {
   const pages = ['AGENTS', 'CHANGELOG', 'CONTRIBUTING', 'README', 'SECURITY'];
   return [
-    ...[...pages, 'snapshots/README', 'src/io/web/README'].map((name) => `${name}.md`),
+    ...[...pages, 'snapshots/README'].map((name) => `${name}.md`),
     'packaging/chart/values.yaml',
+    ...filesBelow('src').filter((name) => name.endsWith('README.md')),
     ...filesBelow('docs'),
     ...filesBelow('examples'),
   ]

@@ -52,7 +52,7 @@ function incident(): Scenario {
   return scenario;
 }
 
-const DESK = incident();
+const SCENARIO = incident();
 const at = (clock: string): string => `2026-01-05T00:${clock}Z`;
 
 async function written(folder: string, name: string, text: string): Promise<string> {
@@ -70,7 +70,7 @@ function reloaded(scenario: Scenario, source: string): Scenario {
 describe('the timeline', () => {
   test('has the breaches of expression checks, with what each waits for', async () => {
     const flags = ['--what', 'breach,recovered', '--from', at('00:55'), '--full'];
-    const { lines } = await ask(replayCommand, await recorded(DESK), ...flags);
+    const { lines } = await ask(replayCommand, await recorded(SCENARIO), ...flags);
 
     expect(
       lines.slice(1).map((line) => line.replace(/^\d+ \| |series="[^"]*"(?:, )?/g, '')),
@@ -106,7 +106,7 @@ describe('the timeline', () => {
 
 describe('tocsin explain', () => {
   const explained = async (...flags: readonly string[]) =>
-    ask(explainCommand, await recorded(DESK), ...flags);
+    ask(explainCommand, await recorded(SCENARIO), ...flags);
   const MIDDLE = ['--from', at('01:05'), '--to', at('01:15')];
 
   test('has the value of each input when the alert fired', async () => {
@@ -159,7 +159,7 @@ describe('a what-if', () => {
       'only B | chat/webhook[0] | Slow machines.hulk.latency firing',
     ],
   ] as const)('takes %j', async ([flags, line]) => {
-    const { code, lines } = await ask(replayCommand, await recorded(DESK), ...flags);
+    const { code, lines } = await ask(replayCommand, await recorded(SCENARIO), ...flags);
 
     expect(lines.join('\n')).toContain(line);
     expect(code).toBe(1);
@@ -194,7 +194,7 @@ describe('a what-if', () => {
     [['HighLoad', '--keep-firing-for', '1m'], '0s | 2', '1m | 2'],
     [['Slow', '--for', '1 of 3'], '2 of 3 | -', '1 of 3 | 1'],
   ] as const)('tunes %j', async ([flags, ...firings]) => {
-    const { lines } = await ask(tuneCommand, await recorded(DESK), '--check', ...flags);
+    const { lines } = await ask(tuneCommand, await recorded(SCENARIO), '--check', ...flags);
 
     expect(lines.slice(1).map((line) => line.split(' | ', 2).join(' | '))).toEqual(firings);
   });
@@ -221,7 +221,7 @@ describe('a what-if', () => {
 
   test('proves itself on snapshots, and begins with the windows of one', async () => {
     const flags = ['--from', at('01:15'), '--warm-up', '1s', '--set', 'checks.ErrorRatio.for=30s'];
-    const { lines, talk } = await ask(replayCommand, await recorded(DESK, [17, 30]), ...flags);
+    const { lines, talk } = await ask(replayCommand, await recorded(SCENARIO, [17, 30]), ...flags);
 
     expect(lines.join('\n')).toMatch(/later B .*ErrorRatio.*10s later/);
     expect(talk).toMatch(/proof: .*1 of 1/);
@@ -230,7 +230,7 @@ describe('a what-if', () => {
   test('does not tune a threshold without its level', async () => {
     const { code, talk } = await ask(
       tuneCommand,
-      await recorded(DESK),
+      await recorded(SCENARIO),
       '--check',
       'HighLoad',
       '--above',
@@ -242,7 +242,7 @@ describe('a what-if', () => {
   });
 
   test('bisects to the expression that loses a notification', async () => {
-    const folder = await recorded(DESK);
+    const folder = await recorded(SCENARIO);
     const after = FILE.replace('sum(failed)', 'min(failed)').replace('2m', '3m');
     const files = [await written(folder, 'a.yml', FILE), await written(folder, 'b.yml', after)];
 
@@ -258,7 +258,7 @@ test('a report has the time that an alert was pending before its range, and the 
   const [stdout, stderr] = [new Captured(), new Captured()];
   const range = { from: { kind: 'time', at: Date.parse(at('01:05')) }, to: null } as const;
 
-  await report({ directory: await recorded(DESK), range, output: 'md' }, { stdout, stderr });
+  await report({ directory: await recorded(SCENARIO), range, output: 'md' }, { stdout, stderr });
 
   expect(stdout.text).toContain(
     '| ErrorRatio on dc=lisbon | shopteam | 21s | for 20s, group wait 1s |',
@@ -269,7 +269,13 @@ test('a report has the time that an alert was pending before its range, and the 
 describe('tocsin snapshot', () => {
   test('shows the pending instances of some alerts', async () => {
     const flags = [at('01:15'), '--where', 'alertname=~"ErrorRatio|HighLoad"'];
-    const { lines } = await ask(snapshotCommand, 'show', await recorded(DESK), '-owide', ...flags);
+    const { lines } = await ask(
+      snapshotCommand,
+      'show',
+      await recorded(SCENARIO),
+      '-owide',
+      ...flags,
+    );
 
     expect(lines.filter((line) => / \| (?:pending|cooldown) \| /.test(line))).toEqual([
       'machines.hulk.load | warning | pending | 01:10 | 9 | {alertname="HighLoad"}',
@@ -282,7 +288,7 @@ describe('tocsin snapshot', () => {
     const { lines } = await ask(
       snapshotCommand,
       'diff',
-      await recorded(DESK),
+      await recorded(SCENARIO),
       at('00:55'),
       at('01:05'),
     );
@@ -295,7 +301,7 @@ describe('tocsin snapshot', () => {
 
 describe('tocsin test', () => {
   test('records all series of the instances that were in breach, and passes', async () => {
-    const folder = await recorded(DESK);
+    const folder = await recorded(SCENARIO);
     const file = path.join(folder, '..', 'incident.yml');
 
     const { talk } = await ask(testCommand, '--record', folder, file);
@@ -345,7 +351,7 @@ describe('a redacted export', () => {
       to: null,
     };
     const code = await exportTo(
-      { directory: await recorded(DESK), range, out, keptLabels },
+      { directory: await recorded(SCENARIO), range, out, keptLabels },
       { stdout, stderr },
     );
     expect({ code, talk: stderr.text }).toMatchObject({ code: 0 });

@@ -20,19 +20,20 @@ function audit(scenario: Scenario, action: AdminAction, subject: string, detail:
 }
 
 /** Server `brief` recovers before the outage. `during` is pending in it, `after` is seen just after it, and `late` much later. */
-const DESK = scenarioWith();
-DESK.at('1:00').reading('servers.brief.cpu', 95).at('1:05').reading('servers.brief.cpu', 20);
-for (const time of ['2:00', '2:01', '2:02']) audit(DESK.at(time), 'addMember', 'id4', 'n4 at h:1');
-audit(DESK.at('3:00'), 'removeMember', 'id3', 'n3');
-DESK.at('4:55').reading('servers.during.cpu', 95).at('5:00').dies();
-const LAST_BEFORE = DESK.log.length;
-DESK.at('6:35').leads('n2').at('6:45').reading('servers.after.cpu', 95);
-DESK.at('20:00').reading('servers.late.cpu', 95).at('21:00');
+const SCENARIO = scenarioWith();
+SCENARIO.at('1:00').reading('servers.brief.cpu', 95).at('1:05').reading('servers.brief.cpu', 20);
+for (const time of ['2:00', '2:01', '2:02'])
+  audit(SCENARIO.at(time), 'addMember', 'id4', 'n4 at h:1');
+audit(SCENARIO.at('3:00'), 'removeMember', 'id3', 'n3');
+SCENARIO.at('4:55').reading('servers.during.cpu', 95).at('5:00').dies();
+const LAST_BEFORE = SCENARIO.log.length;
+SCENARIO.at('6:35').leads('n2').at('6:45').reading('servers.after.cpu', 95);
+SCENARIO.at('20:00').reading('servers.late.cpu', 95).at('21:00');
 
 describe.each(['log', 'journal'])('from the %s', (source) => {
   async function run(tool: string, ...args: readonly string[]) {
-    const directory = await recorded(DESK);
-    if (source === 'journal') await writeJournal(directory, DESK.log);
+    const directory = await recorded(SCENARIO);
+    if (source === 'journal') await writeJournal(directory, SCENARIO.log);
     return inProcess(tool, directory, ...args);
   }
   const story = async (name: string, ...args: readonly string[]): Promise<string> =>
@@ -105,9 +106,9 @@ describe.each(['log', 'journal'])('from the %s', (source) => {
 });
 
 it('the report names a restore, which leaves no audit record', async () => {
-  const directory = await recorded(DESK);
-  await writeJournal(directory, DESK.log, { to: LAST_BEFORE });
-  await writeJournal(directory, DESK.log, { from: LAST_BEFORE + 1, clusterId: 'test~1' });
+  const directory = await recorded(SCENARIO);
+  await writeJournal(directory, SCENARIO.log, { to: LAST_BEFORE });
+  await writeJournal(directory, SCENARIO.log, { from: LAST_BEFORE + 1, clusterId: 'test~1' });
   const { stdout } = await inProcess('report', directory, '-o', 'md');
   expect(stdout).toMatch(/00:05:00 – 00:06:35 .* recovered by force/);
 });

@@ -19,11 +19,24 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const files = repositoryFiles();
+const TOUR = 'docs/internals/architecture.md';
 
 describe('tidy: layout', () => {
   it('src has exactly five folders, and no files', () => {
     const entries = readdirSync(path.join(root, 'src')).toSorted();
     expect(entries).toEqual(['commands', 'io', 'log', 'projections', 'raft']);
+  });
+
+  it('the tour links the README of every folder of src and of src/io', () => {
+    const folders = new Set(files.flatMap((name) => name.match(/^src\/(io\/)?[^/]+\//g) ?? []));
+    expect(linksIn(read(TOUR))).toEqual(
+      expect.arrayContaining([...folders].map((folder) => `../../${folder}README.md`)),
+    );
+  });
+
+  it('the reducer in the tour is the code of the file that the tour names', () => {
+    const [, file = '', code] = /`(src\/\S+)`[^`]*```ts\n(.*?)```/s.exec(read(TOUR)) ?? [];
+    expect(read(file)).toContain(code);
   });
 
   it('every source file begins by saying what it is', () => {
@@ -106,6 +119,15 @@ describe('tidy: documents', () => {
     );
     expect(broken).toEqual([]);
   }, 60_000);
+
+  it('every path into src or test that a page names exists', () => {
+    const broken = textsOf(/\.md$/).flatMap(({ name, text }) =>
+      (text.match(/(?<=`)(src|test)\/[a-z\d/.-]+(?=`)/g) ?? [])
+        .filter((link) => !resolves(link, 'README.md'))
+        .map((link) => `${name}: ${link}`),
+    );
+    expect(broken).toEqual([]);
+  });
 
   it('every page that src and examples name exists', () => {
     const broken = textsOf(/^(src|examples)\//).flatMap(({ name, text }) =>

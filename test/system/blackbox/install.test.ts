@@ -95,6 +95,13 @@ async function privateReceiver(folder: string) {
   return { authority, notified, url };
 }
 
+const FOLDERS_WITH_README = [
+  ...'commands io log projections raft'.split(' '),
+  ...'base cli config connectors daemon replay service storage tools web'
+    .split(' ')
+    .map((name) => `io/${name}`),
+];
+
 it('the package has what runs and the manual, in under 12 MB', () => {
   const others = packed.files
     .map((file) => file.path)
@@ -110,7 +117,7 @@ it('the package has what runs and the manual, in under 12 MB', () => {
     'package.json',
     'packaging/chart/values.yaml',
     'snapshots/README.md',
-    'src/io/web/README.md',
+    ...FOLDERS_WITH_README.map((folder) => `src/${folder}/README.md`).toSorted(),
   ]);
   expect(packed.files.map((file) => file.path)).toContain('dist/ui/manual/page-on-call.json.gz');
   expect(packed.files.map((file) => file.path)).toContain('docs/img/phone.png');

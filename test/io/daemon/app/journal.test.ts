@@ -25,14 +25,14 @@ import { scenarioWith, FILE } from '../../replay/incident.ts';
 import { writeJournal } from '../../replay/journal/journals.ts';
 
 /** Four days, with an incident on each day. The second incident has 100 alerts. */
-const DESK = scenarioWith();
+const SCENARIO = scenarioWith();
 for (const [day, count] of [1, 100, 1, 1].entries()) {
   const all = (value: number) =>
     Object.fromEntries(Array.from({ length: count }, (_, i) => [`servers.s${i}.cpu`, value]));
-  if (day > 0) DESK.wait('25h');
-  DESK.readings(all(95)).wait('4m').readings(all(20)).wait('2m');
+  if (day > 0) SCENARIO.wait('25h');
+  SCENARIO.readings(all(95)).wait('4m').readings(all(20)).wait('2m');
 }
-const LAST = DESK.log.length;
+const LAST = SCENARIO.log.length;
 const MIDDLE = LAST >> 1;
 
 const ignore = (): undefined => undefined;
@@ -40,7 +40,7 @@ const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 const DEFAULTS = {
   journalRetentionMs: 400 * DAY_MS,
-  now: DESK.now,
+  now: SCENARIO.now,
   retentionBytes: 20e9,
   queueBytesMax: Infinity,
   dayBytesMax: Infinity,
@@ -49,9 +49,13 @@ const DEFAULTS = {
 /** Returns the parts of a journal, over a data directory that has the whole log. */
 async function site(changes: Partial<typeof DEFAULTS> = {}, segments = {}) {
   const directory = await temporaryFolder();
-  const log = await record(directory, { batches: DESK.log, snapshotsAt: [MIDDLE], ...segments });
+  const log = await record(directory, {
+    batches: SCENARIO.log,
+    snapshotsAt: [MIDDLE],
+    ...segments,
+  });
   const options = { ...DEFAULTS, ...changes, dataDirectory: directory, clusterId: 'cluster' };
-  const clock = new HandClock(DESK.now);
+  const clock = new HandClock(SCENARIO.now);
   const problems: string[] = [];
   const asked: Stretch[] = [];
   const warnings: string[] = [];
@@ -65,7 +69,7 @@ async function site(changes: Partial<typeof DEFAULTS> = {}, segments = {}) {
   /** Starts as a node does whose snapshot is at `startIndex`. */
   const startAt = (startIndex: number, flags: Partial<typeof DEFAULTS> = {}) => {
     const projection = new Projection(INITIAL_STATE);
-    const entries = DESK.log.map((data, i) => {
+    const entries = SCENARIO.log.map((data, i) => {
       const before = projection.state;
       const applied = projection.applyExpanding(i + 1, decodeBatch(data));
       return { ...applied, index: i + 1, term: 1, before, after: projection.state };
@@ -189,7 +193,7 @@ describe('recording', () => {
 it('a query ends at the entry that was applied before the flush, whatever is applied meanwhile', async () => {
   let index = 7;
   const node = { view: () => ({ index, at: 1_000 * index }) } as never;
-  const modules = { clock: new HandClock(DESK.now), logger, node };
+  const modules = { clock: new HandClock(SCENARIO.now), logger, node };
   const journal = new NodeJournal({ ...DEFAULTS, dataDirectory: '' }, modules, undefined as never);
   const history = journal.attach({ ask: (query) => Promise.resolve(query as never) });
 
@@ -362,7 +366,7 @@ describe('retention', () => {
   });
 
   it('deletes nothing after a leap of the clock, and a new member still gets all days', async () => {
-    const { directory, startAt } = await site({ now: DESK.now + 3 * 365 * DAY_MS });
+    const { directory, startAt } = await site({ now: SCENARIO.now + 3 * 365 * DAY_MS });
     const { fold, live, settle } = startAt(0);
     await fold();
     await live.close();
@@ -376,14 +380,14 @@ describe('retention', () => {
 });
 
 describe('at the start', () => {
-  const lastDiffers = [...DESK.log.slice(0, -1), ...DESK.log.slice(0, 1)];
+  const lastDiffers = [...SCENARIO.log.slice(0, -1), ...SCENARIO.log.slice(0, 1)];
   it.each([
-    ['a later epoch of the same log', 0, 'cluster~1', DESK.log, false],
-    ['the log of another cluster', 4, 'other', DESK.log, true],
+    ['a later epoch of the same log', 0, 'cluster~1', SCENARIO.log, false],
+    ['the log of another cluster', 4, 'other', SCENARIO.log, true],
     ['a log whose last entry differs', 1, 'cluster', lastDiffers, true],
-    ['a shorter log of a single node', 1, 'cluster', DESK.log.slice(0, -1), false],
-    ['a shorter log of a member', 0, 'cluster', DESK.log.slice(0, -1), true],
-    ['a shorter log of a later epoch', 1, 'cluster~1', DESK.log.slice(0, -1), true],
+    ['a shorter log of a single node', 1, 'cluster', SCENARIO.log.slice(0, -1), false],
+    ['a shorter log of a member', 0, 'cluster', SCENARIO.log.slice(0, -1), true],
+    ['a shorter log of a later epoch', 1, 'cluster~1', SCENARIO.log.slice(0, -1), true],
   ])('%s sets %i files aside', async (_, count, clusterId, batches, canCatchUp) => {
     const { clock, directory, files, modules, startAt } = await site();
     await startAt(0).fold();

@@ -12,12 +12,12 @@ import { scenarioWith } from '../incident.ts';
 import { writeJournal } from './journals.ts';
 
 /** Four days. On each day, the server with the number of that day is busy for four minutes. */
-const DESK = scenarioWith();
+const SCENARIO = scenarioWith();
 const DAY_ENDS = [0, 1, 2, 3].map((day) => {
-  if (day > 0) DESK.wait('25h');
+  if (day > 0) SCENARIO.wait('25h');
   const series = `servers.s${day}.cpu`;
-  DESK.readings({ [series]: 95 }).wait('4m');
-  return DESK.readings({ [series]: 20 }).wait('2m').log.length;
+  SCENARIO.readings({ [series]: 95 }).wait('4m');
+  return SCENARIO.readings({ [series]: 20 }).wait('2m').log.length;
 });
 const [, , THIRD_DAY_END = 0, LAST = 0] = DAY_ENDS;
 const SECOND = 'series="servers.s1.cpu"';
@@ -26,7 +26,7 @@ const SECOND = 'series="servers.s1.cpu"';
 async function site() {
   const directory = await temporaryFolder();
   const log = await record(directory, {
-    batches: DESK.log,
+    batches: SCENARIO.log,
     snapshotsAt: [THIRD_DAY_END],
     segmentBytesMax: 100,
   });

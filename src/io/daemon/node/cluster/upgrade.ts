@@ -1,6 +1,6 @@
 /**
  * Finalizes an upgrade by switching the cluster to a newer reducer version. After the switch, no member can go back to
- * its earlier release (docs/internals/architecture.md#reducer-versions).
+ * its earlier release (src/io/daemon/README.md#upgrades).
  *
  * The version changes only while the running process of every member reports that it supports the new version. The log
  * cannot prove that, because a member that was downgraded announces this only later. For an automatic switch, each

@@ -2,7 +2,7 @@
  * Maintains the rows of watched schedules when the configuration or the overrides change.
  *
  * The fold cannot compute shifts. So after each change it only makes a review due, and the leader then computes what
- * follows from the change: see `review-decisions.ts`. Rows that may be new or renamed are written directly.
+ * follows from the change: see `schedule-reviews.ts`. Rows that may be new or renamed are written directly.
  */
 
 import type { Config, Receiver } from '../../../../../commands/config/config.ts';
