@@ -104,7 +104,11 @@ export default defineConfig({
   test: {
     // Projects start in the order of their names.
     projects: projects.map((test) => ({ extends: true, test })),
-    setupFiles: ['test/support/seed.ts', ...(recordsLogs ? ['test/released/record-logs.ts'] : [])],
+    setupFiles: [
+      'test/support/seed.ts',
+      'test/support/processor-time.ts',
+      ...(recordsLogs ? ['test/released/record-logs.ts'] : []),
+    ],
     pool: 'forks',
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
     maxWorkers: WORKERS,
