@@ -1,54 +1,41 @@
-/**
- * How the tests run. Most files get a process of their own, because LevelDB locks its folder, clusters
- * bind ports, and a crash must take no other file with it.
- */
+/** How the tests run. */
+
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { thorough } from './test/support/thorough.ts';
 import { WORKERS } from './test/support/workers.ts';
 
 const below = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`);
+const files = (...names: string[]) => names.map((name) => `test/${name}.test.ts`);
 
-/** These run whole programs. They take longest, so they start first. */
-const PROGRAMS = below('system/blackbox', 'released', 'io/web');
 /**
- * These leave no global value changed, and share a process and its modules: to load them again takes
- * longer than most of their tests.
+ * The files of one group share processes, because to load and compile the program again takes longer than most of their
+ * tests. Such a file must leave no global value changed. The groups start in the order of their names.
  */
-const SHARED = [
-  ...below('commands', 'io/config', 'log', 'projections', 'raft', 'io/base/template'),
-  ...below(
-    'io/daemon/answers',
-    'io/daemon/node',
-    'io/tools/pipeline-test',
-    'io/replay',
-    'system/sim',
-  ),
-];
-/** These are below folders of `SHARED`, but each of their files gets a process of its own. */
-const NOT_SHARED = below('io/daemon/answers/chat', 'io/daemon/answers/phone', 'projections/steps');
+const GROUPS = {
+  // These run whole programs. They take longest, so they start first. Their long forms share no process.
+  blackbox: below('system/blackbox', 'released', 'io/web'),
+  // These open sockets.
+  'in-process': [
+    ...below('io/base/{http-client,lib}', 'io/connectors/{intakes,monitors}'),
+    ...below('io/daemon/{http,metrics,net}', 'system/{graphite,lives,week}'),
+  ],
+  shared: [
+    ...below('commands', 'log', 'projections', 'raft', 'system/sim'),
+    ...below('io/{base/template,config,daemon/node,replay,tools/pipeline-test}'),
+    ...files('io/daemon/answers/*'),
+  ],
+  // These load the subcommands.
+  tools: below('io/{cli,storage,tools/importer}', 'repo/reference'),
+};
 /** These measure V8's heap and hidden classes, which depend on all that the process has run before. */
-const OF_V8 = ['series/breach-memory', 'store/hidden-classes'].map(
-  (name) => `test/projections/${name}.test.ts`,
+const OF_V8 = files(
+  'io/storage/snapshots/shared-texts',
+  'projections/series/breach-memory',
+  'projections/store/hidden-classes',
 );
 /** These need the files of `release`, and only `npm run test:packages` runs them. */
 const PACKAGES = below('system/packages');
-/**
- * These share processes too, but only with each other, because they open sockets. The notifiers are not among them: they
- * remember tokens for the whole process.
- */
-const SOCKETS = below(
-  'io/daemon/http',
-  'io/base/http-client',
-  'io/base/lib',
-  'system/lives',
-  'io/daemon/metrics',
-  'io/connectors/monitors',
-  'io/daemon/net',
-  'system/week',
-);
-/** So do these, which all load the subcommands. */
-const TOOLS = below('io/cli', 'repo/reference');
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 /**
@@ -81,28 +68,24 @@ const projects =
   process.env['TOCSIN_TEST_PACKAGES'] === '1'
     ? [{ name: 'packages', include: PACKAGES, fileParallelism: false }]
     : [
-        { name: 'blackbox', include: PROGRAMS, exclude: LONG },
-        { name: 'in-process', include: SOCKETS, exclude: LONG, isolate: false },
+        ...Object.entries(GROUPS).map(([name, include]) => ({
+          name,
+          include,
+          exclude: [...OF_V8, ...LONG],
+          isolate: thorough(name === 'blackbox', false),
+        })),
+        // Each other file gets a process of its own. The notifiers, for example, remember tokens for the whole process.
         {
           name: 'isolated',
           include: ['test/**/*.test.ts'],
-          exclude: [...PROGRAMS, ...SOCKETS, ...TOOLS, ...SHARED, ...PACKAGES, ...LONG],
+          exclude: [...Object.values(GROUPS).flat(), ...PACKAGES, ...LONG],
         },
         { name: 'memory', include: OF_V8 },
-        { name: 'not-shared', include: NOT_SHARED, exclude: LONG },
-        {
-          name: 'shared',
-          include: SHARED,
-          exclude: [...NOT_SHARED, ...OF_V8, ...LONG],
-          isolate: false,
-        },
-        { name: 'tools', include: TOOLS, exclude: LONG, isolate: false },
       ];
 
 export default defineConfig({
   plugins: isBuilt ? [built] : [],
   test: {
-    // Projects start in the order of their names.
     projects: projects.map((test) => ({ extends: true, test })),
     setupFiles: [
       'test/support/seed.ts',

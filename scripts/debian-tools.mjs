@@ -176,12 +176,15 @@ const zabbix = [
   },
 ];
 
-/** With the libraries that this machine lacks, which is why it is resolved and not listed. */
+/**
+ * Chromium without its own windows and toolbars, which would cost more processor time than the tested pages. It is fetched
+ * with the libraries that this machine lacks.
+ */
 const browsers = [
   {
-    program: 'chromium',
+    program: 'chromium-headless-shell',
     anyVersion: true,
-    packages: ['chromium', 'fonts-dejavu-core'],
+    packages: ['chromium-headless-shell', 'fonts-dejavu-core'],
     shows: 'the web interface works in a browser',
   },
 ];
@@ -338,7 +341,7 @@ async function fetchBrowser(packages) {
   if (missing.length === 0) return 'apt-get cannot resolve it';
   const failure = await fetchPackages(missing);
   if (failure !== undefined) return failure;
-  const program = path.join(toolsPath, 'chromium');
+  const program = path.join(toolsPath, 'chromium-headless-shell');
   rmSync(program, { force: true });
   writeFileSync(program, BROWSER_START, { mode: 0o755 });
   const { code, output } = await run([program, '--version']);
@@ -354,7 +357,7 @@ cache=$(CDPATH= cd -- "$(dirname -- "$0")/../.." && pwd)
 for folder in "$cache"/usr/lib/*-linux-gnu* "$cache"/usr/lib/*-linux-gnu*/pulseaudio; do LD_LIBRARY_PATH="$folder\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"; done
 export LD_LIBRARY_PATH XDG_DATA_HOME="$cache/usr/share"
 [ -d /etc/fonts ] || export FONTCONFIG_PATH="$cache/etc/fonts"
-exec "$cache/usr/lib/chromium/chromium" "$@"
+exec "$cache/usr/lib/chromium/chromium-headless-shell" "$@"
 `;
 
 /** The packages that an installation would add; nothing is installed, and root is not needed. */

@@ -8,7 +8,9 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 
-const found = spawnSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' });
+const found = spawnSync('sh', ['-c', 'command -v chromium-headless-shell || command -v chromium'], {
+  encoding: 'utf8',
+});
 
 /** The path of the program, or empty. */
 export const CHROMIUM = found.stdout.trim();
