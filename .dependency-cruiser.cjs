@@ -131,7 +131,7 @@ const STRICTEST = {
     'io/web/',
     'io/service/api/',
     'io/base/lib/text/(alert-title|author-text|capitalized|curl-line|failure-text|failure-tolerance|morning|quote-meta|shared-causes|status-tag|yaml-losses).ts',
-    'commands/(labels|matchers|config/(channel-traits|kinds)).ts',
+    'commands/(labels|config/(channel-traits|kinds)).ts',
   ],
 };
 

@@ -7,8 +7,6 @@
  * which have only a few short values.
  */
 
-import { quotedLabelText } from '../../../commands/matchers.ts';
-
 export type Operator = '=' | '!=' | '=~' | '!~';
 
 export interface Filter {
@@ -83,7 +81,11 @@ function unquoted(text: string): string {
 /** Formats a filter like a matcher of a silence, such as `severity="critical"`. */
 export function filterText({ name, operator, value }: Filter): string {
   const isPlain = /^@?[a-zA-Z_][a-zA-Z0-9_]*$/.test(name);
-  return `${isPlain ? name : quotedLabelText(name)}${operator}${quotedLabelText(value)}`;
+  return `${isPlain ? name : quoted(name)}${operator}${quoted(value)}`;
+}
+
+function quoted(text: string): string {
+  return `"${text.replace(/["\\]/g, String.raw`\$&`).replaceAll('\n', String.raw`\n`)}"`;
 }
 
 /** Formats filters for a URL, in braces. Returns '' if there are none. */
