@@ -27,6 +27,13 @@ it('each row of the table has a line in the registry', () => {
   );
 });
 
+it('a type with login keys names one of them as its token', () => {
+  for (const type of CHANNEL_TYPES) {
+    const { loginKeys = [undefined], tokenKey } = channelTraits(type) ?? {};
+    expect(loginKeys, type).toContain(tokenKey);
+  }
+});
+
 it('a type that this build does not know has no traits', () => {
   expect(['unknown', 'constructor'].map(channelTraits)).toEqual([undefined, undefined]);
 });

@@ -37,7 +37,7 @@ export function setsAmong(
 }
 
 /**
- * Returns `all` alerts of a bundle, and the alerts `inPart`. Without a part, an answer covers only the sets that the bundle
+ * Returns all alerts of a bundle, and the alerts in a part. Without a part, an answer covers only the sets that the bundle
  * has named. The parts also have the alerts of the channel's earlier pages, so that one press can answer a whole storm.
  */
 export function* alertsOfBundle(

@@ -216,7 +216,10 @@ export class Transaction {
     return this.base[table].size > 0 || hasRows(this.#keyed[table]);
   }
 
-  /** Stores a new row, or a copy from a hot path or from a `with…` helper. Edit a stored row with `update`. */
+  /**
+   * Writes a row directly, without a recipe. Use it for a new row, on a hot path where the draft of `update` is too
+   * slow, and for the copy that a shared `with…` function returns.
+   */
   put<Name extends KeyedName>(table: Name, key: string, row: KeyedRow<Name>): void {
     this.#writtenTo(table).set(key, row);
   }

@@ -137,7 +137,7 @@ function inOrder(keys: ReadonlySet<string>): Interruptible<readonly string[]> {
 
 /**
  * Handles an alert that has returned to a group from which it had been routed away. The group no longer lists it as
- * departed. Shared helpers copy the row, so it is written directly.
+ * departed. Decisions use `withDeparted` too, so it is no recipe.
  */
 function* endDepartures(tx: Transaction, fingerprint: string): Interruptible<void> {
   const alert = tx.get('alerts', fingerprint);

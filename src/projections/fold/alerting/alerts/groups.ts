@@ -50,6 +50,7 @@ import { emptiedRowOf, isEmptied } from '../on-call/emptied-groups.ts';
 import { postponedEscalation, withoutEscalation } from '../on-call/escalations.ts';
 import { postponedDeadlines, withDelivery, withFallbackSent } from '../on-call/fallbacks.ts';
 import { withDeparted } from '../on-call/group-parts.ts';
+import { earliestTick } from './missed-ticks.ts';
 
 /** Delays the ticks, escalations and deadlines of all groups after log time has jumped forward by `jumpMs`. */
 export function* postponeGroups(tx: Transaction, jumpMs: number): Interruptible<void> {
@@ -420,8 +421,7 @@ export function removeGroup(tx: Transaction, key: string, group: Group): void {
 /** Brings the next tick of a group forward to now. */
 export function tickNow(tx: Transaction, key: string): void {
   tx.update('groups', key, (group) => {
-    // A decision is identified by its tick, so the new tick must be later than the previous decision.
-    group.nextFlush = Math.min(group.nextFlush, Math.max(tx.at, (group.last?.at ?? 0) + 1));
+    group.nextFlush = Math.min(group.nextFlush, earliestTick(tx, group));
   });
 }
 

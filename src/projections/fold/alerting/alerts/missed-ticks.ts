@@ -42,13 +42,17 @@ export function catchUp(tx: Transaction, key: string): void {
   if (hasEnded) addExtraTick(tx, key);
 }
 
-/** Gives the group an extra tick now and remembers its regular tick, unless a tick is due already. */
+/** Gives the group an extra tick now and remembers its regular tick, unless a tick is due or it has an extra tick. */
 export function addExtraTick(tx: Transaction, key: string): void {
   tx.update('groups', key, (group) => {
-    // A decision is identified by its tick, so the new tick must be later than the previous decision.
-    const tick = Math.max(tx.at, (group.last?.at ?? 0) + 1);
+    const tick = earliestTick(tx, group);
     if (group.nextFlush <= tick || group.regularTick !== undefined) return;
     group.regularTick = group.nextFlush;
     group.nextFlush = tick;
   });
+}
+
+/** A decision is identified by its tick, so a new tick must be later than the group's previous decision. */
+export function earliestTick(tx: Transaction, group: Group): number {
+  return Math.max(tx.at, (group.last?.at ?? 0) + 1);
 }

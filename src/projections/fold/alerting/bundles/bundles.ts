@@ -150,8 +150,7 @@ function* waitingWith(
 
 /**
  * Gives up a waiting notification. Its group has not told the integration, so the next tick decides again. A step is due
- * again at once, because its escalation may be running for other alerts than the notification had. Shared helpers copy
- * the row, so it is written directly.
+ * again at once, because its escalation may be running for other alerts than the notification had.
  */
 function* giveUp(
   tx: Transaction,

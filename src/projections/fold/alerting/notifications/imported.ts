@@ -47,7 +47,7 @@ export function importNotified(tx: Transaction, command: Imported): void {
 
 /**
  * Applies an import to existing groups that have not had their first tick, because alerts may arrive shortly before the
- * import. Shared helpers copy the row, so it is written directly.
+ * import. Pushes use `withImported` too, so it is no recipe.
  */
 function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): void {
   if (tx.config === null) return;

@@ -86,8 +86,7 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Interruptib
 
 /**
  * Acknowledges an alert that is resolved at the moment. The result is the same as if the acknowledgement had come just
- * before the resolution: it ends at once, or is suspended if it has a duration. Shared helpers copy the row, so it is
- * written directly.
+ * before the resolution: it ends at once, or is suspended if it has a duration.
  */
 function acknowledgeInDip(
   tx: Transaction,

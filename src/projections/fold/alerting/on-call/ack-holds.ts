@@ -286,6 +286,7 @@ function* splitByLikeness(tx: Transaction, hold: AckHold): Interruptible<readonl
   return parts.size === 0 && !isByMachine ? [hold] : [...parts.values()];
 }
 
+/** Replaces the holds of a group. Unlike `keepHolds`, it releases no alerts. */
 export function setHolds(tx: Transaction, key: string, holds: readonly AckHold[]): void {
   tx.update('groups', key, (group) => {
     if (holds.length === 0) delete group.ackHolds;

@@ -62,6 +62,7 @@ export function handBackInDip(
   actor: Unacknowledge['actor'],
 ): void {
   const alert = tx.get('alerts', fingerprint) as Alert;
+  // The new dip has no suspended acknowledgement, and the alert is awaited until the dip ends.
   const dip = castDraft({ awaitedUntil: dipEndOf(alert), handBack });
   tx.update('alerts', fingerprint, (row) => void (row.dip = dip));
   const [ack, { labels }] = [suspendedAck(alert.dip, tx.at), alert];

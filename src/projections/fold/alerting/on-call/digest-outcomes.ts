@@ -12,7 +12,12 @@ import { openWindow, windowMs } from './digest-windows.ts';
 import { expireDeadline } from './fallbacks.ts';
 
 /** Sets the alerts that a group holds back for the digest of `integration`. An empty list releases the group. */
-export function setHeld(tx: Transaction, key: string, integration: string, alerts: string[]): void {
+export function holdForDigest(
+  tx: Transaction,
+  key: string,
+  integration: string,
+  alerts: string[],
+): void {
   tx.update('groups', key, (group) => {
     const held = (group.held ??= {});
     if (alerts.length > 0) held[integration] = { alerts };
@@ -49,7 +54,7 @@ export function* digestOutcome(
         : [...sent.firing, ...announcedTo(group, integration)],
     );
     const rest = alerts.filter((each) => !done.has(each));
-    setHeld(tx, key, integration, rest);
+    holdForDigest(tx, key, integration, rest);
     const told = { at: tx.at, ...sent };
     if (result === 'delivered') yield* markNotified(tx, key, integration, told);
     else if (isSent)

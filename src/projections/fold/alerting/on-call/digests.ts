@@ -16,7 +16,7 @@ import { alertsOf } from '../notifications/contents.ts';
 import { oweNotification } from '../notifications/creation.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { announcedTo } from './announced.ts';
-import { closeDigest, setHeld } from './digest-outcomes.ts';
+import { closeDigest, holdForDigest } from './digest-outcomes.ts';
 import { digestTimer } from './digest-windows.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { withDeadline } from './fallbacks.ts';
@@ -117,7 +117,7 @@ function* takeGroups(
         !announced.has(each.fingerprint),
     );
     if (recipient === undefined || shown.length === 0) {
-      setHeld(tx, key, integration, []);
+      holdForDigest(tx, key, integration, []);
       continue;
     }
     groups++;

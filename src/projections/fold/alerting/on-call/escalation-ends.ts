@@ -1,7 +1,6 @@
 /**
  * Ends or pauses escalations in the fold, without a decision of the leader. That happens when the last open (firing and
- * unacknowledged) alert is acknowledged or resolves, or when the route no longer has an escalation policy. The
- * helpers for both return a copy of the group, which is written directly.
+ * unacknowledged) alert is acknowledged or resolves, or when the route no longer has an escalation policy.
  */
 
 import { routeOfGroup } from '../../state/match/routing.ts';

@@ -21,8 +21,7 @@ import {
 
 /**
  * Fires the `moved` alerts on the instances of the series `id`. If an instance has already had a reading, a value or an
- * alert here, it continues only its presumed alerts (see `mayPresume`). Shared helpers copy the row, so it is written
- * directly.
+ * alert here, it continues only its presumed alerts (see `mayPresume`).
  */
 export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {
   const tracks = tx.rowAt('tracks', id)?.map((track) => {

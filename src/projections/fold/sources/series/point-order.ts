@@ -3,7 +3,7 @@
  *
  * A point that is older than the newest point of a breach does not end the breach. A point from before a recovery does
  * not start the breach again. If only older points keep arriving, the sender's clock was set back, and they are treated
- * as new. A healthy series has no row here, so its readings cost nothing. For speed, each reading writes rows directly.
+ * as new. A healthy series has no row here, so its readings cost nothing. Other readings write directly, for speed.
  */
 
 import {

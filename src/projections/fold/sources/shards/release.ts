@@ -109,7 +109,7 @@ function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Interrupt
 
 /**
  * Removes the alerts that were resolved by the transitions from index `first` on, so that no notification reports their
- * resolution. Shared helpers copy the row, so it is written directly.
+ * resolution.
  */
 function* removeReleasedAlerts(tx: Transaction, first: number): Interruptible<void> {
   const released = new LargeMap<string, true>();
