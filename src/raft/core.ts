@@ -18,8 +18,7 @@ import {
   onVoteReply,
   startPreVote,
 } from './election.ts';
-import { announce, emit, flush, reject, send } from './emit.ts';
-import type { LastAnnounced } from './emit.ts';
+import { announce, emit, flush, reject, send, type LastAnnounced } from './emit.ts';
 import { checkHealed, onAppend, onHeartbeat, onSnapshot } from './follower.ts';
 import { faultOf } from './guard.ts';
 import {
@@ -36,8 +35,7 @@ import { commitReached, proposeChange } from './membership.ts';
 import { addRead, askForHealGoal, askLeader, expireReadIndex, onReadIndexReply } from './reads.ts';
 import { appendOwn, broadcastAppend, sendFetched } from './replication.ts';
 import { becomeFollower, isSoleVoter, mayCampaign } from './roles.ts';
-import { restore, snapshotIndex } from './state.ts';
-import type { RaftState } from './state.ts';
+import { restore, snapshotIndex, type RaftState } from './state.ts';
 import { statusOf } from './status.ts';
 import { checkTransfer, giveUpLeadership, startTransfer } from './transfer.ts';
 import type {

@@ -20,8 +20,7 @@ import {
   mayCampaign,
   settleTransfer,
 } from './roles.ts';
-import { config } from './state.ts';
-import type { RaftState } from './state.ts';
+import { config, type RaftState } from './state.ts';
 import type { NodeId, PreVote, PreVoteReply, Vote, VoteReply } from './types.ts';
 
 /** Asks whether this node could win an election, before it disturbs a leader with a higher term. */

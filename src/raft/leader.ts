@@ -20,8 +20,7 @@ import {
   sortedPeers,
 } from './replication.ts';
 import { becomeFollower, isSoleVoter } from './roles.ts';
-import { config, isStalled } from './state.ts';
-import type { RaftState } from './state.ts';
+import { config, isStalled, type RaftState } from './state.ts';
 import { checkTransfer, continueTransfer, giveUpLeadership } from './transfer.ts';
 import type {
   AppendReply,

@@ -19,8 +19,7 @@ import {
   heardLately,
   mustLeaveJoint,
 } from './replication.ts';
-import { config, configCommitted } from './state.ts';
-import type { RaftState } from './state.ts';
+import { config, configCommitted, type RaftState } from './state.ts';
 import { giveUpLeadership } from './transfer.ts';
 import type { ConfChange, Ref } from './types.ts';
 

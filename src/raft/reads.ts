@@ -10,8 +10,7 @@
 import { emit, reject, send } from './emit.ts';
 import { quorumHolds, quorumIndex } from './quorum.ts';
 import { broadcastHeartbeat } from './replication.ts';
-import { committedInOwnTerm, config } from './state.ts';
-import type { Read, RaftState } from './state.ts';
+import { committedInOwnTerm, config, type RaftState, type Read } from './state.ts';
 import type { ReadIndexReply, Ref } from './types.ts';
 
 export function pendingReads(state: RaftState): number {

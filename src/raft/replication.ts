@@ -10,8 +10,7 @@ import { emit, send } from './emit.ts';
 import { entryBytes } from './limits.ts';
 import { Progress } from './progress.ts';
 import { quorumIndex } from './quorum.ts';
-import { config, configCommitted } from './state.ts';
-import type { RaftState } from './state.ts';
+import { config, configCommitted, type RaftState } from './state.ts';
 import type { ConfState, Entry, EntryType, Ref } from './types.ts';
 
 const NO_DATA = new Uint8Array(0);

@@ -7,8 +7,7 @@
 
 import { isVoter } from './confchange.ts';
 import { emit, reject } from './emit.ts';
-import { config, configCommitted, isStalled } from './state.ts';
-import type { RaftState } from './state.ts';
+import { config, configCommitted, isStalled, type RaftState } from './state.ts';
 import type { NodeId } from './types.ts';
 
 export function becomeFollower(state: RaftState, term: number, leader: NodeId | null): void {

@@ -9,8 +9,7 @@ import { ConfigHistory } from './configs.ts';
 import { resolveLimits } from './limits.ts';
 import { LogView } from './log.ts';
 import type { Progress } from './progress.ts';
-import { createRandom } from './random.ts';
-import type { Random } from './random.ts';
+import { createRandom, type Random } from './random.ts';
 import type {
   ConfState,
   Effect,

@@ -2,8 +2,7 @@
 
 import { pendingReads } from './reads.ts';
 import { sortedPeers } from './replication.ts';
-import { configCommitted, isStalled, snapshotIndex } from './state.ts';
-import type { RaftState } from './state.ts';
+import { configCommitted, isStalled, snapshotIndex, type RaftState } from './state.ts';
 import type { PeerStatus, RaftStatus } from './types.ts';
 
 export function statusOf(state: RaftState): RaftStatus {

@@ -9,8 +9,7 @@ import { reject, send } from './emit.ts';
 import type { Progress } from './progress.ts';
 import { heardLately, sendAppend, sortedPeers } from './replication.ts';
 import { becomeFollower, settleTransfer } from './roles.ts';
-import { config } from './state.ts';
-import type { RaftState } from './state.ts';
+import { config, type RaftState } from './state.ts';
 import type { NodeId, Ref } from './types.ts';
 
 export function startTransfer(state: RaftState, ref: Ref, to: NodeId | undefined): void {

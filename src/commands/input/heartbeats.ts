@@ -5,8 +5,17 @@
 
 import { annotationsSchema, labelsSchema } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
-import { hexText, oneOf, optional, record, span, text, time, whole } from '../schema.ts';
-import type { TypeOf } from '../schema.ts';
+import {
+  hexText,
+  oneOf,
+  optional,
+  record,
+  span,
+  text,
+  time,
+  whole,
+  type TypeOf,
+} from '../schema.ts';
 
 export const HEARTBEATS_MAX = 65_536;
 export const HEARTBEAT_NAME_MAX = 200;

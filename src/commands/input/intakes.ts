@@ -18,8 +18,8 @@ import {
   text,
   time,
   whole,
+  type TypeOf,
 } from '../schema.ts';
-import type { TypeOf } from '../schema.ts';
 
 export const INTAKES_MAX = 16_384;
 export const INTAKE_NAME_MAX = 200;

@@ -8,8 +8,18 @@
 import { actorField } from '../actor.ts';
 import type { Config } from '../config/config.ts';
 import { LIMITS } from '../limits.ts';
-import { finite, hexText, list, oneOf, optional, record, text, whole } from '../schema.ts';
-import type { WithOptional, TypeOf } from '../schema.ts';
+import {
+  finite,
+  hexText,
+  list,
+  oneOf,
+  optional,
+  record,
+  text,
+  whole,
+  type TypeOf,
+  type WithOptional,
+} from '../schema.ts';
 
 /**
  * The marks that a generator URL can have:

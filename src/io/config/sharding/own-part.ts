@@ -11,8 +11,7 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import { asObject, list, maybe, name } from '../../base/schema/fields.ts';
-import type { Fields, Value } from '../../base/schema/tree.ts';
-import { scalarText } from '../../base/schema/tree.ts';
+import { scalarText, type Fields, type Value } from '../../base/schema/tree.ts';
 import { yamlText } from '../definitions/yaml-text.ts';
 import { didYouMean } from '../nearest.ts';
 import type { Problem } from '../problems.ts';

@@ -7,8 +7,7 @@
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
-import type { LogEntry } from '../../../log/entry.ts';
-import { GENESIS } from '../../../log/entry.ts';
+import { GENESIS, type LogEntry } from '../../../log/entry.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';

@@ -10,8 +10,13 @@ import {
   type Interruptible,
 } from '../../../projections/fold/state/store/interruptible.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { bodiesOf, ChunkBuilder, visitItems } from './chunks.ts';
-import type { EncodedItem, StoredSection } from './chunks.ts';
+import {
+  bodiesOf,
+  ChunkBuilder,
+  visitItems,
+  type EncodedItem,
+  type StoredSection,
+} from './chunks.ts';
 import { CHUNK_BYTES_MAX } from './file-writer.ts';
 import { closedForm, loadChunks, type Chunk, type ClosedForm, type JournalFile } from './files.ts';
 import type { Section } from './sections.ts';

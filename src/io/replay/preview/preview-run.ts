@@ -10,8 +10,10 @@ import { timesField, type Observe } from '../../../commands/input/observe.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { Projection } from '../../../projections/fold/projection.ts';
 import { expressionChecksOf } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { seriesIdsOf } from '../../../projections/fold/sources/series/series-ids.ts';
-import { seriesGenerationOf } from '../../../projections/fold/sources/series/series-ids.ts';
+import {
+  seriesGenerationOf,
+  seriesIdsOf,
+} from '../../../projections/fold/sources/series/series-ids.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/fold/state/reducers.ts';
 import type { Alert, State } from '../../../projections/fold/state/state.ts';

@@ -7,8 +7,7 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { ApplyConfig } from '../../../commands/config/config.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { matcherText } from '../../../commands/matchers.ts';
+import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
 import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
 import type { State } from '../../../projections/fold/state/state.ts';

@@ -7,8 +7,7 @@
  * The Content-Type is ignored, because common clients send JSON without one. lib/text/text.ts detects the encoding.
  */
 
-import { pipeline } from 'node:stream';
-import type { Readable } from 'node:stream';
+import { pipeline, type Readable } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import type { Context } from 'hono';
 import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';

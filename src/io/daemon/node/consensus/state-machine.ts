@@ -10,8 +10,10 @@ import { StringInterner } from '../../../../commands/string-interner.ts';
 import { decodeBatch } from '../../../../log/codec.ts';
 import { Projection } from '../../../../projections/fold/projection.ts';
 import { compileExpressionChecks } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { seriesIdsOf } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
+import {
+  seriesGenerationOf,
+  seriesIdsOf,
+} from '../../../../projections/fold/sources/series/series-ids.ts';
 import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
 import type { Checks, Watchers } from '../../../../projections/fold/state/match/checks.ts';
 import type { Build } from '../../../../projections/fold/state/reducers.ts';

@@ -29,8 +29,9 @@ import {
   announcementText,
   movedAnswerSchema,
   SENDER_HEADER,
+  type Announcement,
+  type MovedAnswer,
 } from '../../../base/ports/announcement.ts';
-import type { Announcement, MovedAnswer } from '../../../base/ports/announcement.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { DeliveryResult, Notifier } from '../../../base/ports/notifier.ts';
 import type { FailedAnnouncement } from '../../../base/ports/status.ts';

@@ -9,8 +9,7 @@
  */
 
 import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { labelPairs } from '../../../../commands/labels.ts';
+import { labelPairs, type Labels } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import {

@@ -25,8 +25,7 @@ import {
   isPlain,
   levelsOf,
 } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { Fold, type Folded } from '../../recording/fold.ts';
-import { COMMANDS } from '../../recording/fold.ts';
+import { COMMANDS, Fold, type Folded } from '../../recording/fold.ts';
 import { NotExported } from '../not-exported.ts';
 import { isLeftOut, redactCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';

@@ -17,8 +17,8 @@ import {
   allRoutes,
   routeOfGroup,
   routingOf,
+  type RouteNode,
 } from '../../../../projections/fold/state/match/routing.ts';
-import type { RouteNode } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/fold/state/store/table.ts';

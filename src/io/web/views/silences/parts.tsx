@@ -3,8 +3,7 @@
 import type { ListedSilence } from '../../../service/api/silences.ts';
 import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { counted } from '../../core/counted.ts';
-import type { Silence } from './actions.ts';
-import { filterOf } from './actions.ts';
+import { filterOf, type Silence } from './actions.ts';
 
 /**
  * The maximum length shown of a matcher's value. Some regular expressions list hundreds of hosts; the edit form shows

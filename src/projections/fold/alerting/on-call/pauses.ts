@@ -10,8 +10,7 @@ import type { Muted, Verdict } from '../../../../commands/notifications/decision
 import { RESUME_WITHIN_MS_DEFAULT } from '../../../../commands/on-call/escalations.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { configOf, routeOfGroup } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { State } from '../../state/state.ts';
+import type { Group, State } from '../../state/state.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation } from '../../state/tables/groups.ts';

@@ -7,8 +7,13 @@
 
 import type { Check } from '../../../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { checkKey, checksOf, compileChangedChecks, type Checks } from '../../state/match/checks.ts';
-import type { CompiledCheck } from '../../state/match/checks.ts';
+import {
+  checkKey,
+  checksOf,
+  compileChangedChecks,
+  type Checks,
+  type CompiledCheck,
+} from '../../state/match/checks.ts';
 import type { AppliedConfig, Facts } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { listChanges } from '../../state/store/list-changes.ts';

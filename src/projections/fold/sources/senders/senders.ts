@@ -7,8 +7,13 @@
  * cluster does not make the shards look down. For speed, each push writes rows directly.
  */
 
-import { SENDER_KEEP_MS, senderOf, SENDERS_MAX } from '../../../../commands/input/senders.ts';
-import type { SenderSignal, SenderTerms } from '../../../../commands/input/senders.ts';
+import {
+  SENDER_KEEP_MS,
+  senderOf,
+  SENDERS_MAX,
+  type SenderSignal,
+  type SenderTerms,
+} from '../../../../commands/input/senders.ts';
 import { annotationsFrom, labelsFrom, type Labels } from '../../../../commands/labels.ts';
 import { isSilent } from '../../alerting/alerts/forward-holds.ts';
 import { isMoving } from '../../alerting/alerts/shard-moves.ts';
