@@ -5,10 +5,9 @@ import path from 'node:path';
 import { root } from './prepare.mjs';
 
 /** The files that `npm test` runs, as paths from the root of the checkout. */
-export const QUICK = readFileSync(path.join(root, 'test/quick.txt'), 'utf8')
-  .split('\n')
-  .filter((line) => line !== '' && !line.startsWith('#'))
-  .map((line) => `test/${line}`);
+export const QUICK = filesListedIn('test/quick.txt');
+/** The files that may exceed the budget of processor time. */
+export const COSTLY = filesListedIn('test/costly.txt');
 
 /**
  * The parts of `npm run test:long`. A file belongs to the first part with an entry that begins the file's path below
@@ -81,4 +80,10 @@ export function isIn(list, file) {
 
 function isQuick(file) {
   return QUICK.includes(file);
+}
+
+/** Each line of the list begins with a path below `test`. */
+function filesListedIn(list) {
+  const paths = readFileSync(path.join(root, list), 'utf8').match(/^[^#\s]+/gm) ?? [];
+  return paths.map((each) => `test/${each}`);
 }

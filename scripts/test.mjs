@@ -15,12 +15,13 @@
  * anything was skipped; a check counts as one test. The exit code is 0 only if nothing failed.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import path from 'node:path';
 import { ensureDebianTools, PATH } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 import { filesOfPart, PART_NAMES, SUITES } from './test-suites.mjs';
+import { timeReport } from './test-times.mjs';
 
 const { suite, parts, hasPaths, vitestArgs } = readArguments(process.argv.slice(2));
 if (suite === 'long') process.env.TOCSIN_TEST_LONG = '1';
@@ -110,10 +111,19 @@ async function runChecks() {
 async function runTests(files) {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
   const file = path.join(folder, 'report.json');
+  const times = path.join(root, `node_modules/.cache/test-times-${suite}.tsv`);
+  mkdirSync(path.dirname(times), { recursive: true });
+  rmSync(times, { force: true });
   // Node.js 20 parses these authorities at every start, and tests start hundreds of processes.
   // Only the test that installs packages needs them.
   const { NODE_EXTRA_CA_CERTS: TOCSIN_TEST_REGISTRY_CA, ...inherited } = process.env;
-  const env = { ...inherited, PATH, TOCSIN_TEST_BUILT: '1', TOCSIN_TEST_REGISTRY_CA };
+  const env = {
+    ...inherited,
+    PATH,
+    TOCSIN_TEST_BUILT: '1',
+    TOCSIN_TEST_REGISTRY_CA,
+    TOCSIN_TEST_TIMES: times,
+  };
   try {
     const { code } = await run(
       [
@@ -128,7 +138,8 @@ async function runTests(files) {
       ],
       { stdio: 'inherit', env },
     );
-    return count(readReport(file), code);
+    const result = count(readReport(file), code);
+    return { ...result, lines: [...timeReport(times, suite !== 'long'), ...result.lines] };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -144,16 +155,8 @@ function count(report, code) {
     // An error outside any test, or a crash before the report, fails the run without failing a test.
     failed: code !== 0 && failed === 0 ? 1 : failed,
     skipped: report.numPendingTests + report.numTodoTests,
-    lines: [...slowest(report.testResults), ...skippedTests(report.testResults)],
+    lines: skippedTests(report.testResults),
   };
-}
-
-function slowest(files) {
-  return files
-    .map(({ name, startTime, endTime }) => ({ name, ms: endTime - startTime }))
-    .toSorted((a, b) => b.ms - a.ms)
-    .slice(0, 10)
-    .map(({ name, ms }) => ` slow: ${Math.round(ms / 1000)} s ${path.relative(root, name)}`);
 }
 
 function skippedTests(files) {

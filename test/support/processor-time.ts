@@ -4,7 +4,7 @@
  */
 
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { afterAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 
 const STAT = '/proc/self/stat';
 const TICKS_PER_SECOND = 100;
@@ -19,14 +19,23 @@ function childSeconds(): number {
   return (Number(user) + Number(system)) / TICKS_PER_SECOND;
 }
 
+function ownSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+}
+
 const report = process.env['TOCSIN_TEST_TIMES'];
 
+let loaded = 0;
+
+beforeAll(() => void (loaded = ownSeconds()));
+
+// A line has the file, and the seconds for loading it, for its tests, and for its child processes.
 afterAll(() => {
   if (report === undefined) return;
-  const { user, system } = process.cpuUsage();
   const before = worker.reportedSeconds ?? { own: 0, children: 0 };
-  const now = (worker.reportedSeconds = { own: (user + system) / 1e6, children: childSeconds() });
-  const seconds = [now.own - before.own, now.children - before.children];
-  const columns = [...seconds.map((each) => each.toFixed(1)), expect.getState().testPath];
+  const now = (worker.reportedSeconds = { own: ownSeconds(), children: childSeconds() });
+  const seconds = [loaded - before.own, now.own - loaded, now.children - before.children];
+  const columns = [expect.getState().testPath, ...seconds.map((each) => each.toFixed(1))];
   appendFileSync(report, `${columns.join('\t')}\n`);
 });

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import {
+  COSTLY,
   filesOfPart,
   hasLongForm,
   isIn,
@@ -27,6 +28,10 @@ it('test/quick.txt lists a file of every area', () => {
 
 it('`npm test` runs exactly the files of test/quick.txt, which exist and are listed once', () => {
   expect(SUITES.quick()).toEqual(QUICK.toSorted());
+});
+
+it('test/costly.txt lists only files of `test:all`, each once', () => {
+  expect(SUITES.all().filter((file) => COSTLY.includes(file))).toEqual(COSTLY.toSorted());
 });
 
 it.for([
