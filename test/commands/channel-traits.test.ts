@@ -30,7 +30,7 @@ it('each row of the table has a line in the registry', () => {
 it('a type with login keys names one of them as its token', () => {
   for (const type of CHANNEL_TYPES) {
     const { loginKeys = [undefined], tokenKey } = channelTraits(type) ?? {};
-    expect(loginKeys, type).toContain(tokenKey);
+    expect(loginKeys).toContain(tokenKey);
   }
 });
 

@@ -125,7 +125,9 @@ export function* releaseReplaced(tx: Transaction): Interruptible<void> {
     if (successor !== undefined && !isOver(successor)) continue;
     for (const each of predecessors) yield void tx.replacedToReview.add(each);
     if (successor === undefined) continue;
-    tx.update('alerts', key, (row) => void delete row.replaces);
+    tx.update('alerts', key, (row) => {
+      delete row.replaces;
+    });
   }
   yield* linkAwaitedChecks(tx);
   // Releasing an alert adds its own predecessors to the set, and this loop visits them too.

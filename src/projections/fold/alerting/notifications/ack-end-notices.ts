@@ -101,7 +101,9 @@ function* takeEnded(
       Object.keys(each?.told ?? {}).some((integration) => receiverOfKey(integration) === author);
     const isLeft = alert.isWithCatchAll === true && !hasTold(group);
     if (isLeft && alert.groups.some((each) => hasTold(tx.get('groups', each)))) continue;
-    tx.update('alerts', key, (row) => void delete row.ackEndOwedTo);
+    tx.update('alerts', key, (row) => {
+      delete row.ackEndOwedTo;
+    });
     const ended = byAuthor.get(author) ?? { firing: [], resolved: [] };
     byAuthor.set(author, ended);
     ended[alert.resolved ? 'resolved' : 'firing'].push(key);

@@ -195,7 +195,9 @@ function* endReassignments(
   for (const fingerprint of alerts) {
     yield;
     const { author = '', to: policy = '' } = tx.get('alerts', fingerprint)?.reassigned ?? {};
-    const alert = tx.update('alerts', fingerprint, (row) => void delete row.reassigned);
+    const alert = tx.update('alerts', fingerprint, (row) => {
+      delete row.reassigned;
+    });
     const about = { fingerprint, labels: alert.labels, policy, author, actor: null };
     tx.note({ kind: 'reassignmentEnded', ...about, cause });
     if (tx.get('acks', fingerprint)?.isHeld === true) endAck(tx, fingerprint, 'hold ended');
