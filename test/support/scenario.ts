@@ -41,10 +41,9 @@ import {
   openAttempts,
   type AlertView,
 } from '../../src/projections/views/views.ts';
-import { checkSources } from './invariants/state.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
 import { reloaded } from './scenario-fold.ts';
-import { checkInvariants } from './scenario-invariants.ts';
+import { invariantChecker } from './scenario-invariants.ts';
 
 /**
  * What happens to one attempt: the receiver accepts it, answers with an HTTP status, accepts it and
@@ -125,9 +124,7 @@ export class Scenario {
   readonly #answers = new Map<string, Answer[]>();
   readonly #timeline: { readonly at: number; readonly transition: Transition }[] = [];
   readonly #withheld: string[] = [];
-  /** Whether every entry was folded with that rule. */
-  readonly #hasSharedAlerts: boolean;
-  readonly #skipsInvariants: boolean;
+  readonly #checkInvariants: ((projection: Projection) => void) | null;
   #now: number;
   #lastAt = 0;
   #leader: string | null = 'node-1';
@@ -141,10 +138,11 @@ export class Scenario {
     reducers = REDUCERS_MAX,
     skipsInvariants = false,
   }: ScenarioOptions = {}) {
-    this.#skipsInvariants = skipsInvariants;
+    this.#checkInvariants = skipsInvariants
+      ? null
+      : invariantChecker(hasRule(reducers, 'sharedAlerts'));
     this.#start = Date.parse(startsAt ?? '2026-01-05T00:00:00Z');
     this.#now = this.#start;
-    this.#hasSharedAlerts = hasRule(reducers, 'sharedAlerts');
     this.#integrationTypes = new Set(integrationTypes);
     if (reducers > 1) this.append({ kind: 'reducers', version: reducers });
     if (config !== null) this.config(config);
@@ -339,9 +337,7 @@ export class Scenario {
     for (const transition of this.#projection.apply(this.log.length, decodeBatch(bytes))) {
       this.#timeline.push({ at: this.#now, transition });
     }
-    if (this.#skipsInvariants) return;
-    checkInvariants(this.state, this.#projection);
-    if (this.#hasSharedAlerts) checkSources(this.state);
+    this.#checkInvariants?.(this.#projection);
   }
 
   /** What would be decided now. */

@@ -44,7 +44,7 @@ import type { Group, Notification, State } from '../../../src/projections/fold/s
 import { rowAt, rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
 import type { KeysAndRows } from '../../../src/projections/fold/state/store/row-page.ts';
 import { entries, get, type Table } from '../../../src/projections/fold/state/store/table.ts';
-import { dueTimers, type Timers } from '../../../src/projections/fold/state/store/timers.ts';
+import type { Timers } from '../../../src/projections/fold/state/store/timers.ts';
 import { namesOf } from '../../../src/projections/fold/state/tables.ts';
 import { isDeferred } from '../../../src/projections/fold/state/tables/series.ts';
 import { faultsOfConditions } from './conditions.ts';
@@ -53,44 +53,71 @@ import { isHeldByGroups } from './holds.ts';
 import { faultsOfIntakes } from './intakes.ts';
 import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
 
-/** Checks invariants 1 to 19, and 21. It reads every row of the state. */
+/** Throws if a state violates an invariant. The result must depend on the state alone. */
+export type Invariant = (state: State) => void;
+
+/** Invariants 1 to 19, and 21. */
+export const INVARIANTS: readonly Invariant[] = [
+  ...invariantsOfTables(),
+  checkSeriesIds,
+  checkAlerts,
+  forEachGroup(checkGroup),
+  forEachGroup(checkOwed),
+  forEachGroup(checkLastNotified),
+  ({ notifications }) => {
+    for (const [id, row] of entries(notifications)) checkNotification(id, row);
+  },
+  checkTimers,
+  checkRemovedMembers,
+  checkRequests,
+  checkDeferred,
+  checkValues,
+  withoutFaults(15, faultsOfConditions),
+  checkHeartbeats,
+  checkAlertingRules,
+  checkDigestsAndDepartures,
+  checkEscalations,
+  withoutFaults(18, faultsOfDefinitions),
+  withoutFaults(19, faultsOfSuccessors),
+  withoutFaults(21, faultsOfIntakes),
+];
+
+/** Checks all of `INVARIANTS`. It reads every row of the state. */
 export function checkState(state: State): void {
-  checkTables(state);
-  checkSeriesIds(state);
-  checkAlerts(state);
-  for (const [key, group] of entries(state.groups)) {
-    checkGroup(state, key, group);
-    checkOwed(state, key, group);
-    checkLastNotified(state, key, group);
-  }
-  for (const [id, row] of entries(state.notifications)) checkNotification(id, row);
-  checkTimers(state);
-  checkRemovedMembers(state);
-  checkRequests(state);
-  checkDeferred(state);
-  checkValues(state);
-  for (const fault of faultsOfConditions(state)) hold(15, false, fault);
-  checkHeartbeats(state);
-  checkAlertingRules(state);
-  checkDigestsAndDepartures(state);
-  checkEscalations(state);
-  for (const fault of faultsOfDefinitions(state)) hold(18, false, fault);
-  for (const fault of faultsOfSuccessors(state)) hold(19, false, fault);
-  for (const fault of faultsOfIntakes(state)) hold(21, false, fault);
+  for (const invariant of INVARIANTS) invariant(state);
 }
 
-/** 1. No page, directory, minute or bucket is empty, and the size of a table is the number of its rows. */
-export function checkTables(state: State): void {
+function forEachGroup(check: (state: State, key: string, group: Group) => void): Invariant {
+  return (state) => {
+    for (const [key, group] of entries(state.groups)) check(state, key, group);
+  };
+}
+
+function withoutFaults(invariant: number, faultsOf: (state: State) => Iterable<string>): Invariant {
+  return (state) => {
+    for (const fault of faultsOf(state)) hold(invariant, false, fault);
+  };
+}
+
+/**
+ * 1. No page, directory, minute or bucket is empty, and the size of a table is the number of its rows. Each table has
+ *    its own function, so that a scenario can skip the unchanged tables.
+ */
+function* invariantsOfTables(): Generator<Invariant> {
   for (const name of namesOf('keyed')) {
-    const { directories, size } = state[name] as Table<unknown>;
-    const rows = rowsUnder(name, directories);
-    hold(1, size === rows, `${name} counts ${size} rows and has ${rows}`);
+    yield (state) => {
+      const { directories, size } = state[name] as Table<unknown>;
+      const rows = rowsUnder(name, directories);
+      hold(1, size === rows, `${name} counts ${size} rows and has ${rows}`);
+    };
   }
-  for (const name of namesOf('numbered')) rowsUnder(name, state[name]);
+  for (const name of namesOf('numbered')) yield (state) => void rowsUnder(name, state[name]);
   for (const name of namesOf('timers')) {
-    for (const [minute, directories] of Object.entries(state[name])) {
-      hold(1, rowsUnder(name, directories) > 0, `${name} has the empty minute ${minute}`);
-    }
+    yield (state) => {
+      for (const [minute, directories] of Object.entries(state[name])) {
+        hold(1, rowsUnder(name, directories) > 0, `${name} has the empty minute ${minute}`);
+      }
+    };
   }
 }
 
@@ -220,16 +247,18 @@ class TimersLeft {
 
   constructor(name: string, timers: Timers) {
     this.#name = name;
-    for (const { at, key } of dueTimers(timers, Infinity, Infinity)) {
-      const same = this.#timers.get(key);
-      if (same === undefined) this.#timers.set(key, new Set([at]));
-      else same.add(at);
+    for (const directories of Object.values(timers)) {
+      for (const [key, at] of entries({ size: 0, directories })) {
+        const same = this.#timers.get(key);
+        if (same === undefined) this.#timers.set(key, new Set([at]));
+        else same.add(at);
+      }
     }
   }
 
   take(key: string, at: number): void {
     const times = this.#timers.get(key);
-    hold(3, times?.delete(at) === true, `${this.#name}: no ${key} at ${at}`);
+    if (times?.delete(at) !== true) hold(3, false, `${this.#name}: no ${key} at ${at}`);
     if (times?.size === 0) this.#timers.delete(key);
   }
 
@@ -243,8 +272,9 @@ class TimersLeft {
   }
 
   expectNone(): void {
+    if (this.#timers.size === 0) return;
     const left = [...this.#timers.keys()].slice(0, 10).join(', ');
-    hold(3, this.#timers.size === 0, `${this.#name}: ${left} belong to no row`);
+    hold(3, false, `${this.#name}: ${left} belong to no row`);
   }
 }
 
@@ -267,7 +297,8 @@ export function checkAlerts({ alerts, groups }: State): void {
     const inGroups = holders.get(key) ?? NO_GROUPS;
     const isSame =
       inGroups.size === alert.groups.length && alert.groups.every((each) => inGroups.has(each));
-    hold(4, isSame, `alert ${key} is in ${[...inGroups].join()}, not in ${alert.groups.join()}`);
+    if (!isSame)
+      hold(4, false, `alert ${key} is in ${[...inGroups].join()}, not in ${alert.groups.join()}`);
   }
 }
 
