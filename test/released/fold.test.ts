@@ -148,7 +148,7 @@ it.for(CASES)(
       fc.property(fc.array(actions, { minLength: 5 }), (parts) => {
         expectSameFold(old, entriesOf(play(parts.flat(), version)));
       }),
-      { numRuns: thorough(100, 6) },
+      { numRuns: thorough(100, 3) },
     );
   },
 );
@@ -175,7 +175,7 @@ it.for(RECENT)(
         const scenario = edits.play(new Scenario({ config: edits.FILE, reducers }), steps);
         expectSameFold(old, entriesOf(scenario));
       }),
-      { numRuns: thorough(100, 10) },
+      { numRuns: thorough(100, 4) },
     );
   },
 );

@@ -1,16 +1,28 @@
 /** On the logs of every release, each tool gives the same answer from the journal as from a replay. */
 
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { verifyJournal } from '../../src/io/replay/verify/journal.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
+import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
 import { temporaryFolder } from '../io/cli/recording.ts';
 import * as tools from '../io/replay/journal/journals.ts';
 import { sampled, thorough } from '../support/thorough.ts';
 import { LOGS, pinnedFiles, readLogs } from './pinned-logs.ts';
 
 /** The short form leaves out the logs of single guards, and the runs of the simulator, which take long. */
-const FILES = pinnedFiles().filter((file) => thorough(true, !/\/(without|sim)-/.test(file)));
+const CANDIDATES = pinnedFiles().filter((file) => thorough(true, !/\/(without|sim)-/.test(file)));
+
+/** The area of a file is the first word of its name, such as `heartbeats`. */
+const areaOf = (file: string) => path.basename(file).split('-')[0];
+
+/** The short form takes the first file of each area, and every eighth file after it. */
+const FILES = [...new Set(CANDIDATES.map(areaOf))].flatMap((area) =>
+  sampled(
+    CANDIDATES.filter((file) => areaOf(file) === area),
+    8,
+  ),
+);
 
 /**
  * The journal has the configuration after each entry. So it lists no reload that the fold has refused, and of two reloads
@@ -37,6 +49,9 @@ function appliedAmong(
  * resolution, which a replay lacks.
  */
 const MORE_IN_JOURNAL = /also when the resolved alert is the first push$/;
+
+beforeAll(() => freezeStates(thorough(true, false)));
+afterAll(() => freezeStates(true));
 
 it.each(FILES)('the journal of %s answers as a replay does', async (file) => {
   const folder = await temporaryFolder();

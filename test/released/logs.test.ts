@@ -45,7 +45,9 @@ it('every kind of command that a release has is in a log', () => {
   for (const { kind, since } of Object.values<FoldRuleDefinition>(FOLD_RULES)) {
     if (kind !== undefined && since > newest) missing.delete(kind);
   }
-  for (const { entries } of pinnedFiles().flatMap((file) => readLogs(path.join(LOGS, file)))) {
+  for (const file of pinnedFiles()) {
+    if (missing.size === 0) break;
+    const entries = readLogs(path.join(LOGS, file)).flatMap((log) => log.entries);
     for (const { kind } of entries.flatMap((bytes) => decodeBatch(bytes).commands))
       missing.delete(kind);
   }
