@@ -204,7 +204,7 @@ describe('random expression checks', () => {
   ])(
     '%s fire and resolve when the naive evaluator does, with its values',
     (_, version, checks) => {
-      const numRuns = thorough(5_000, 60);
+      const numRuns = thorough(5_000, 40);
       let events = 0;
       fc.assert(
         fc.property(

@@ -235,6 +235,6 @@ it('no history of subscriptions changes what the receivers of the tree get', () 
       });
       expect(subscribed).toEqual(plain);
     }),
-    { numRuns: thorough(1_000, 20) },
+    { numRuns: thorough(1_000, 12) },
   );
 }, 600_000);

@@ -29,7 +29,7 @@ describe('the drivers', () => {
   );
 });
 
-describe.each(DRIVERS)('a problem that "%s" reports', (_, driver) => {
+describe.each(DRIVERS)('a problem that "%s" reports', (kind, driver) => {
   it('is resolved only after its recovery, once for each receiver, and leaves nothing behind', () => {
     const property = fc.property(histories(driver), (history) => {
       const aboutAlpha = (subject: string): boolean => concerns(subject, 'alpha');
@@ -70,6 +70,7 @@ describe.each(DRIVERS)('a problem that "%s" reports', (_, driver) => {
       expect([alerts.size, groups.size], `\n${world.story()}`).toEqual([0, 0]);
     });
     // A fault that needs levels, two hosts and the right grouping can take 45 histories to show.
-    fc.assert(property, { numRuns: thorough(60, 50) });
+    const hasLevels = kind === 'plain' || kind === 'expression';
+    fc.assert(property, { numRuns: thorough(60, hasLevels ? 50 : 8) });
   });
 });

@@ -73,7 +73,7 @@ const arrival = fc.record({
   faultFrom: fc.constantFrom(Infinity, 14),
 });
 const expected = ({ faultFrom }: { faultFrom: number }) => (faultFrom < STEPS ? ['firing'] : []);
-const runs = { numRuns: thorough(250, 12) };
+const runs = { numRuns: thorough(250, 4) };
 
 it('a fleet pages only for a true fault, and only once, while hosts join and leave', () => {
   const visitor = fc.tuple(fc.integer({ min: 8, max: 20 }), fc.integer({ min: 22, max: 30 }));

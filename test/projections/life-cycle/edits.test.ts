@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
+import { checkSources, checkState } from '../../support/invariants/state.ts';
 import { check } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
@@ -456,11 +457,17 @@ describe('a successor', () => {
 
   it('is the same on a member that has started from a snapshot', () => {
     const values = Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`h${i}.load`, 9]));
-    const scenario = feed(new Scenario({ config: checks(FORMS.captures) }), values, 1).wait('5s');
+    // Each delivery is an entry, so the short form checks the invariants only before and after the edit.
+    const options = { config: checks(FORMS.captures), skipsInvariants: thorough(false, true) };
+    const scenario = feed(new Scenario(options), values, 1).wait('5s');
     const [index, base] = [scenario.log.length, reloaded(scenario.state)];
     scenario.config(checks("name: Load, series: {x: '*.load'}, value: max(x), above: 5"));
     expect(firing(scenario)).toEqual(['{alertname="Load"}']);
     expect(pageBytes(fold(scenario.log, index, base).state)).toEqual(pageBytes(scenario.state));
+    for (const state of [base, scenario.state]) {
+      checkState(state);
+      checkSources(state);
+    }
   });
 });
 

@@ -87,7 +87,7 @@ function holdsFor(
     fc.property(arbitrary, (actions) => {
       expect(objections(recover(play(actions, reducers)))).toEqual([]);
     }),
-    { numRuns: reducers === REDUCERS_MAX ? thorough(1_000, 35) : thorough(200, 8) },
+    { numRuns: reducers === REDUCERS_MAX ? thorough(1_000, 25) : thorough(200, 5) },
   );
 }
 

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import type { Scenario } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 import {
   A,
   ack,
@@ -265,6 +266,6 @@ it('pages somebody for every open alert, and only the policy that has it, in any
       expect([...last].filter(([, isResolved]) => !isResolved)).toEqual([]);
       expect([scenario.state.groups.size, scenario.state.alerts.size]).toEqual([0, 0]);
     }),
-    { seed: 75, numRuns: 30 },
+    { seed: 75, numRuns: thorough(30, 10) },
   );
 });

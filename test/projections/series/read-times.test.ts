@@ -120,7 +120,7 @@ describe('read times', () => {
       }
       expect(history.restarted).toEqual(history.running.state);
     });
-    fc.assert(property, { numRuns: thorough(2_000, 60) });
+    fc.assert(property, { numRuns: thorough(2_000, 30) });
   });
 
   it('are written once in a period, in one row for 32 series', () => {

@@ -10,6 +10,7 @@ import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts
 import { dueTimers } from '../../../src/projections/fold/state/store/timers.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../io/config/reading.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 // With the shards a, b and c: a owns h11.x, b owns h2.x and h3.x, c owns h1.x and job2.
 const A = 'shard: {name: a, of: [a, b, c]}';
@@ -79,7 +80,7 @@ test('a monitor makes series on any shard, and a heartbeat is watched where it i
   expect(scenario.at('6:01').firing()).toHaveLength(2);
 });
 
-test.each([1, 2, 3, 4, 5, 6])(
+test.each(thorough([1, 2, 3, 4, 5, 6], [1, 2, 3]))(
   'random reloads keep all invariants and notify no end (%i)',
   (seed) => {
     const random = new SeededRandom(seed);

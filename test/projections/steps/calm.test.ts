@@ -66,7 +66,7 @@ it('fires and resolves at the same times with and without the fast path', () => 
       );
     },
   );
-  fc.assert(property, { numRuns: thorough(2_000, 150) });
+  fc.assert(property, { numRuns: thorough(2_000, 40) });
 });
 
 // The fast path keeps the timer that an earlier, delayed point of the same step has set. The manual lists that limit.

@@ -1,11 +1,13 @@
 /** Windows of up to 360 points are exact. They stay within their reserved memory, and survive the upgrade and edits. */
 
-import { describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { expressionChecksOf } from '../../../src/projections/fold/sources/conditions/compiled-checks.ts';
 import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { worstTrackBytes } from '../../../src/projections/views/memory/track-bytes.ts';
 import { SEED } from '../../support/seed.ts';
+import { thorough } from '../../support/thorough.ts';
 import { pagesOf } from './run.ts';
 import { Watch } from './watch.ts';
 
@@ -21,6 +23,9 @@ function bursts(length: number): readonly number[] {
     return (isBurst ? 70 : 3) + Math.floor(8 * random.next()) / 4;
   });
 }
+
+beforeAll(() => freezeStates(thorough(true, false)));
+afterAll(() => freezeStates(true));
 
 describe('a check pages exactly when the true value of its window passes the threshold', () => {
   it.each([

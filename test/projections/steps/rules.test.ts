@@ -188,7 +188,7 @@ describe('a point', () => {
           expect(shuffled.answer.value).toBe(ordered.answer.value);
         },
       ),
-      { numRuns: thorough(1_000, 30) },
+      { numRuns: thorough(1_000, 15) },
     );
   });
 });

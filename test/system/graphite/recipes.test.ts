@@ -1,6 +1,7 @@
 /** Each recipe of docs/guides/check-recipes.md pages once for an incident, and never for a deploy or a lost point. */
 
-import { describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { BASE, configOf, warningsOf } from '../../io/config/reading.ts';
 import { pagesUnder, type Arrival } from '../../projections/steps/run.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -261,6 +262,9 @@ const STORIES: readonly Story[] = [
     minutes: [128, 240],
   },
 ];
+
+beforeAll(() => freezeStates(thorough(true, false)));
+afterAll(() => freezeStates(true));
 
 it('every recipe of the page has traffic or a story to test it', () => {
   const tested = new Set([...Object.keys(TRAFFIC), ...STORIES.map(({ recipe }) => recipe)]);
