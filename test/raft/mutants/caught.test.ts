@@ -5,7 +5,7 @@
 
 import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { sampled } from '../../support/thorough.ts';
+import { sampled, thorough } from '../../support/thorough.ts';
 import { tryMutant } from './lab.ts';
 import type { MutantResult } from './lab.ts';
 import { MUTANTS } from './mutants.ts';
@@ -16,7 +16,8 @@ const SEEDS_MAX = 200;
 describe('the tests catch a mutant of the core', () => {
   for (const mutant of sampled(MUTANTS, 6)) {
     test(mutant.name, { timeout: 300_000 }, () => {
-      const result = tryMutant(mutant, SEEDS_MAX, table === undefined ? 'first' : 'all');
+      const seeds = mutant.survivesChaos === true ? thorough(SEEDS_MAX, 0) : SEEDS_MAX;
+      const result = tryMutant(mutant, seeds, table === undefined ? 'first' : 'all');
       if (table !== undefined) appendFileSync(table, `${row(mutant.name, result)}\n`);
       expect(result.caught, `no test noticed that ${mutant.name} (${mutant.file})`).toBe(true);
     });
@@ -24,7 +25,7 @@ describe('the tests catch a mutant of the core', () => {
 });
 
 test('the unchanged core fails no test', { timeout: 300_000 }, () => {
-  const result = tryMutant(null, 20, 'all');
+  const result = tryMutant(null, thorough(20, 5), 'all');
   expect(result).toEqual({ caught: false, chaos: null, scenarios: [], tests: [] });
 });
 

@@ -37,7 +37,7 @@ export class Lab {
     mkdirSync(this.#unchanged);
     writeFileSync(path.join(this.#folder, 'package.json'), '{ "type": "module" }');
     symlinkSync(path.join(ROOT, 'node_modules'), path.join(this.#folder, 'node_modules'));
-    for (const file of reachedFrom(TRIAL)) put(this.#unchanged, file, readSource(file));
+    for (const file of reachedFrom(TRIAL)) put(this.#unchanged, file, unchangedJavaScript(file));
   }
 
   /** The first seed that catches this mutant, or null. Throws if the unchanged node fails with that seed, too. */
@@ -45,7 +45,7 @@ export class Lab {
     const { attack = 'faults', firstSeed = 1 } = mutant;
     const copy = mkdtempSync(path.join(this.#folder, 'mutant-'));
     cpSync(this.#unchanged, copy, { recursive: true });
-    for (const [file, text] of mutated(mutant)) put(copy, file, text);
+    for (const [file, text] of mutated(mutant)) put(copy, file, compiled(text));
     const found = await runTrial(copy, attack, firstSeed, firstSeed + seeds - 1);
     rmSync(copy, { recursive: true, force: true });
     if (found !== null) await this.#expectClean(attack, found.seed);
@@ -77,6 +77,14 @@ function readSource(file: string): string {
   return readFileSync(path.join(ROOT, file), 'utf8');
 }
 
+/** Returns the JavaScript of a source file. If dist is up to date, a file of src is read from there and not compiled. */
+function unchangedJavaScript(file: string): string {
+  const [folder, ...rest] = file.replace(/\.ts$/, '.js').split(path.sep);
+  if (folder !== 'src' || process.env['TOCSIN_TEST_BUILT'] !== '1')
+    return compiled(readSource(file));
+  return readFileSync(path.join(ROOT, 'dist', ...rest), 'utf8');
+}
+
 /** The file and all that it imports from this repository, directly or not. */
 function reachedFrom(first: string): ReadonlySet<string> {
   const reached = new Set([first]);
@@ -88,10 +96,10 @@ function reachedFrom(first: string): ReadonlySet<string> {
   return reached;
 }
 
-function put(folder: string, file: string, text: string): void {
+function put(folder: string, file: string, javaScript: string): void {
   const target = path.join(folder, file.replace(/\.ts$/, '.js'));
   mkdirSync(path.dirname(target), { recursive: true });
-  writeFileSync(target, compiled(text));
+  writeFileSync(target, javaScript);
 }
 
 function runTrial(

@@ -172,6 +172,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
   },
   {
     name: 'a possible duplicate is not marked as one',
+    firstSeed: 3,
     edits: [
       {
         file: 'src/projections/fold/alerting/notifications/notifications.ts',
