@@ -61,6 +61,8 @@ export interface SimulatedDisk extends Disk {
   afterKill(options?: SimulatedDiskOptions): SimulatedDisk;
   /** Returns the highest number of unsynced bytes in any one file. */
   unsyncedBytes(): number;
+  /** Returns the total size of all files as readers see them. */
+  usedBytes(): number;
   /** Returns copies of all files as readers see them. */
   files(): Map<string, Uint8Array>;
   /** Flips one bit (0 to 7) of a byte without a write, as bit rot does. */
@@ -206,6 +208,10 @@ class MemoryDisk implements SimulatedDisk {
   unsyncedBytes(): number {
     const pending = [...this.#names.values()].map((inode) => inode.pending);
     return Math.max(0, ...pending.map((changes) => sum(changes.map(({ after }) => after.length))));
+  }
+
+  usedBytes(): number {
+    return sum([...this.#names.values()].map(({ size }) => size));
   }
 
   files(): Map<string, Uint8Array> {

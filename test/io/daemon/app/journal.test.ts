@@ -35,6 +35,14 @@ for (const [day, count] of [1, 100, 1, 1].entries()) {
 const LAST = SCENARIO.log.length;
 const MIDDLE = LAST >> 1;
 
+const PROJECTION = new Projection(INITIAL_STATE);
+/** Each entry of the log, with the states before and after it. */
+const ENTRIES = SCENARIO.log.map((data, i) => {
+  const before = PROJECTION.state;
+  const applied = PROJECTION.applyExpanding(i + 1, decodeBatch(data));
+  return { ...applied, index: i + 1, term: 1, before, after: PROJECTION.state };
+});
+
 const ignore = (): undefined => undefined;
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
@@ -68,13 +76,7 @@ async function site(changes: Partial<typeof DEFAULTS> = {}, segments = {}) {
 
   /** Starts as a node does whose snapshot is at `startIndex`. */
   const startAt = (startIndex: number, flags: Partial<typeof DEFAULTS> = {}) => {
-    const projection = new Projection(INITIAL_STATE);
-    const entries = SCENARIO.log.map((data, i) => {
-      const before = projection.state;
-      const applied = projection.applyExpanding(i + 1, decodeBatch(data));
-      return { ...applied, index: i + 1, term: 1, before, after: projection.state };
-    });
-    const start = { index: startIndex, term: 1, at: entries[startIndex - 1]?.batch.at ?? 0 };
+    const start = { index: startIndex, term: 1, at: ENTRIES[startIndex - 1]?.batch.at ?? 0 };
     const live = new LiveRecorder(
       { ...options, start, recordedIndex: 0, chainAt: (index) => log.chainAt(index) },
       { ...modules, leaderOf: () => null, onHole: ignore },
@@ -91,14 +93,14 @@ async function site(changes: Partial<typeof DEFAULTS> = {}, segments = {}) {
       },
     );
     const fold = async (from = 1, to = LAST): Promise<void> => {
-      for (const entry of entries.slice(from - 1, to))
-        live.folded(entry, (name) => projection.seriesId(name));
+      for (const entry of ENTRIES.slice(from - 1, to))
+        live.folded(entry, (name) => PROJECTION.seriesId(name));
       await live.flush();
     };
     const settle = async (): Promise<void> => {
       while ((await repair.round()) === 0) continue;
     };
-    return { entries, fold, live, repair, settle };
+    return { entries: ENTRIES, fold, live, repair, settle };
   };
   const files = async () => (await listJournal([directory])).files;
   return { asked, clock, directory, files, log, modules, problems, startAt, warnings };

@@ -128,8 +128,8 @@ describe('a disk that is slow', () => {
     expect(world.receivers.notifications).toHaveLength(1);
     world.trouble({ takesMs: () => 100 });
     for (let i = 0; i < thorough(40, 24); i++) {
-      while (world.node.offer(readings(60_000), ignore));
-      while (world.node.offer(readings(1), ignore));
+      fillQueue(world, 60_000);
+      fillQueue(world, 1);
       await world.time.run(50);
     }
     world.trouble({});
@@ -145,7 +145,7 @@ describe('a disk that is slow', () => {
     await world.time.runUntil(29_500);
     world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? 100 : 0) });
     for (let i = 0; i < thorough(60, 34); i++) {
-      while (world.node.offer(readings(60_000), ignore));
+      fillQueue(world, 60_000);
       await world.time.run(50);
     }
     // The decision, then its attempt: each waits for the two entries that are already being
@@ -240,6 +240,12 @@ function readings(count: number, id = -1): Observe {
     ids: new Int32Array(count).fill(id),
     values: new Float64Array(count).fill(1),
   };
+}
+
+/** Offers batches of readings until the node refuses a batch. Like the carbon port, it uses the id of a known series. */
+function fillQueue({ node }: World, batchSize: number): void {
+  const batch = readings(batchSize, node.seriesId('crowd'));
+  while (node.offer(batch, ignore));
 }
 
 /** One alert for each kilobyte. */

@@ -413,7 +413,7 @@ describe('readings that arrive as fast as the node accepts them', () => {
       const isTaken = (): boolean => node.offer(readings, ({ count }) => (lost += count));
       while (isTaken()) taken += ids.length;
       await time.run(10);
-      const logBytes = [...host.disk.files().values()].reduce((sum, { length }) => sum + length, 0);
+      const logBytes = host.disk.usedBytes();
       const snapshotBytes = await host.snapshots.bytes();
       most = Math.max(most, logBytes + snapshotBytes);
     }

@@ -210,7 +210,7 @@ describe('log time', () => {
   });
 
   test('runs a little slower after a step back, until the clock has caught up', async () => {
-    const one = await world();
+    const one = await new World({ config: CONFIG, tickMs: thorough(100, 500) }).start();
     one.clock.stepWall(-MINUTE_MS);
     await one.wait('10m');
     expect(await behind(one)).toBeLessThan(-50_000);
@@ -329,25 +329,19 @@ describe('the clock of one member of three', () => {
   };
   const reference = together(() => undefined);
 
-  test.for(thorough(LEAPS, [400, -HOUR_MS]))(
-    'of the leader steps by %i ms for two seconds',
-    async (ms) => {
-      const seen = await together(({ time }, { clock }) => {
-        clock.stepWall(ms);
-        time.after(2_000, () => clock.stepWall(-ms));
-      });
-      expectAlike(seen, await reference);
-    },
-  );
+  test.for(thorough(LEAPS, [400]))('of the leader steps by %i ms for two seconds', async (ms) => {
+    const seen = await together(({ time }, { clock }) => {
+      clock.stepWall(ms);
+      time.after(2_000, () => clock.stepWall(-ms));
+    });
+    expectAlike(seen, await reference);
+  });
 
-  test.for(thorough(LEAPS, [-3_000, YEAR_MS]))(
-    'of the leader steps by %i ms permanently',
-    async (ms) => {
-      expectAlike(await together((_, { clock }) => clock.stepWall(ms)), await reference);
-    },
-  );
+  test.for(thorough(LEAPS, [YEAR_MS]))('of the leader steps by %i ms permanently', async (ms) => {
+    expectAlike(await together((_, { clock }) => clock.stepWall(ms)), await reference);
+  });
 
-  test.for(thorough(LEAPS, [30_000, -5 * MINUTE_MS]))(
+  test.for(thorough(LEAPS, [-5 * MINUTE_MS]))(
     'of a follower that leads later steps by %i ms permanently',
     async (ms) => {
       const seen = await together((cluster, leader, follower) => {
