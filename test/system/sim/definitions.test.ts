@@ -32,7 +32,7 @@ test.for(SEEDS)(
         hasEditors: true,
         founder: NEWEST_BUILD,
         members: 3,
-        faultyMs: 60_000,
+        faultyMs: thorough(60_000, 30_000),
         actionsPerTenSeconds: 1 + (seed % 7),
         clientPauseMsMax: 3_000,
       },

@@ -32,7 +32,7 @@ const TWO_RECEIVERS = config({
 });
 /** The first build of the simulator that knows of fitness. */
 const FIRST_WITH_FITNESS = 2;
-const PUSH_EVERY_MS = thorough(250, 1_000);
+const PUSH_EVERY_MS = thorough(250, 2_000);
 /** For how long it is watched, after the last push, what becomes of everything. */
 const AFTER_MS = thorough(30_000, 15_000);
 
@@ -140,7 +140,7 @@ describe('the outgoing connections of the leader fail', () => {
     const { cluster, transfers, leader } = await story();
     for (const host of cluster.hosts.values()) host.way = 'refused';
 
-    await notify(cluster, leader, thorough(120_000, 60_000), 5_000);
+    await notify(cluster, leader, thorough(120_000, 60_000), thorough(5_000, 30_000));
 
     expect(transfers).toEqual([]);
     expect(leaderOf(cluster)?.name).toBe(leader.name);
@@ -150,7 +150,7 @@ describe('the outgoing connections of the leader fail', () => {
     const { cluster, leader } = await story(1, NEWEST_BUILD, TWO_RECEIVERS);
     for (const host of cluster.hosts.values()) host.way = 'refused';
 
-    await notify(cluster, leader, 120_000, thorough(5_000, 30_000));
+    await notify(cluster, leader, 120_000, thorough(5_000, 120_000));
 
     const rounds = cluster.receivers.probes / (2 * cluster.hosts.size);
     // Pauses of 1, 2, 4, 8 and then always 15 seconds, twice: the second receiver fails a moment later.
@@ -175,7 +175,7 @@ describe('the outgoing connections of the leader fail', () => {
     const { cluster, transfers, leader } = await story(1, FIRST_WITH_FITNESS - 1);
     leader.way = 'refused';
 
-    await notify(cluster, leader, 30_000, 2_000);
+    await notify(cluster, leader, 30_000, thorough(2_000, 10_000));
 
     expect(transfers).toEqual([]);
     expect(leaderOf(cluster)?.name).toBe(leader.name);
@@ -360,7 +360,7 @@ describe('runs in which members are unfit again and again, and nothing else is w
       seed,
       faultyMs: thorough(240_000, 120_000),
       kinds: GRAY_ACTIONS,
-      clientPauseMsMax: 1_500,
+      clientPauseMsMax: thorough(1_500, 10_000),
     });
     coverage.add(run.coverage);
     if (run.problem !== null) {

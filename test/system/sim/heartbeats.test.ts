@@ -38,7 +38,7 @@ test.for(SEEDS)(
         config: { ...CONFIG, heartbeats },
         founder: NEWEST_BUILD,
         members: 3,
-        faultyMs: 60_000,
+        faultyMs: thorough(60_000, 30_000),
         actionsPerTenSeconds: 1 + (seed % 7),
         clientPauseMsMax: 10_000,
       },

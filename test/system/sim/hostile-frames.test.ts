@@ -38,7 +38,7 @@ describe('frames that no correct member sends', () => {
         fc.asyncProperty(STRANGE, fc.nat(1_000), async (attacks, seed) => {
           expect(await problemWithStrangers(attacks, seed)).toBeNull();
         }),
-        { ...AS_FOUND, numRuns: thorough(10, 2) },
+        { ...AS_FOUND, numRuns: thorough(10, 1) },
       );
     },
   );
@@ -51,7 +51,7 @@ describe('frames that no correct member sends', () => {
         fc.asyncProperty(MIXED, fc.nat(1_000), async (attacks, seed) => {
           expect(await problemWithMembers(attacks, seed)).toBeNull();
         }),
-        { ...AS_FOUND, numRuns: thorough(20, 3) },
+        { ...AS_FOUND, numRuns: thorough(20, 2) },
       );
     },
   );

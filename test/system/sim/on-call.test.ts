@@ -18,8 +18,11 @@ const SEEDS = thorough(
     ...seedsFrom(301, 4),
     ...seedsFrom(403, 5),
   ],
-  [2, 151, 204, 208, 252, 301, 404],
+  [2, 151, 204, 252, 301, 404],
 );
+
+/** The length of the phase with faults in the short form, by seed. Other seeds need the full length for their coverage. */
+const SHORT_FAULTY_MS: Readonly<Record<number, number>> = { 2: 40_000, 151: 20_000, 301: 20_000 };
 
 /** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
 const RARE: Readonly<Record<number, readonly string[]>> = {
@@ -53,7 +56,7 @@ beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
 test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
-  const { coverage, problem } = await runOnCall(seed);
+  const { coverage, problem } = await runOnCall(seed, thorough(undefined, SHORT_FAULTY_MS[seed]));
   const counts = new Map(coverage.entries());
 
   expect(problem).toBeNull();

@@ -230,14 +230,17 @@ export function hasSms(seed: number): boolean {
 }
 
 /** Every fourth seed has the faults of receivers in place of the others. */
-export function runOnCall(seed: number): Promise<SimulationResult> {
+export function runOnCall(
+  seed: number,
+  faultyMs = hasBundles(seed) ? 100_000 : 60_000,
+): Promise<SimulationResult> {
   return simulate(
     {
       seed,
       config: configOf(seed),
       founder: NEWEST_BUILD,
       members: 3,
-      faultyMs: hasBundles(seed) ? 100_000 : 60_000,
+      faultyMs,
       actionsPerTenSeconds: 1 + (seed % 7),
       clientPauseMsMax: 20_000,
       kinds: seed % 4 === 0 ? RECEIVER_ACTIONS : ACTIONS,

@@ -101,7 +101,7 @@ test.for(SEEDS)(
         members: seed % 4 === 0 ? 5 : 3,
         faultyMs: 60_000,
         actionsPerTenSeconds: 1 + (seed % 7),
-        clientPauseMsMax: 3_000,
+        clientPauseMsMax: thorough(3_000, 20_000),
       },
       { digest: nodeDigest, localTimeIn },
     );

@@ -25,7 +25,7 @@ test.for(thorough([1, 2, 3], [3]))(
       founder: NEWEST_BUILD,
       kinds: [...RECEIVER_ACTIONS, 'kill', 'transfer'],
       actionsPerTenSeconds: 8,
-      clientPauseMsMax: 500,
+      clientPauseMsMax: thorough(500, 5_000),
     });
     coverage.add(run.coverage);
     expect(run.problem, `${run.problem}\n${run.trace.join('\n')}`).toBeNull();

@@ -14,8 +14,8 @@ import { campaign } from './main.ts';
 import { runCluster } from './runs.ts';
 import { reportOn } from './shortest.ts';
 
-/** Together they cover every row of the coverage table, in the long run each row by more than one of them. */
-const FIXED = [5, 20, 30, 37, 44, 46, 81, 96, ...thorough([7, 8, 26, 48, 93, 97, 102], [])];
+/** With `ONCE_BROKEN`, these seeds cover every row of the coverage table. In the long run, several seeds cover each row. */
+const FIXED = [20, 81, 96, ...thorough([5, 7, 8, 26, 30, 37, 44, 46, 48, 93, 97, 102], [])];
 /**
  * Runs that once failed, each for a reason of its own. They use the faults and the founding builds that there
  * were then, because others make a different run of the same seed.
@@ -48,7 +48,11 @@ describe('a cluster under random faults', () => {
     'keeps its promises and recovers: seed %i',
     { timeout: RUN_MS_MAX },
     async (seed) => {
-      const run = await runCluster({ seed, faultyMs: FAULTY_MS });
+      const run = await runCluster({
+        seed,
+        faultyMs: FAULTY_MS,
+        clientPauseMsMax: thorough(3_000, 12_000),
+      });
       coverage.add(run.coverage);
       await expectClean(run);
     },

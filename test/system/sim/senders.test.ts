@@ -23,6 +23,7 @@ test(
       const { coverage, problem } = await runCluster({
         seed,
         hasSenders: true,
+        clientPauseMsMax: thorough(3_000, 20_000),
         founder: NEWEST_BUILD,
       });
       expect({ seed, problem }).toEqual({ seed, problem: null });
