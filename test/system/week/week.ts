@@ -26,6 +26,7 @@ import type { SlackMessage } from '../../io/daemon/answers/chat/slack-mock.ts';
 import type { Call } from '../../io/daemon/answers/phone/twilio-mock.ts';
 import { openHarness, type ApiHarness } from '../../io/daemon/http/harness.ts';
 import { event, type Sketch } from '../../io/daemon/http/tocsin/intake-harness.ts';
+import { sampled } from '../../support/thorough.ts';
 import { initialFile, runGuidedSetup } from './guided.ts';
 import { Leader } from './leader.ts';
 import { onOtherChannels } from './other-channels.ts';
@@ -62,24 +63,44 @@ interface Played {
   readonly woken: readonly string[];
 }
 
+/** Plays a scenario again under other conditions, and compares the result with the lines of the usual run. */
+type Comparison = (events: Events, setup: Setup, usual: readonly Line[]) => Promise<void>;
+
 /**
- * Plays a scenario up to four times. The second run must give the same ledger, although a new leader starts from a
- * snapshot before and after each event and each message. In the third run, people who have only an SMS must get the same
- * SMS. The fourth run has a team from the guided setup, and must wake the same people.
+ * Plays a scenario, and compares it with up to three further runs: with changing leaders, with people who have only SMS,
+ * and with a team from the guided setup. `npm run test:long` makes all comparisons. The other suites make one comparison
+ * for each scenario, and the length of the test's title selects it.
  */
 export async function play(events: Events, setup: Setup = {}): Promise<Played> {
   const lines = await Week.play(events, setup, false);
-  expect(ledgerOf(await Week.play(events, setup, true))).toBe(ledgerOf(lines));
+  const comparisons: Comparison[] = [compareChangingLeaders];
   if (setup.isGuided !== true) {
-    const onlySms = await Week.play(events, { hasOnlySms: true, ...setup }, false);
-    const isSms = ({ channel }: Line): boolean => channel === 'SMS';
-    expect(ledgerOf(onlySms.filter(isSms))).toBe(ledgerOf(lines.filter(isSms)));
-    if (suitsGuidedTeam(setup, lines)) await compareGuidedTeam(events, setup, lines);
+    comparisons.push(compareOnlySms);
+    if (suitsGuidedTeam(setup, lines)) comparisons.push(compareGuidedTeam);
   }
+  const nth = process.env['TOCSIN_PRINT_TEXTS'] === 'guided' ? 1 : comparisons.length;
+  for (const compare of sampled(comparisons, nth, expect.getState().currentTestName?.length))
+    await compare(events, setup, lines);
   const woken = lines
     .filter(isLoud)
     .map(({ at, channel, to }) => `${at.slice(0, 5)} ${to}${channel === 'call' ? ' call' : ''}`);
   return { ledger: ledgerOf(lines), woken };
+}
+
+/** Checks that the ledger is the same if a new leader starts from a snapshot before and after each event and message. */
+async function compareChangingLeaders(
+  events: Events,
+  setup: Setup,
+  usual: readonly Line[],
+): Promise<void> {
+  expect(ledgerOf(await Week.play(events, setup, true))).toBe(ledgerOf(usual));
+}
+
+/** Checks that people get the same SMS if they have no other channel. */
+async function compareOnlySms(events: Events, setup: Setup, usual: readonly Line[]): Promise<void> {
+  const onlySms = await Week.play(events, { hasOnlySms: true, ...setup }, false);
+  const isSms = ({ channel }: Line): boolean => channel === 'SMS';
+  expect(ledgerOf(onlySms.filter(isSms))).toBe(ledgerOf(usual.filter(isSms)));
 }
 
 function isLoud({ channel }: Line): boolean {
