@@ -295,8 +295,10 @@ it.for(Object.entries(ROWS))('%s', async ([route, [group, prepare, status]]) => 
   const { harness, ok, refused, send } = await companyAfterLeo();
   const allowed: readonly Client[] = ALLOWED[group];
   const [outcomes, expected]: Record<string, unknown>[] = [{}, {}];
+  let attempt: Attempt | undefined;
   for (const client of CLIENTS) {
-    const attempt = await prepare?.((...args) => ok('admin', ...args), `of-${client}`);
+    // A refusal commits nothing, so the next client can make the same attempt.
+    attempt ??= await prepare?.((...args) => ok('admin', ...args), `of-${client}`);
     harness.node.decide();
     const params = [...(attempt?.params ?? [])];
     const request = route.replaceAll(/:\w+/g, () => params.shift() ?? '');
@@ -305,6 +307,7 @@ it.for(Object.entries(ROWS))('%s', async ([route, [group, prepare, status]]) => 
       const isDone = status === undefined ? got.status < 300 : got.status === status;
       outcomes[client] = isDone ? 'allowed' : `${got.status} ${got.text}`;
       expected[client] = 'allowed';
+      attempt = undefined;
       continue;
     }
     outcomes[client] = await refused(client, request, attempt?.body);

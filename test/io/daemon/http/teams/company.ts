@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
+import type { Batch } from '../../../../../src/commands/command.ts';
 import type { Scope } from '../../../../../src/io/base/ports/sign-in.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { OPEN, type WebSettings } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
@@ -73,6 +74,9 @@ function headersOf(client: Client): Record<string, string> {
   return { cookie: `${SESSION_COOKIE}test=${client}` };
 }
 
+/** What the setup of the first company has committed. Later companies fold these batches, and skip the requests. */
+let setupBatches: readonly Batch[] | undefined;
+
 /** gita, rita, leo and hugo are in payments, and sam is in search. hugo has the password of bob. */
 export async function openCompany() {
   const harness = await openHarness({ web: webSettings() });
@@ -103,6 +107,12 @@ export async function openCompany() {
     expect(harness.node.view().index).toBe(index);
     return `${answer.status} ${String(answer.json())}`;
   };
+  const company = { harness, ok, refused, reload, send };
+  if (setupBatches !== undefined) {
+    for (const { commands } of setupBatches) harness.node.fold(commands);
+    return company;
+  }
+  const setupStart = harness.node.batches.length;
   reload(FILE);
   for (const name of PEOPLE) {
     const identity = name === 'hugo' ? { login: 'bob' } : { email: `${name}@example.com` };
@@ -116,7 +126,8 @@ export async function openCompany() {
     const user = { name: email, email, groups, endsAt: NOON + 3_600_000 };
     harness.node.fold([{ kind: 'signIn', id: sessionId(name), issuer: ISSUER, ...user }]);
   }
-  return { harness, ok, refused, reload, send };
+  setupBatches = harness.node.batches.slice(setupStart);
+  return company;
 }
 
 export type Company = Awaited<ReturnType<typeof openCompany>>;
