@@ -155,7 +155,9 @@ function runnable(group: Command): readonly Command[] {
 
 /** By name; of several definitions with one name, the most frequent. */
 function sharedEntries(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
-  const count = (entry: Entry) => entries.filter((each) => textOf(each) === textOf(entry)).length;
+  const counts = new Map<string, number>();
+  const count = (entry: Entry) => counts.get(textOf(entry)) ?? 0;
+  for (const entry of entries) counts.set(textOf(entry), count(entry) + 1);
   const frequent = entries.filter((entry) => count(entry) >= SHARED_MIN);
   const isTop = (entry: Entry) =>
     frequent.every((each) => each.name !== entry.name || count(each) <= count(entry));
