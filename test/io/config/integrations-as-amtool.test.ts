@@ -41,9 +41,9 @@ interface Mutation {
   readonly source: () => string;
 }
 
-/** A sixth of the values for each key, and other ones for the next key. */
+/** Selects one value for each key, and another value for the next key. */
 function isSampled(_: Mutation, i: number): boolean {
-  return (i + Math.floor(i / VALUES.length)) % 6 === 0;
+  return (i + Math.floor(i / VALUES.length)) % VALUES.length === 0;
 }
 
 function mutations(type: string, item: string): readonly Mutation[] {
@@ -71,14 +71,15 @@ receivers:
       }
     }
   };
-  walk(parseDocument(text).getIn(root), root);
+  const original = parseDocument(text);
+  walk(original.getIn(root), root);
   return paths.flatMap((path) =>
     VALUES.map((value) => {
       const key = path.slice(root.length).join('.');
       return {
         at: `${type} ${key} = ${JSON.stringify(value) ?? 'none'}`,
         source: () => {
-          const document = parseDocument(text);
+          const document = original.clone();
           if (value === undefined) document.deleteIn(path);
           else document.setIn(path, value);
           return document.toString();

@@ -70,13 +70,14 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
         walk(child, [...path, step]);
       }
     };
-    walk(parseDocument(text).contents, []);
+    const original = parseDocument(text);
+    walk(original.contents, []);
     const nulls = ['null', '~'];
     const cases = paths.flatMap((path, i) =>
       [null, ''].map((value): Case => ({
         at: `${path.join('.')} = ${JSON.stringify(value)}`,
         source: () => {
-          const document = parseDocument(text);
+          const document = original.clone();
           document.setIn(path, value);
           if (path.length === 0) document.contents = document.createNode(value) as never;
           return document.toString({ nullStr: nulls[i % nulls.length] ?? '' });

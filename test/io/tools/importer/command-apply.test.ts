@@ -5,8 +5,10 @@ import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { definitionsIn } from '../../../../src/io/cli/client/definition-file.ts';
 import { recordImport } from '../../../../src/io/cli/vendors/apply-record.ts';
+import { readConfig } from '../../../../src/io/config/read.ts';
 import { inProcess } from '../../../system/blackbox/in-process.ts';
 import { configFile, isReady, scratch, start, until } from '../../../system/blackbox/program.ts';
+import { openHarness } from '../../daemon/http/harness.ts';
 import { opsgenieMock } from './opsgenie/mock.ts';
 import { accountWith } from './support/account-of-today.ts';
 import { serveVendor } from './support/vendor-server.ts';
@@ -20,23 +22,36 @@ const heartbeat = (interval: string) =>
 const INTAKE =
   'intakes: [{name: zabbix, key: 0123456789abcdef0123, routes: [{escalation: urgent}]}]\n';
 
-/** Starts a node whose configuration file has the receiver `nobody`, and the given sections. */
-async function node(sections = '') {
+/** Serves a configuration in the process of the test, with a fixed clock and a fixed cluster id. Returns the URL. */
+async function serveInProcess(source: string): Promise<string> {
+  const read = readConfig(source, { file: 'tocsin.yml' });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  const harness = await openHarness();
+  harness.node.fold([{ kind: 'config', ...read.command }]);
+  return harness.url;
+}
+
+/** Serves a configuration with a daemon, which has the real time and its own cluster id. Returns the URL. */
+async function serveByDaemon(source: string): Promise<string> {
   const home = await scratch();
-  const config = await configFile(
-    home,
-    `route: {receiver: nobody}\nreceivers: [{name: nobody}]\n${sections}`,
-  );
+  const config = await configFile(home, source);
   const daemon = await start({ config, dataDir: path.join(home, 'data') });
   await until(() => isReady(daemon));
+  return daemon.url('');
+}
+
+/** Starts a node whose configuration file has the receiver `nobody`, and the given sections. */
+async function node(sections = '', serve = serveInProcess) {
+  const home = await scratch();
+  const url = await serve(`route: {receiver: nobody}\nreceivers: [{name: nobody}]\n${sections}`);
   const definition = (...args: string[]) =>
-    inProcess('definition', ...args, '--url', daemon.url(''), '--timeout', '1m');
+    inProcess('definition', ...args, '--url', url, '--timeout', '1m');
   const byHand = async (text: string) => {
     await writeFile(path.join(home, 'own.yml'), text);
     expect(await definition('apply', path.join(home, 'own.yml'))).toMatchObject({ code: 0 });
   };
   const exported = async () => (await definition('export')).stdout;
-  return { definition, byHand, exported, url: daemon.url('') };
+  return { definition, byHand, exported, url };
 }
 
 async function imported(file: string, text: string) {
@@ -82,7 +97,7 @@ it('keeps edits on the node and in the file, reports a conflict once, and applie
   await definition('apply', file, '--overwrite', 'escalations/urgent');
   expect((await exported()).match(/\b[5-9]m\b/g)?.sort()).toEqual(['6m', '7m']);
 
-  const second = await node();
+  const second = await node('', serveByDaemon);
   expect((await second.definition('apply', file)).stdout.match(/created/g)).toHaveLength(4);
   await imported(file, account('6m', 2).replaceAll('ana', 'kai'));
   expect((await second.definition('apply', file)).stderr).toContain(
@@ -134,6 +149,7 @@ it('gives a team its rotation if the configuration file already has its people',
   const { definition, exported, url } = await node(
     `global: {smtp_smarthost: '127.0.0.1:9', smtp_from: tocsin@example.com}
 people: [${person('ben', 7, 'Ben@example.com')}, ${person('evelyn', 7, 'eve@example.com')}]\n`,
+    serveByDaemon,
   );
 
   // The configuration file has Eve under another name. The hint of the refusal solves that.

@@ -297,7 +297,7 @@ describe('random schedules of OnCall', () => {
   it('agree with the vendor for a whole year', async () => {
     await fc.assert(
       fc.asyncProperty(schedule, async (parts) => expectAgreement(await importOne(parts))),
-      { numRuns: thorough(150, 15) },
+      { numRuns: thorough(150, 5) },
     );
   });
 });

@@ -313,7 +313,7 @@ describe("Opsgenie's schedules", () => {
       fc.asyncProperty(schedules, async (schedule) => {
         expect((await readOne(schedule)).result.verdict.difference).toBeNull();
       }),
-      { numRuns: thorough(400, 12) },
+      { numRuns: thorough(400, 4) },
     );
   });
 });

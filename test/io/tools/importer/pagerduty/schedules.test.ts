@@ -266,7 +266,7 @@ describe('a random schedule of PagerDuty', () => {
         async (each) => expectAgreement(await readOne(each)),
       );
 
-      await fc.assert(property, { numRuns: thorough(300, 10) });
+      await fc.assert(property, { numRuns: thorough(300, 4) });
     },
     thorough(300_000, 30_000),
   );

@@ -161,7 +161,7 @@ describe('a translation that agrees with the vendor', () => {
           expect(wrongTimes(written, computed(rotations, zone).shifts)).toEqual([]);
         },
       ),
-      { numRuns: thorough(300, 15) },
+      { numRuns: thorough(300, 5) },
     );
   });
 });

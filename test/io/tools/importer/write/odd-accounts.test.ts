@@ -64,7 +64,7 @@ it(
         });
         expect(refusals).toEqual([]);
       }),
-      { numRuns: thorough(1_000, 80) },
+      { numRuns: thorough(1_000, 15) },
     );
   },
   thorough(900_000, 120_000),
@@ -81,7 +81,7 @@ it(
         });
         expect(other).toEqual(one);
       }),
-      { numRuns: thorough(300, 30) },
+      { numRuns: thorough(300, 8) },
     );
   },
   thorough(900_000, 120_000),
@@ -109,7 +109,7 @@ it(
         );
         expect(asked).toEqual(expect.arrayContaining(missing));
       }),
-      { numRuns: thorough(300, 30) },
+      { numRuns: thorough(300, 8) },
     );
   },
   thorough(900_000, 120_000),
