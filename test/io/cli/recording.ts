@@ -3,18 +3,19 @@
  * states written by the snapshot store, on a real disk.
  */
 
+import { cpSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Writable } from 'node:stream';
-import { onTestFinished } from 'vitest';
+import { beforeAll, onTestFinished } from 'vitest';
 import { hex } from '../../../src/io/daemon/node/storage/restore.ts';
 import { brotliCompressor } from '../../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { createRealDisk } from '../../../src/io/storage/disk/real-disk.ts';
 import { openSnapshotStore } from '../../../src/io/storage/snapshots/open.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import type { Disk } from '../../../src/log/disk.ts';
+import type { Disk, DiskFile } from '../../../src/log/disk.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import type { Log } from '../../../src/log/log.ts';
 import { openLog } from '../../../src/log/open-log.ts';
@@ -28,6 +29,25 @@ export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-cli-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   return folder;
+}
+
+/**
+ * Lets tests share a costly folder. The returned function calls `write` only the first time, and gives each caller its
+ * own copy of the folder. Call `copiesOf` outside of a test.
+ */
+export function copiesOf(write: (folder: string) => Promise<unknown>): () => Promise<string> {
+  let original = '';
+  let written: Promise<unknown> | undefined;
+  beforeAll(async () => {
+    original = await mkdtemp(path.join(tmpdir(), 'tocsin-cli-'));
+    return () => rm(original, { recursive: true, force: true });
+  });
+  return async () => {
+    await (written ??= write(original));
+    const copy = await temporaryFolder();
+    cpSync(original, copy, { recursive: true });
+    return copy;
+  };
 }
 
 interface RecordingSketch {
@@ -84,11 +104,24 @@ export async function record(folder: string, sketch: RecordingSketch): Promise<L
   return log;
 }
 
+/** A real directory whose syncs do nothing. Syncs are costly, and no recording has to survive a crash of the machine. */
+async function diskWithoutSyncs(directory: string): Promise<Disk> {
+  const disk = await createRealDisk({ directory });
+  const sync = (): Promise<void> => Promise.resolve();
+  const withoutSync = (file: DiskFile): DiskFile => Object.assign(file, { sync });
+  return {
+    ...disk,
+    open: (name) => disk.open(name).then(withoutSync),
+    create: (name) => disk.create(name).then(withoutSync),
+    syncDirectory: sync,
+  };
+}
+
 async function logIn(
   folder: string,
   { segmentBytesMax, clusterId = 'cluster', logDisk }: RecordingSketch,
 ): Promise<Log> {
-  const disk = logDisk ?? (await createRealDisk({ directory: path.join(folder, 'log') }));
+  const disk = logDisk ?? (await diskWithoutSyncs(path.join(folder, 'log')));
   const result = await openLog(
     {
       clusterId,

@@ -36,7 +36,7 @@ function incident() {
 
 async function recorded({ log } = incident()): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: log, snapshotsAt: [], segmentBytesMax: 1_000_000 });
+  await record(folder, { batches: log, snapshotsAt: [] });
   return folder;
 }
 

@@ -48,7 +48,7 @@ function incident(...answers: readonly (number | 'accepted')[]) {
 
 async function recorded({ log } = incident().at('3:00')): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: log, snapshotsAt: [], segmentBytesMax: 1_000_000 });
+  await record(folder, { batches: log, snapshotsAt: [] });
   return folder;
 }
 

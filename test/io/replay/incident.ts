@@ -70,12 +70,15 @@ export async function recorded(
 ): Promise<string> {
   const folder = path.join(await temporaryFolder(), 'data');
   mkdirSync(path.join(folder, 'log'), { recursive: true });
-  // A real disk would be synced for each entry.
+  // A real disk would get a write for each entry.
   const logDisk = createSimulatedDisk();
+  // Each tool opens every segment, so a long log gets larger segments. A cut needs small segments to be exact.
+  const logBytes = scenario.log.reduce((sum, entry) => sum + entry.length, 0);
+  const segmentBytesMax = cutBefore === null ? Math.max(1_000, Math.ceil(logBytes / 4)) : 1_000;
   const log = await record(folder, {
     batches: scenario.log,
     snapshotsAt,
-    segmentBytesMax: 1_000,
+    segmentBytesMax,
     logDisk,
   });
   if (cutBefore !== null) await log.prune(cutBefore);

@@ -24,9 +24,11 @@ import { ask, recorded } from './incident.ts';
 import { eventfulHalfHour, FILE, KEY, MARKUP, says, site, WITH_KEY_FILE } from './intake-site.ts';
 
 let folder = '';
+let halfHour: ReturnType<typeof eventfulHalfHour> | undefined;
 
 async function recordHalfHour(): Promise<void> {
-  const { scenario, snapshotAt } = eventfulHalfHour();
+  halfHour ??= eventfulHalfHour();
+  const { scenario, snapshotAt } = halfHour;
   folder = await recorded(scenario, [snapshotAt]);
 }
 

@@ -11,7 +11,7 @@ import { stateAt } from '../../../src/io/replay/recording/state-at.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { stagedIncident } from '../../support/staged-incident.ts';
 import { inProcess } from '../../system/blackbox/in-process.ts';
-import { Captured, flipByte, record, temporaryFolder } from '../cli/recording.ts';
+import { Captured, copiesOf, flipByte, record } from '../cli/recording.ts';
 
 const { log: LOG } = stagedIncident();
 const index = (value: number) => ({ kind: 'index', index: value }) as const;
@@ -30,12 +30,23 @@ async function exportInto(folder: string, source: string, from: number, to: numb
   await recording.close();
 }
 
+const oldMember = copiesOf(async (folder) => {
+  const log = await record(folder, {
+    batches: LOG,
+    snapshotsAt: [30, 200, 400],
+    segmentBytesMax: 20_000,
+  });
+  await log.close();
+});
+
+const youngMember = copiesOf(async (folder) => {
+  await exportInto(folder, await oldMember(), 301, LOG.length);
+  await rm(path.join(folder, 'export.json'));
+});
+
 /** Returns a member with the whole log, and a member whose own log begins at entry 301 and who has these copies. */
 async function members(...copies: readonly (readonly [from: number, to: number])[]) {
-  const [old, young] = [await temporaryFolder(), await temporaryFolder()];
-  await record(old, { batches: LOG, snapshotsAt: [30, 200, 400], segmentBytesMax: 20_000 });
-  await exportInto(young, old, 301, LOG.length);
-  await rm(path.join(young, 'export.json'));
+  const [old, young] = [await oldMember(), await youngMember()];
   const copy = (name: string) => path.join(young, OLDER_LOG_FOLDER, name);
   for (const [from, to] of copies) await exportInto(copy(`${from}-${to}`), old, from, to);
   return { old, young, copy };

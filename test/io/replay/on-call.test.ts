@@ -88,10 +88,10 @@ function storm(): Scenario {
   return scenario.push({ alertname: 'Load' }, { from: '2:00', until: '16:00' }).at('25:00');
 }
 
-/** In one segment, because each further one costs a flush of the disk. */
+/** Writes the log in one segment, which is the cheapest form to write and to read. */
 async function recorded({ log }: Scenario, snapshotsAt: readonly number[] = []): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: log, snapshotsAt, segmentBytesMax: 1_000_000 });
+  await record(folder, { batches: log, snapshotsAt });
   return folder;
 }
 

@@ -35,7 +35,7 @@ escalations:
 
 async function recorded({ log }: Scenario): Promise<string> {
   const folder = await temporaryFolder();
-  await record(folder, { batches: log, snapshotsAt: [], segmentBytesMax: 1_000_000 });
+  await record(folder, { batches: log, snapshotsAt: [] });
   return folder;
 }
 

@@ -185,6 +185,8 @@ test(
     onTestFinished(() => freezeStates(true));
     const seen = { leftOut: 0, differences: 0, deferred: 0, inhibited: 0 };
     for (let seed = SEED; seed < SEED + thorough(100, 8); seed++) {
+      // The short form ends as soon as each kind of case has occurred.
+      if (thorough(false, !Object.values(seen).includes(0))) break;
       const given = await randomCase(new SeededRandom(seed));
 
       const [full, partial] = [await answerOf(given, false), await answerOf(given, true)];

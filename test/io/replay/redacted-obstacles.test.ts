@@ -64,7 +64,7 @@ test.for(CHANNELS.flatMap((each) => ['00:00', '03:00'].map((from) => [...each, f
   async ([type, settings, from]) => {
     const [own, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];
     const batches = incident(type, settings).log;
-    await record(own, { batches, snapshotsAt: [], segmentBytesMax: 1_000_000 });
+    await record(own, { batches, snapshotsAt: [] });
     const range = ['--from', `2026-01-05T00:${from}Z`];
     const { code, talk } = await ask(exportCommand, own, ...range, '--redact', '--out', out);
     expect(code === 0 ? 'exported' : talk).toBe('exported');

@@ -19,7 +19,7 @@ let company: Company;
 let folder: string;
 
 beforeAll(async () => {
-  company = new Company(Number(process.env['TOCSIN_TEST_SEED'] ?? 1), thorough(0.9, 0.2));
+  company = new Company(Number(process.env['TOCSIN_TEST_SEED'] ?? 1), thorough(0.9, 0.08));
   folder = await mkdtemp(path.join(tmpdir(), 'tocsin-review-'));
   await writeJournal(folder, company.scenario.log);
 }, 120_000);

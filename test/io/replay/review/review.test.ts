@@ -13,7 +13,8 @@ import { daysOf, periodBefore } from '../../../../src/io/replay/review/periods.t
 import { reviewSchema } from '../../../../src/io/service/api/review.ts';
 import { end, fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../../support/scenario.ts';
-import { record, temporaryFolder } from '../../cli/recording.ts';
+import { thorough } from '../../../support/thorough.ts';
+import { copiesOf, record } from '../../cli/recording.ts';
 import { ask, scenarioWith, recorded } from '../incident.ts';
 import { acknowledge } from '../incidents/company.ts';
 
@@ -40,12 +41,11 @@ function reload(scenario: Scenario, source: string): Scenario {
 }
 
 /** Plays the nights from 5 to 10 January, and writes a data directory whose log has only the last night. */
-async function site() {
+const sixNights = copiesOf(async (directory) => {
   const scenario = scenarioWith(file());
   for (const day of [5, 6, 7, 8, 9]) night(scenario, day);
   const cut = scenario.log.length;
   night(scenario, 10);
-  const directory = await temporaryFolder();
   const log = await record(directory, {
     batches: scenario.log,
     snapshotsAt: [cut],
@@ -54,6 +54,11 @@ async function site() {
   const order = { dataDirectory: directory, clusterId: 'cluster', dayBytesMax: Infinity };
   await rebuild({ ...order, from: 1, fromAt: 0, to: scenario.log.length }, () => undefined);
   await log.prune(cut);
+  await log.close();
+});
+
+async function site() {
+  const directory = await sixNights();
   return { directory, files: (await listJournal([directory])).files };
 }
 
@@ -171,7 +176,11 @@ it("measures people's hours in the zone of --tz", async () => {
 it('says that one day has most of the incidents, and how to list them', async () => {
   const scenario = night(scenarioWith(file()), 5).until(Date.UTC(2026, 0, 7, 3));
   for (let host = 0; host < 30; host++) scenario.push({ alertname: 'Storm', host: `h${host}` });
-  const directory = await recorded(night(scenario.wait('1m'), 9));
+  scenario.wait('1m');
+  // The short form ends the storm, because two days of its flushes are costly.
+  for (let host = 0; host < thorough(0, 30); host++)
+    end(scenario, { alertname: 'Storm', host: `h${host}` });
+  const directory = await recorded(night(scenario, 9));
 
   const { lines } = await ask(reviewCommand, directory);
   const hint = lines.find((line) => line.includes('tocsin incidents')) ?? '';
