@@ -140,7 +140,7 @@ test('any input gives what a node does, but for syncs of its disk', async () => 
       },
     ),
     // Each run takes half a second: to shrink a counterexample would take minutes.
-    { numRuns: thorough(300, 3), endOnFailure: true },
+    { numRuns: thorough(300, 8), endOnFailure: true },
   );
   expect(count).toBeGreaterThan(100);
 });

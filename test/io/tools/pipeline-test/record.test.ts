@@ -277,7 +277,7 @@ receivers:
         expect({ code, talk }).toMatchObject({ code: 0, talk: expect.stringContaining('wrote') });
       },
     );
-    await fc.assert(tries, { numRuns: thorough(12, 2) });
+    await fc.assert(tries, { numRuns: thorough(12, 4) });
   });
 
   test('an unknown or invalid range writes nothing', async () => {
