@@ -13,10 +13,12 @@ import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFailed, onTestFinished } from 'vitest';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 const MAIN = path.join(ROOT, 'dist/io/bundle/main.js');
+const PAUSE_MS = { first: 25, growth: 15, max: 200 };
 
 /** The name by which a shell or `env` calls the program. */
 export const PROGRAM = [process.execPath, MAIN];
@@ -129,11 +131,11 @@ export class Daemon {
     path: string,
     init: RequestInit,
   ): Promise<{ readonly status: number; readonly text: string }> {
-    for (;;) {
+    for (let looks = 0; ; looks++) {
       const answer = await fetch(this.url(path), init);
       const [status, text] = [answer.status, await answer.text()];
       if (status !== 503 || !text.includes('this node is not ready')) return { status, text };
-      await pause();
+      await pauseAfter(looks);
     }
   }
 
@@ -336,12 +338,22 @@ export class Receiver {
 
 /** Waits until something holds. The limit is the test's own time-out. */
 export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await holds())) await pause();
+  for (let looks = 0; ; looks++) {
+    const result = holds();
+    if (await result) return;
+    // An asynchronous condition usually sends a request, which costs processor time on both sides.
+    await (result instanceof Promise ? pauseAfter(looks) : pause());
+  }
 }
 
 /** Between two looks, so that the processes under test get the processor. */
-function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, 25));
+export function pause(): Promise<void> {
+  return sleep(PAUSE_MS.first);
+}
+
+/** Like `pause`, but the pause grows with the number of looks, so that a long wait sends few requests. */
+function pauseAfter(looks: number): Promise<void> {
+  return sleep(Math.min(PAUSE_MS.first + looks * PAUSE_MS.growth, PAUSE_MS.max));
 }
 
 /** A member of a cluster as another one shows it. */
@@ -361,12 +373,12 @@ export async function isReady(daemon: Daemon): Promise<boolean> {
 
 /** Waits until one of them leads and is ready, by its own status. */
 export async function leaderOf(daemons: readonly Daemon[]): Promise<Daemon> {
-  for (;;) {
+  for (let looks = 0; ; looks++) {
     for (const daemon of daemons) {
       const status = (await daemon.get('/tocsin/v1/status')) as { role: string; ready: boolean };
       if (status.role === 'leader' && status.ready) return daemon;
     }
-    await pause();
+    await pauseAfter(looks);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { until } from '../program.ts';
+import { pause, until } from '../program.ts';
 import { audited, clusterOf, Deployment } from './deployment.ts';
 import { probe } from './stateful-set.ts';
 
@@ -88,7 +88,7 @@ describe('with volumes', { timeout }, () => {
       await set.start(0);
       const pod = set.pod(0);
       // The process may have got further than the step before.
-      await until(async () => pod.log.some((line) => line.includes(step)) || probe(pod));
+      while (!pod.log.some((line) => line.includes(step)) && !(await probe(pod))) await pause();
       await set.stop(0, 'SIGKILL');
     }
     await set.start(0);
