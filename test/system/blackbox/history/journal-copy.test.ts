@@ -2,6 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { EXIT } from '../../../../src/io/base/exit.ts';
 import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import {
   backupAt,
@@ -12,10 +13,28 @@ import {
 } from '../../../io/replay/journal/copies/days.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { inProcess } from '../in-process.ts';
-import { configFile, scratch, start, together, until } from '../program.ts';
+import {
+  configFile,
+  isReady,
+  scratch,
+  start,
+  together,
+  until,
+  type Daemon,
+  type Finished,
+} from '../program.ts';
 
 const DAYS = thorough(400, 8);
 const timeOfDay = (day: number): string => new Date(NOW - (DAYS - day) * DAY_MS).toISOString();
+
+/** Runs `tocsin members` at this member, and repeats the command while its exit code asks for a retry. */
+async function changeMembers(member: Daemon, ...args: readonly string[]): Promise<Finished> {
+  for (;;) {
+    const result = await inProcess('members', ...args, '--url', member.url(''));
+    if (result.code !== EXIT.unavailable) return result;
+    await until(() => isReady(member));
+  }
+}
 
 it('a new member is ready once it has the days that it keeps', { timeout: 600_000 }, async () => {
   // Given a restored member, whose journal lacks its second day, and whose log has none of the days.
@@ -53,7 +72,10 @@ it('a new member is ready once it has the days that it keeps', { timeout: 600_00
   });
   expect(await run('members', 'remove', 'n2')).toMatchObject({ code: 0, stderr: 'done\n' });
   await together([n1, n3]);
-  expect((await run('members', 'remove', 'n1')).stderr).toContain(
+  // The answer of a leader that removes itself may be lost, so n3 becomes the leader and removes n1.
+  await changeMembers(n3, 'transfer', 'n3');
+  await together([n1, n3]);
+  expect((await changeMembers(n3, 'remove', 'n1')).stderr).toContain(
     `no other member that answers has the history from ${beginning} to ${timeOfDay(1)}, from ${timeOfDay(2)}`,
   );
 });
