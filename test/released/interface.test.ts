@@ -12,8 +12,9 @@ import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { commandList } from '../../src/io/cli/command-list.ts';
 import { thorough } from '../support/thorough.ts';
+import { inProcess } from '../system/blackbox/in-process.ts';
 import { PROGRAM, tocsin } from '../system/blackbox/program.ts';
-import { helpOf, survey, type Help } from './survey.ts';
+import { helpOf, survey, type Help, type Runner } from './survey.ts';
 
 const TODAY = PROGRAM[1] ?? '';
 
@@ -44,6 +45,16 @@ const helpInProcess: Help = async ([first, ...words]) => {
   return found?.helpInformation() ?? '';
 };
 
+/** Starts the program for the first call of each command, and for each `start`. All other calls run in this process. */
+function repeatsInProcess(): Runner {
+  const called = new Set<string>();
+  return (name, ...args) => {
+    if (called.has(name) && name !== 'start') return inProcess(name, ...args);
+    called.add(name);
+    return tocsin(name, ...args);
+  };
+}
+
 async function record(release: string, main: string): Promise<void> {
   // Only what all runs show: some keys depend on timing.
   const [first, ...others] = [await survey(main), await survey(main), await survey(main)];
@@ -57,7 +68,11 @@ it('everything that a release offered is there', { timeout: 900_000 }, async () 
   const [recorded, main] = process.env['TOCSIN_RECORD_RELEASE']?.split('=') ?? [];
   if (recorded !== undefined && main !== undefined) await record(recorded, main);
 
-  const offered = await survey(TODAY, thorough(helpOf(TODAY), helpInProcess));
+  const offered = await survey(
+    TODAY,
+    thorough(helpOf(TODAY), helpInProcess),
+    thorough(tocsin, repeatsInProcess()),
+  );
   for (const release of RELEASES) {
     const facts = readFileSync(fileOf(`${release}.txt`), 'utf8')
       .trimEnd()
@@ -71,6 +86,6 @@ it('everything that a release offered is there', { timeout: 900_000 }, async () 
 });
 
 it.each(RELEASES)('the example configuration of %s is accepted', async (release) => {
-  const checked = await tocsin('check', 'config', fileOf(`${release}.yml`));
+  const checked = await thorough(tocsin, inProcess)('check', 'config', fileOf(`${release}.yml`));
   expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining('is good') });
 });

@@ -16,6 +16,7 @@ import {
   start,
   until,
   type Daemon,
+  type Finished,
 } from '../system/blackbox/program.ts';
 
 /** Each group is decided once, so that what is recorded does not depend on timing. */
@@ -97,8 +98,19 @@ export function helpOf(main: string): Help {
   return async (words) => (await command(process.execPath, main, ...words, '--help')).stdout;
 }
 
-export async function survey(main: string, help = helpOf(main)): Promise<Set<string>> {
-  const [helped, used] = await Promise.all([factsOfHelp(help, []), factsOfUse(main)]);
+/** Runs `tocsin ARGS` to its end. */
+export type Runner = (...args: readonly string[]) => Promise<Finished>;
+
+function runnerOf(main: string): Runner {
+  return (...args) => command(process.execPath, main, ...args);
+}
+
+export async function survey(
+  main: string,
+  help = helpOf(main),
+  runner = runnerOf(main),
+): Promise<Set<string>> {
+  const [helped, used] = await Promise.all([factsOfHelp(help, []), factsOfUse(main, runner)]);
   return new Set([...helped, ...used]);
 }
 
@@ -127,7 +139,7 @@ async function factsOfHelp(help: Help, words: string[]): Promise<string[]> {
   return facts;
 }
 
-async function factsOfUse(main: string): Promise<string[]> {
+async function factsOfUse(main: string, runner: Runner): Promise<string[]> {
   const [folder, receiver] = [await scratch(), await Receiver.listen()];
   const places: Record<string, string> = {
     FOLDER: folder,
@@ -161,11 +173,7 @@ async function factsOfUse(main: string): Promise<string[]> {
     return text;
   };
   const run = async (line: string): Promise<void> => {
-    const { code, stdout, stderr } = await command(
-      process.execPath,
-      main,
-      ...line.split(' ').map(filled),
-    );
+    const { code, stdout, stderr } = await runner(...line.split(' ').map(filled));
     const isMissing = /unknown (command|option)/.test(stderr) && line !== 'nonsense';
     if (!isMissing) facts.push(`exit ${line} ${code}`, ...jsonFacts(line, stdout));
   };
