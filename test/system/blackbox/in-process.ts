@@ -4,12 +4,20 @@
  */
 
 import { Command, CommanderError } from 'commander';
+import { onTestFinished } from 'vitest';
 import { EXIT } from '../../../src/io/base/exit.ts';
 import { commandList } from '../../../src/io/cli/command-list.ts';
 import { NODE_TOOLS } from '../../../src/io/cli/node-tools.ts';
 import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { Captured } from '../../io/cli/recording.ts';
 import type { Finished } from './program.ts';
+
+/** Until the test ends, this process does not freeze states, just like the program. That halves the time of a long replay. */
+export function foldWithoutFreezing(): void {
+  freezeStates(false);
+  onTestFinished(() => freezeStates(true));
+}
 
 /** Like `tocsin` of program.ts, for commands that start no node and need no signal, umask or standard input. */
 export async function inProcess(...args: readonly string[]): Promise<Finished> {

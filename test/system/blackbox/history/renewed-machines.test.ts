@@ -6,7 +6,8 @@ import { expect, it } from 'vitest';
 import { timeText } from '../../../../src/io/base/lib/time/time-text.ts';
 import type { HistoryReach } from '../../../../src/io/service/api/status.ts';
 import { AGED_DEFAULTS, writeInstallation } from '../../../../src/io/tools/sample/installation.ts';
-import { inProcess } from '../in-process.ts';
+import { thorough } from '../../../support/thorough.ts';
+import { foldWithoutFreezing, inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start, together, until, type Daemon } from '../program.ts';
 
 const SMALLEST = {
@@ -16,6 +17,7 @@ const SMALLEST = {
   busyHours: 0.005,
   series: 30,
   stormAlerts: 8,
+  standingAlerts: thorough(AGED_DEFAULTS.standingAlerts, 5),
 };
 
 async function reachOf(member: Daemon): Promise<HistoryReach> {
@@ -26,6 +28,8 @@ it(
   'three new members replay an incident of the three old members',
   { timeout: 600_000 },
   async () => {
+    foldWithoutFreezing();
+
     // Given three members with an incident in their past.
     const folder = await scratch();
     const port = Number(new URL((await Receiver.listen()).url).port);
