@@ -7,6 +7,7 @@ import type { Receiver } from '../program.ts';
 import { waitFor } from './waiting.ts';
 
 const BREACH_MS = 30_000;
+const ROUND_MS = thorough(1_000, 3_000);
 /**
  * In the short form, which must pass on an overloaded machine, a breach goes on until it has paged. A member that
  * swallows readings still fails the story, because each fault lasts until its breaches have paged.
@@ -23,7 +24,7 @@ interface Breach {
   isOver: boolean;
 }
 
-/** Sends a reading of each server every second. While the ledger is open, one more server is in breach every second. */
+/** Sends a reading of each server in every round. While the ledger is open, each round also begins one more breach. */
 export class Ledger {
   readonly #receiver: Receiver;
   readonly #breaches: Breach[] = [];
@@ -35,7 +36,7 @@ export class Ledger {
     const timer = setInterval(() => {
       this.#beginBreaches(1);
       relay.write(this.#lines());
-    }, 1_000);
+    }, ROUND_MS);
     onTestFinished(() => {
       clearInterval(timer);
       relay.destroy();
