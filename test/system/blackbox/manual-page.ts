@@ -6,7 +6,15 @@ import path from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { freePort } from '../../support/ports.ts';
-import { command, listening, PROGRAM, scratch, until, type Daemon } from './program.ts';
+import {
+  command,
+  listening,
+  PROGRAM,
+  scratch,
+  until,
+  type Daemon,
+  type Finished,
+} from './program.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 
@@ -15,6 +23,8 @@ export class Page {
   readonly text: string;
   readonly folder: string;
   readonly nodes: Daemon[] = [];
+  /** Runs a line without a shell. It returns null for a line that the shell must run. */
+  shortcut: (line: string) => Promise<Finished> | null = () => null;
 
   /** What precedes each command: the folder and the default addresses. */
   readonly #prelude: string;
@@ -70,7 +80,7 @@ export class Page {
   }
 
   attempt(line: string) {
-    return command('bash', '-c', this.#script(line));
+    return this.shortcut(line) ?? command('bash', '-c', this.#script(line));
   }
 
   /** Waits until the first node has alerts with all these texts, and returns the list that shows them. */

@@ -5,12 +5,18 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
 import path from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { writeSample } from '../../../../src/io/tools/sample/sample.ts';
+import { thorough } from '../../../support/thorough.ts';
+import { foldWithoutFreezing, inProcess } from '../in-process.ts';
 import { Page } from '../manual-page.ts';
 import { command, PROGRAM, scratch, until } from '../program.ts';
 
 const FREE_PORTS = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
+/** A command line without quotes, which need a shell, and without ages such as `-1h`, which `inProcess` takes for flags. */
+const PLAIN_LINE = /^tocsin( (?!-\d)[\w./-]+)+$/;
+/** The output has the same shape under a light load. cluster/chaos.test.ts runs the default load. */
+const CHAOS_LOAD = thorough('', ' --alerts 2 --readings 2');
 const README = await readFile(path.resolve(import.meta.dirname, '../../../../README.md'), 'utf8');
 
 /** Runs a line as the README or the demo's welcome shows it. */
@@ -38,10 +44,36 @@ async function startDemo(folder: string, flags: readonly string[], env = {}) {
   return { get, printed, stop, url };
 }
 
+/** Opens a guide for the sample in `folder`, whose node listens on `port`. */
+async function openGuide(name: string, folder: string, port: string): Promise<Page> {
+  const page = await Page.open(`guides/${name}`, { 9093: port });
+  await symlink(path.join(folder, '.tocsin'), path.join(page.folder, '.tocsin'));
+  if (thorough(false, true)) {
+    page.shortcut = (line) =>
+      PLAIN_LINE.test(line) ? runInProcess(page.folder, port, line) : null;
+  }
+  return page;
+}
+
+/** Runs a plain line in this process, with `folder` as the working directory, and the node on `port` as the default. */
+async function runInProcess(folder: string, port: string, line: string) {
+  const before = process.cwd();
+  process.chdir(folder);
+  vi.stubEnv('TOCSIN_URL', `http://127.0.0.1:${port}`);
+  vi.stubEnv('TOCSIN_TIMEOUT', '1m');
+  try {
+    const result = await inProcess(...line.split(' ').slice(1));
+    // The program exits with 0 if a command sets no exit code.
+    return { ...result, code: result.code ?? 0 };
+  } finally {
+    vi.unstubAllEnvs();
+    process.chdir(before);
+  }
+}
+
 /** Runs the commands of the guide on the sample in `folder`, whose node listens on `port`. */
 async function followInspectTheState(folder: string, port: string): Promise<void> {
-  const page = await Page.open('guides/inspect-the-state.md', { 9093: port });
-  await symlink(path.join(folder, '.tocsin'), path.join(page.folder, '.tocsin'));
+  const page = await openGuide('inspect-the-state.md', folder, port);
   expect(await page.follow('Show one moment')).toMatch(/^RaidDegraded on archive-1 +\w+ .*Disk 3/m);
   expect(await page.follow('Find the right table')).toMatch(/^breaches +The [^]*RaidDegraded/m);
   const changes = await page.follow('See what has changed');
@@ -54,8 +86,7 @@ async function followInspectTheState(folder: string, port: string): Promise<void
 
 /** Like {@link followInspectTheState}, for the guide to the history. */
 async function followAfterAnIncident(folder: string, port: string): Promise<void> {
-  const page = await Page.open('guides/history.md', { 9093: port });
-  await symlink(path.join(folder, '.tocsin'), path.join(page.folder, '.tocsin'));
+  const page = await openGuide('history.md', folder, port);
   const [, started = ''] =
     /^(\S+) +27m +resolved/m.exec(await page.follow('Find the incident')) ?? [];
   const story = await page.follow('See who was paged, and why');
@@ -91,10 +122,16 @@ it('the three commands of the README print what it shows', { timeout: 300_000 },
 
   for (const [, line = '', shown = ''] of uses) {
     const output = async () => {
-      const { code, text } = await run(folder, line);
+      const { code, text } = await run(folder, line.includes('chaos') ? line + CHAOS_LOAD : line);
       return { code, lines: text.split('\n').map(shapeOf) };
     };
     const expected = { code: 0, lines: expect.arrayContaining(shown.split('\n').map(shapeOf)) };
+    // A request for the status costs much less than a command that finds no snapshot yet.
+    if (line.includes('snapshot')) {
+      await expect
+        .poll(() => demo.get('tocsin/v1/status'), { interval: 1_000, timeout: 120_000 })
+        .not.toHaveProperty('snapshotIndex', 0);
+    }
     if (line.includes('chaos')) expect(await output()).toEqual(expected);
     // The README asks its reader to wait for a minute, in which the wave resolves and a snapshot is taken.
     else await expect.poll(output, { interval: 5_000, timeout: 120_000 }).toEqual(expected);
@@ -105,6 +142,7 @@ it(
   'the sample has a past, pages only its terminal, and goes on',
   { timeout: 900_000 },
   async () => {
+    foldWithoutFreezing();
     const folder = await scratch();
     // An emptied folder counts as no sample.
     await mkdir(path.join(folder, '.tocsin/sample'), { recursive: true });
