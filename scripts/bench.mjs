@@ -16,7 +16,12 @@ const results = path.join(root, 'bench/results.jsonl');
 
 await ensureInstalled();
 await ensureBuilt();
-const { code, output } = await run(['npx', 'tsc', '-p', 'tsconfig.bench.json']);
+const { code, output } = await run([
+  process.execPath,
+  'node_modules/typescript-7/bin/tsc',
+  '-p',
+  'tsconfig.bench.json',
+]);
 if (code !== 0) {
   process.stderr.write(output);
   process.exit(1);

@@ -40,6 +40,11 @@ async function compile(source, folder) {
       include: [path.join(root, source)],
     }),
   );
-  const { code, output } = await run(['npx', 'tsc', '-p', config]);
+  const { code, output } = await run([
+    process.execPath,
+    'node_modules/typescript-7/bin/tsc',
+    '-p',
+    config,
+  ]);
   if (code !== 0) throw new Error(output);
 }
