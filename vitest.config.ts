@@ -1,7 +1,9 @@
 /** How the tests run. */
 
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
+import { OPTIMIZE_LATER } from './test/support/node-flags.ts';
 import { thorough } from './test/support/thorough.ts';
 import { WORKERS } from './test/support/workers.ts';
 
@@ -17,7 +19,7 @@ const GROUPS = {
   blackbox: below('system/blackbox', 'released', 'io/web'),
   // These open sockets.
   'in-process': [
-    ...below('io/base/{http-client,lib}', 'io/connectors/{intakes,monitors}'),
+    ...below('io/base/{http-client,lib}', 'io/connectors'),
     ...below('io/daemon/{http,metrics,net}', 'system/{graphite,lives,week}'),
   ],
   shared: [
@@ -26,23 +28,25 @@ const GROUPS = {
     ...files('io/daemon/answers/*'),
   ],
   // These load the subcommands.
-  tools: below('io/{cli,storage,tools/importer}', 'repo/reference'),
+  tools: below('io/{cli,daemon/app,storage,tools/importer}', 'repo/reference'),
 };
-/** These measure V8's heap and hidden classes, which depend on all that the process has run before. */
-const OF_V8 = files(
+/** These files get a process each, like every file outside of the groups. */
+const ALONE = files(
+  // These measure or tune V8's heap, which depends on all that the process has run before.
+  'io/daemon/app/{calm-heap,heap,storage}',
   'io/storage/snapshots/shared-texts',
-  'projections/series/breach-memory',
-  'projections/store/hidden-classes',
+  'projections/{series/breach-memory,store/hidden-classes}',
+  // Notifiers remember tokens, and the pauses that services ask for, for the whole process.
+  'io/connectors/notify/{answers,aws-credentials,*-services,email,same-as-alertmanager,webhook}',
 );
 /** These need the files of `release`, and only `npm run test:packages` runs them. */
 const PACKAGES = below('system/packages');
+/** The group `shared` seldom waits, so further workers would only compile the program again. It runs last. */
+const ONE_WORKER_FOR_EACH_CORE = {
+  maxWorkers: availableParallelism(),
+  sequence: { groupOrder: 1 },
+};
 const LONG = thorough([], ['test/**/*.long.test.ts']);
-
-/**
- * Node.js 20 spends much of a test's processor time on optimizing functions that the test hardly calls again. This flag
- * lets a function run longer before it is optimized. Later versions of Node.js do not have the flag.
- */
-const OPTIMIZE_LATER = process.version.startsWith('v20.') ? ['--interrupt-budget=1500000'] : [];
 
 const SRC = path.join(import.meta.dirname, 'src/');
 const DIST = path.join(import.meta.dirname, 'dist/');
@@ -71,16 +75,16 @@ const projects =
         ...Object.entries(GROUPS).map(([name, include]) => ({
           name,
           include,
-          exclude: [...OF_V8, ...LONG],
+          exclude: [...ALONE, ...LONG],
           isolate: thorough(name === 'blackbox', false),
+          ...(name === 'shared' && thorough({}, ONE_WORKER_FOR_EACH_CORE)),
         })),
-        // Each other file gets a process of its own. The notifiers, for example, remember tokens for the whole process.
         {
           name: 'isolated',
           include: ['test/**/*.test.ts'],
           exclude: [...Object.values(GROUPS).flat(), ...PACKAGES, ...LONG],
         },
-        { name: 'memory', include: OF_V8 },
+        { name: 'isolated-alone', include: ALONE },
       ];
 
 export default defineConfig({

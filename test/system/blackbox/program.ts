@@ -15,6 +15,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFailed, onTestFinished } from 'vitest';
+import { DAEMON_NODE_FLAGS } from '../../support/node-flags.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 const MAIN = path.join(ROOT, 'dist/io/bundle/main.js');
@@ -245,7 +246,7 @@ export function spawnDaemon(options: StartOptions): ChildProcess {
   const { descriptors = null, umask = null } = options;
   const free = ['http', 'peer', 'carbon'].flatMap((name) => [`--${name}`, '127.0.0.1:0']);
   const args = [main, 'start', '--config', config, '--data-dir', dataDir, '--name', node];
-  const call = [process.execPath, ...args, ...free, ...flags];
+  const call = [process.execPath, ...DAEMON_NODE_FLAGS, ...args, ...free, ...flags];
   const limits = [
     ...(umask === null ? [] : [`umask ${umask}`]),
     ...(descriptors === null ? [] : [`ulimit -n ${descriptors}`]),

@@ -19,6 +19,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { broken, compiled } from '../../../support/broken-copy.ts';
+import { OPTIMIZE_LATER } from '../../../support/node-flags.ts';
 import type { Mutant } from './mutants.ts';
 import type { Detection } from './trial.ts';
 
@@ -109,7 +110,7 @@ function runTrial(
   lastSeed: number,
 ): Promise<Detection | null> {
   const program = path.join(folder, TRIAL.replace(/\.ts$/, '.js'));
-  const command = [program, String(firstSeed), String(lastSeed), attack];
+  const command = [...OPTIMIZE_LATER, program, String(firstSeed), String(lastSeed), attack];
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, command);
     const limit = setTimeout(() => child.kill('SIGKILL'), SEED_MS_MAX);
