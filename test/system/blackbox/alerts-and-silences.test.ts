@@ -130,7 +130,7 @@ describe('tocsin check routes', () => {
   it('names the receivers that amtool names', async ({ skip }) => {
     const file = await configFile(await scratch(), CONFIG);
     const labels = ['alertname=Down', 'severity=critical', 'team=sql'];
-    const shown = await inProcess('check', 'routes', file, ...labels, '-o', 'json');
+    const shown = await tocsin('check', 'routes', file, ...labels, '-o', 'json');
     const { routes } = JSON.parse(shown.stdout) as { routes: { receiver: string }[] };
     const receivers = routes.map(({ receiver }) => receiver);
     expect(receivers).toEqual(['pager', 'database']);

@@ -1,10 +1,9 @@
-/** The commands with which a person defines an intake, sees its status and closes its alerts, on a real node. */
+/** The commands with which a person defines an intake, sees its status and closes its alerts, on the real program. */
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { inProcess } from './in-process.ts';
-import { configFile, scratch, start } from './program.ts';
+import { configFile, scratch, start, tocsin } from './program.ts';
 
 const KEY = '0123456789abcdef0123456789abcdef';
 
@@ -13,7 +12,7 @@ it('a person applies an intake, sees that it is full, and closes its alert', asy
   const config = await configFile(folder, 'route: {receiver: none}\nreceivers: [{name: none}]\n');
   const daemon = await start({ config, dataDir: path.join(folder, 'data') });
   await daemon.getWhenReady('/tocsin/v1/intakes');
-  const run = (...words: string[]) => inProcess(...words, '--url', daemon.url(''));
+  const run = (...words: string[]) => tocsin(...words, '--url', daemon.url(''));
   const file = path.join(folder, 'definitions.yml');
   // The intake comes before the receiver that it needs.
   const intake = `{name: zabbix, key: ${KEY}, max_open: 1, routes: [{receiver: ops}]}`;

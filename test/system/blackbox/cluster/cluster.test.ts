@@ -51,7 +51,7 @@ describe('a cluster of three', () => {
       };
       const reports = new Set<string>();
       for (const directory of directories) {
-        const report = await inProcess('report', directory, '--to', String(common.to));
+        const report = await tocsin('report', directory, '--to', String(common.to));
         expect(report.stderr).not.toContain('error');
         reports.add(report.stdout);
       }

@@ -73,7 +73,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
       expect(real.includes('--set ') ? [1, 3] : without, `${real}: ${stderr}`).toContain(code);
     }
 
-    const hot = await inProcess('explain', dataDir, 'series=servers.web-07.cpu');
+    const hot = await tocsin('explain', dataDir, 'series=servers.web-07.cpu');
     expect(hot.stdout).toMatch(/web was not reached by webhook: 503/);
     expect(hot.stdout).toMatch(
       /web was notified by webhook · first notification .* after it began = .*receiver/,
