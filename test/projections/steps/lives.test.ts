@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { SEED } from '../../support/seed.ts';
 import { allLives, faultsOf, type Life } from './lives.ts';
 
-/** A prime, so that the sample has every check, every situation and both intervals. */
+/** A prime, so that the sample is spread over the checks, the situations and both intervals. */
 const NTH = 17;
 
 it.each(allLives().filter((_, i) => i % NTH === SEED % NTH))('%s', (_, build) => {
