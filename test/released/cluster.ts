@@ -13,7 +13,7 @@ import {
 } from '../system/blackbox/program.ts';
 
 /** A small retention makes segments small and snapshots frequent. */
-const RETENTION = ['--retention', '6MB'];
+const SMALL_RETENTION = '6MB';
 
 export class Cluster {
   readonly daemons: Daemon[] = [];
@@ -27,14 +27,19 @@ export class Cluster {
     this.config = config;
   }
 
-  static async create(main: string, size: number, text: string): Promise<Cluster> {
+  static async create(
+    main: string,
+    size: number,
+    text: string,
+    retention = SMALL_RETENTION,
+  ): Promise<Cluster> {
     const folder = await scratch();
     const cluster = new Cluster(folder, await configFile(folder, text));
     for (let i = 0; i < size; i++) {
       const join = cluster.daemons
         .slice(0, 1)
         .flatMap(({ addresses }) => ['--join', addresses.peer]);
-      cluster.#flags.push([...join, ...(await lasting('--peer')), ...RETENTION]);
+      cluster.#flags.push([...join, ...(await lasting('--peer')), '--retention', retention]);
       await cluster.start(i, main);
     }
     await together(cluster.daemons);
@@ -77,7 +82,13 @@ export class Cluster {
     await this.stop(i, 'SIGKILL');
     await rm(this.dataDir(i), { recursive: true });
     const other = this.daemons[(i + 1) % this.daemons.length] as Daemon;
-    this.#flags[i] = ['--join', other.addresses.peer, ...(await lasting('--peer')), ...RETENTION];
+    this.#flags[i] = [
+      '--join',
+      other.addresses.peer,
+      ...(await lasting('--peer')),
+      '--retention',
+      retention,
+    ];
     await this.start(i, main);
     await together(this.daemons);
   }

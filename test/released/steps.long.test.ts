@@ -73,7 +73,8 @@ it(
     // Given a cluster of the release, with firing and pending alerts.
     const old = await releasedBuild('bbe85f4c', skip);
     const team = await Receiver.listen();
-    const cluster = await Cluster.create(old, 3, configOf(team));
+    // A node at its retention limit drops readings, and these checks need every reading.
+    const cluster = await Cluster.create(old, 3, configOf(team), '100MB');
     const { daemons } = cluster;
     const first = await leaderOf(daemons);
     for (const check of checksOf(DEFINED)) await first.define(`checks/${check.name}`, check);
