@@ -148,6 +148,18 @@ describe('while an alert fires', () => {
     expect(site.ledger('cem').at(-1)).toMatch(/resolved/);
   });
 
+  it('an edit pages the new person of a running step at once, and the step keeps its earlier wait', () => {
+    const site = put(yielded().at('2:00'), 'escalations', policy('steps: [{notify: [mail]}]'));
+    put(site.at('3:00'), 'subscriptions', payments('receiver: mail'));
+    put(site.at('4:00'), 'subscriptions', payments());
+    put(site.at('5:00'), 'escalations', policy());
+    expect(site.at('4:10:00').ledger('cem')).toEqual([
+      '0:00 cem-push escalation step: A',
+      '5:00 cem-push hand-over: A',
+      '4:04:00 cem-push escalation step: A',
+    ]);
+  });
+
   it('after any changes, the alert is in the groups of its routes, and somebody is paged', () => {
     const changes: readonly (readonly [DefinitionKind, string])[] = [
       ['subscriptions', CATCH_ALL],
@@ -158,7 +170,8 @@ describe('while an alert fires', () => {
       ['subscriptions', payments('receiver: mail')],
       ['escalations', policy()],
       ['escalations', policy('urgency: low, steps: [{notify: [cem]}]')],
-      ['escalations', policy('steps: [{notify: [mail]}]')],
+      // Without a `wait`, the next page could be hours away, as the previous test shows.
+      ['escalations', policy('steps: [{notify: [mail], wait: 30m}]')],
     ];
     const property = fc.property(fc.array(fc.constantFrom(...changes), { maxLength: 8 }), (all) => {
       const site = yielded();
