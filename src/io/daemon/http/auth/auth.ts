@@ -10,11 +10,11 @@
 import { createHash } from 'node:crypto';
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
-import { actorOf, actorText, type Actor } from '../../../../commands/actor.ts';
+import { actorOf, actorText } from '../../../../commands/actor.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import { hasScope } from '../../../base/ports/principal.ts';
 import type { Grant } from '../../../base/ports/sign-in.ts';
-import { problem, refusalResponse, type RefusedProposal } from '../body/responses.ts';
+import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HOSTED_GRAPHITE_API } from '../hosted-graphite/scopes.ts';
 import { intakeRootOf } from '../intakes/paths.ts';
@@ -28,29 +28,11 @@ import { findSession, liveSession } from '../sign-in/sessions.ts';
 import { grantedScopes, type User } from '../sign-in/users.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
+import type { Identified, SignedIn } from './caller.ts';
 import { REFUSAL } from './origins.ts';
 import { requiresAuthentication, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
 type Modules = Pick<HttpModules, 'clock' | 'logger' | 'node' | 'webApp'>;
-
-type SignedIn = NonNullable<HttpEnv['Variables']['signedIn']>;
-
-interface Caller {
-  readonly actor: Actor;
-  /**
-   * Returns the caller's scopes under the current settings, or null if a reload has removed or changed its credentials,
-   * or if its session has ended.
-   */
-  readonly scopes: () => readonly Scope[] | null;
-  readonly signedIn?: SignedIn;
-  /** The user's name in `basic_auth_users`, if the caller has given a password. */
-  readonly login?: string;
-  readonly tokenTeams?: readonly string[] | undefined;
-}
-
-type Identified =
-  | { readonly ok: true; readonly caller: Caller }
-  | { readonly ok: false; readonly why: 'nobody' | 'wrong' | 'limited' | 'busy' | RefusedProposal };
 
 export class Access {
   readonly #modules: Modules;

@@ -8,17 +8,15 @@
  * client that stops reading is disconnected.
  */
 
-import { timingSafeEqual } from 'node:crypto';
 import { ReadableStream } from 'node:stream/web';
 import { setImmediate } from 'node:timers/promises';
 import type { Context } from 'hono';
 import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../../service/api/backup-key.ts';
+import { hasKey, isFromHere } from '../auth/local-key.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
-import type { BackupKey, HttpModules } from '../modules.ts';
-
-const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'via'] as const;
+import type { HttpModules } from '../modules.ts';
 
 /** Returns the route's handler. It allows one backup at a time. */
 export function backupRoute(modules: HttpModules): (c: Context<HttpEnv>) => Response {
@@ -54,24 +52,6 @@ export function backupRoute(modules: HttpModules): (c: Context<HttpEnv>) => Resp
     modules.node.record({ action: 'backup', subject, detail, actor: c.get('actor') });
     return c.body(stream as globalThis.ReadableStream);
   };
-}
-
-function isFromHere(c: Context<HttpEnv>): boolean {
-  const address = c.env.incoming.socket.remoteAddress ?? '';
-  const isLoopback = /^(?:::ffff:)?127\.|^::1$/.test(address);
-  return isLoopback && PROXY_HEADERS.every((name) => c.req.header(name) === undefined);
-}
-
-function hasKey(c: Context<HttpEnv>, { value }: BackupKey): boolean {
-  const [shown, wanted] = [c.req.header(BACKUP_KEY_HEADER) ?? '', value].map((text) =>
-    Buffer.from(text),
-  );
-  return (
-    shown !== undefined &&
-    wanted !== undefined &&
-    shown.length === wanted.length &&
-    timingSafeEqual(shown, wanted)
-  );
 }
 
 function streamOf(

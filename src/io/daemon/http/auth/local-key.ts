@@ -1,0 +1,27 @@
+/** Checks that a client runs on this machine, and can read the backup key in this node's data directory. */
+
+import { timingSafeEqual } from 'node:crypto';
+import type { Context } from 'hono';
+import { BACKUP_KEY_HEADER } from '../../../service/api/backup-key.ts';
+import type { HttpEnv } from '../env.ts';
+import type { BackupKey } from '../modules.ts';
+
+const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'via'] as const;
+
+export function isFromHere(c: Context<HttpEnv>): boolean {
+  const address = c.env.incoming.socket.remoteAddress ?? '';
+  const isLoopback = /^(?:::ffff:)?127\.|^::1$/.test(address);
+  return isLoopback && PROXY_HEADERS.every((name) => c.req.header(name) === undefined);
+}
+
+export function hasKey(c: Context<HttpEnv>, { value }: BackupKey): boolean {
+  const [shown, wanted] = [c.req.header(BACKUP_KEY_HEADER) ?? '', value].map((text) =>
+    Buffer.from(text),
+  );
+  return (
+    shown !== undefined &&
+    wanted !== undefined &&
+    shown.length === wanted.length &&
+    timingSafeEqual(shown, wanted)
+  );
+}
