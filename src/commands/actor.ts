@@ -97,7 +97,7 @@ const sessionId = text(64);
 
 export const signInSchema = record({
   id: sessionId,
-  /** The URL of the OpenID Connect provider that has authenticated the user. */
+  /** The URL of the OpenID Connect provider that has authenticated the user. For an account, see `issuerOf`. */
   issuer: text(LIMITS.name),
   /** The user's name as an actor. */
   name: text(LIMITS.actorName),
@@ -109,8 +109,9 @@ export const signInSchema = record({
 });
 
 /**
- * A member appends this command once the provider has authenticated a user for whom a grant exists. The command has no
- * scopes, because they are looked up for each request, so that a changed grant applies at once.
+ * A member appends this command once the provider has authenticated a user for whom a grant exists, or once a user has
+ * given the password of an account. The command has no scopes, because they are looked up for each request, so that a
+ * changed grant or role applies at once.
  */
 export type SignIn = { readonly kind: 'signIn' } & TypeOf<typeof signInSchema>;
 

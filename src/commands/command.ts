@@ -7,6 +7,14 @@
  */
 
 import { signInSchema, signOutSchema, type SignIn, type SignOut } from './actor.ts';
+import {
+  createTokenSchema,
+  inviteSchema,
+  revokeTokenSchema,
+  setPasswordSchema,
+  setRoleSchema,
+  type CredentialCommand,
+} from './cluster/accounts.ts';
 import { adminSchema, type Admin } from './cluster/admin.ts';
 import { setCapacitySchema, type SetCapacity } from './cluster/capacity.ts';
 import { clockSchema, leadSchema, type Clock, type Lead } from './cluster/leadership.ts';
@@ -132,6 +140,7 @@ export type Command =
   | Admin
   | SignIn
   | SignOut
+  | CredentialCommand
   | Imported
   | ForgetSeries
   | Lost
@@ -239,6 +248,11 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   admin: { tag: 15, version: 1, schema: adminSchema, upcasters: [] },
   signIn: { tag: 41, version: 1, schema: signInSchema, upcasters: [] },
   signOut: { tag: 42, version: 1, schema: signOutSchema, upcasters: [] },
+  invite: { tag: 61, version: 1, schema: inviteSchema, upcasters: [] },
+  password: { tag: 62, version: 1, schema: setPasswordSchema, upcasters: [] },
+  role: { tag: 63, version: 1, schema: setRoleSchema, upcasters: [] },
+  token: { tag: 64, version: 1, schema: createTokenSchema, upcasters: [] },
+  revokeToken: { tag: 65, version: 1, schema: revokeTokenSchema, upcasters: [] },
   imported: { tag: 16, version: 1, schema: importedSchema, upcasters: [] },
   forgetSeries: { tag: 17, version: 2, schema: forgetSeriesSchema, upcasters: [withNull] },
   lost: { tag: 18, version: 1, schema: lostSchema, upcasters: [] },

@@ -179,6 +179,13 @@ function estimatedBytes(command: Command): number {
       );
     case 'signIn':
       return 512 + maxBytes([command.issuer, command.name, command.email ?? '', ...command.groups]);
+    case 'invite':
+    case 'password':
+    case 'role':
+    case 'revokeToken':
+      return 2_048;
+    case 'token':
+      return 2_048 + maxBytes([command.maker ?? '', ...command.teams]);
     case 'sender':
       return 512 + maxBytes([command.sender, ...(command.terms?.shards ?? [])]);
     case 'takeOver':

@@ -162,6 +162,8 @@ const changeSchema = record(
   {
     /** Present if the change deletes a person who leaves. This person takes their overrides and open pages by hand. */
     successor: name,
+    /** Present if the change deletes the old name of a renamed person or team. Accounts and tokens follow only this field. */
+    renamedTo: name,
   },
 );
 

@@ -10,6 +10,7 @@ import type { BeginRequest } from '../../commands/cluster/membership.ts';
 import type { Batch, Command } from '../../commands/command.ts';
 import type { Attempt } from '../../commands/notifications/delivery.ts';
 import type { TakeAnswer } from '../../commands/on-call/acks.ts';
+import { foldCredential } from './admin/cluster/accounts.ts';
 import { forgetMember, setMember } from './admin/cluster/members.ts';
 import { beginRequest } from './admin/cluster/requests.ts';
 import { endSession, startSession } from './admin/cluster/sessions.ts';
@@ -397,6 +398,12 @@ function* reduce(
     case 'signOut':
       endSession(tx, command.id);
       return;
+    case 'invite':
+    case 'password':
+    case 'role':
+    case 'token':
+    case 'revokeToken':
+      return yield* foldCredential(tx, command);
     case 'imported':
       importNotified(tx, command);
       return;

@@ -1,9 +1,8 @@
 /** Declares the settings of `oidc` and `proxy_auth` in the web configuration file, as the HTTP server uses them. */
 
-/** The permissions that a client can have. No scope implies another, except that `admin` implies all others. */
-export const SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
+import { SCOPES, type Scope } from '../../../commands/cluster/roles.ts';
 
-export type Scope = (typeof SCOPES)[number];
+export { SCOPES, type Scope };
 
 /** Gives scopes to the members of a group, or to the users with a verified e-mail address or domain. */
 export interface Grant {

@@ -56,6 +56,8 @@ export const TABLE_CONTENTS: Readonly<Record<TableName, string>> = {
   channelCodes: 'The verifications of new channels that are in progress, without their codes.',
   secrets: 'The keys that the cluster has generated for itself. No tool shows their values.',
   sessions: 'The users who are signed in.',
+  accounts: 'The roles, passwords and invitations of people. No tool shows their hashes.',
+  tokens: 'The tokens that the API has made. No tool shows their hashes.',
   foldTimers:
     'The timers for the end of `for`, for missing readings, and for everything that expires.',
   flushTimers: 'The timers for the next decision about each group and each digest.',

@@ -46,7 +46,15 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   refresh: ['source', 'fingerprints'],
   config: ['origin', 'actor'],
   define: [
-    { changes: ['kind', 'name', ({ definition }) => ({ isDeleted: !definition }), 'successor'] },
+    {
+      changes: [
+        'kind',
+        'name',
+        ({ definition }) => ({ isDeleted: !definition }),
+        'successor',
+        'renamedTo',
+      ],
+    },
     'actor',
   ],
   silence: ['id', 'freshId', 'matchers', ...TIMES, 'createdBy', 'comment', 'actor'],
@@ -110,6 +118,11 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   linkKey: [],
   signIn: ['name', 'endsAt'],
   signOut: [],
+  invite: ['person', 'role', 'expiresAt', 'actor'],
+  password: ['person', 'actor'],
+  role: ['person', 'role', 'actor'],
+  token: ['name', 'scopes', 'teams', 'expiresAt', 'actor'],
+  revokeToken: ['name', 'actor'],
   ping: ['heartbeat', 'signal', 'exitStatus'],
   schedule: ['heartbeat', { cron: ['expression', 'zone'] }, 'dueAt'],
   intake: [

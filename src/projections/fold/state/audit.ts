@@ -7,12 +7,13 @@
  */
 
 import { actorOf, type Actor } from '../../../commands/actor.ts';
-import { auditText, type Admin } from '../../../commands/cluster/admin.ts';
+import { auditText } from '../../../commands/cluster/admin.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { hasRule } from './fold-rules.ts';
 import type { AuditEvent, Facts, State } from './state.ts';
 import { rowAt } from './store/paged-table.ts';
 import type { Transaction } from './transaction.ts';
+import type { Administered } from './transitions.ts';
 
 interface Audited extends Pick<AuditEvent, 'action' | 'subject'> {
   readonly detail?: string;
@@ -46,8 +47,8 @@ export function verifiedUser(
   return actor?.kind === 'user' && hasRule(tx, 'verifiedUsers') ? { user: actor.name } : {};
 }
 
-/** Folds an `admin` command, which only records an administrator's action. */
-export function admin(tx: Transaction, command: Admin): void {
+/** Records an administrator's action in the audit and in the timeline. An `admin` command does nothing else. */
+export function admin(tx: Transaction, command: Administered): void {
   const { action, actor, detail, subject } = command;
   tx.note(command);
   audit(tx, { action, actor, detail, subject });

@@ -73,6 +73,15 @@ export const FOLD_RULES = {
    * The leader stores that in the person's model, and stores it again when the provider or the external URL changes.
    */
   answersByDefault: { since: 12 },
+
+  // Accounts and tokens
+  /** A person can have an account. The deletion of a renamed person or team has the new name. */
+  accounts: { since: 12, kind: 'invite' },
+  accountPasswords: { since: 12, kind: 'password' },
+  accountRoles: { since: 12, kind: 'role' },
+  /** The API makes tokens, which are stored in the table `tokens`. */
+  tokens: { since: 12, kind: 'token' },
+  revokedTokens: { since: 12, kind: 'revokeToken' },
 } as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
 
 export type FoldRule = keyof typeof FOLD_RULES;

@@ -6,6 +6,7 @@
  * order of this list.
  */
 
+import { ACCOUNTS, TOKENS } from './tables/accounts.ts';
 import { ALERTS } from './tables/alerts.ts';
 import { AUDIT } from './tables/audit.ts';
 import { INSTANCES, TRACKS } from './tables/conditions.ts';
@@ -103,6 +104,8 @@ export const TABLES = {
   channelCodes: CHANNEL_CODES,
   secrets: SECRETS,
   sessions: SESSIONS,
+  accounts: ACCOUNTS,
+  tokens: TOKENS,
   foldTimers: FOLD_TIMERS,
   flushTimers: FLUSH_TIMERS,
   scheduleTimers: SCHEDULE_TIMERS,

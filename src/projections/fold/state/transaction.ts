@@ -89,7 +89,7 @@ export class Transaction {
    * The number of rows that this entry has created. Limit checks need these counts, because the sizes of tables are
    * updated only when the entry finishes.
    */
-  readonly added = { alerts: 0, groups: 0, calendarLinks: 0 };
+  readonly added = { alerts: 0, groups: 0, calendarLinks: 0, accounts: 0, tokens: 0 };
   /**
    * The keys of the rows of `instances` to evaluate at the end of the entry, each with what triggered the evaluation.
    */

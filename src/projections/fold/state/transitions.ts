@@ -7,7 +7,8 @@
  */
 
 import type { Actor } from '../../../commands/actor.ts';
-import type { Admin } from '../../../commands/cluster/admin.ts';
+import type { CredentialAction } from '../../../commands/cluster/accounts.ts';
+import type { Admin, AdminAction } from '../../../commands/cluster/admin.ts';
 import type { Command } from '../../../commands/command.ts';
 import type { Check, Config } from '../../../commands/config/config.ts';
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
@@ -34,7 +35,7 @@ export type Transition =
   | ListeningGap
   | ConfigApplied
   | DefinitionChanged
-  | Admin
+  | Administered
   | SilenceSet
   | SilenceEnded
   | SeriesForgotten
@@ -529,4 +530,9 @@ interface ConnectionChanged {
   readonly kind: 'connection';
   readonly integration: string;
   readonly problem: string | null;
+}
+
+/** An administrator's request, or a change of an account or of a token. */
+export interface Administered extends Omit<Admin, 'action'> {
+  readonly action: AdminAction | CredentialAction;
 }

@@ -337,7 +337,7 @@ function* readChanges(
   const [warnings, texts]: [string[], ReceiverText[]] = [[], []];
   for (const each of wanted) {
     yield;
-    const { kind, name, successor, value } = each;
+    const { kind, name, renamedTo, successor, value } = each;
     const row = get(state.definitions, definitionKey(kind, name));
     const expected = row?.version ?? 0;
     if (value === null) {
@@ -347,6 +347,7 @@ function* readChanges(
         expected,
         definition: null,
         ...(successor !== undefined && { successor }),
+        ...(renamedTo !== undefined && { renamedTo }),
       });
       continue;
     }

@@ -10,10 +10,12 @@ import {
   kindsNamedAt,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
+import { LIMITS } from '../../../../commands/limits.ts';
 import { writtenMatcher } from '../../../../commands/matchers.ts';
 import { keysOfUse, titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
 import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
 import { hasItem } from '../../../../projections/fold/state/config/lists.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/fold/state/store/table.ts';
@@ -64,6 +66,10 @@ export function* planRename(
   const { config } = state.config.command;
   if (hasItem(config, kind, to))
     return { declined: `${titleOf(kind, to)} exists already: choose another name` };
+  if (kind === 'people' && to.length > LIMITS.actorName && get(state.accounts, from) !== undefined)
+    return {
+      declined: `a person with an account needs a name of at most ${LIMITS.actorName} characters`,
+    };
   const findings = new Findings();
   if (kind === 'heartbeats' && heartbeatsOf(state).get(from)?.keyHash === '')
     findings.warnings.add(
@@ -98,7 +104,9 @@ export function* planRename(
       return { declined: `${titleOf(kind, from)} is used by ${users}: rename it in the file` };
     }
   }
-  return { changes: [...changes, deletion], warnings: findings.shownWarnings() };
+  const mayHaveCredentials = (kind === 'people' || kind === 'teams') && hasRule(state, 'accounts');
+  changes.push(mayHaveCredentials ? { ...deletion, renamedTo: to } : deletion);
+  return { changes, warnings: findings.shownWarnings() };
 }
 
 /**

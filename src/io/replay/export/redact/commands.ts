@@ -142,6 +142,11 @@ const COMMANDS: {
   connections: null,
   signIn: null,
   signOut: null,
+  invite: null,
+  password: null,
+  role: null,
+  token: null,
+  revokeToken: null,
   polls: null,
 };
 

@@ -331,6 +331,8 @@ const TABLES: Redactors<Tables, StateContext> = {
   channelCodes: emptyTable,
   secrets: emptyTable,
   sessions: emptyTable,
+  accounts: emptyTable,
+  tokens: emptyTable,
   members: tableOf(keep, field.MEMBER),
   requests: tableOf(keep, {}),
   audit: (pages, context) => mapPages(pages, (event) => redact(event, AUDIT_EVENT, context)),

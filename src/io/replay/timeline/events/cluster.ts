@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { actorText } from '../../../../commands/actor.ts';
-import type { AdminAction } from '../../../../commands/cluster/admin.ts';
 import { leaderBegan, longGapBefore } from '../../../../projections/fold/state/time/gaps.ts';
+import type { Administered } from '../../../../projections/fold/state/transitions.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { preciseSpanText, timeText } from '../../../base/lib/time/time-text.ts';
 import { actorName } from '../../../service/queries/wording/sentences.ts';
@@ -141,7 +141,9 @@ function lostText({ count, losses, withinMs }: EventIn<typeof lost>): string {
   return `${counted(count, 'reading')} lost within ${preciseSpanText(withinMs)} (${why})`;
 }
 
-const ACTIONS: Readonly<Record<AdminAction, string>> = {
+type Action = Administered['action'];
+
+const ACTIONS: Readonly<Record<Action, string>> = {
   addMember: 'asked to add a member',
   removeMember: 'asked to remove a member',
   transferLeadership: 'asked to transfer leadership',
@@ -151,18 +153,25 @@ const ACTIONS: Readonly<Record<AdminAction, string>> = {
   endSessions: 'ended the sessions of a user',
   forceNewCluster: 'made a new cluster with one member from this data',
   mergeCluster: 'merged into this cluster from another',
+  invite: 'invited a person',
+  redeemInvitation: 'redeemed an invitation',
+  changePassword: 'changed a password',
+  changeRole: 'changed the role of a person',
+  endAccount: 'ended an account',
+  createToken: 'made a token',
+  revokeToken: 'revoked a token',
 };
 
-function adminText(event: { action: AdminAction; subject: string; detail: string }): string {
+function adminText(event: { action: Action; subject: string; detail: string }): string {
   const { action, detail, subject } = event;
   const about = [subject, ...(detail === '' ? [] : [`(${detail})`])].join(' ');
   return about === '' ? ACTIONS[action] : `${ACTIONS[action]}: ${about}`;
 }
 
-/** An administrator's request that takes effect outside of the log, such as a backup. */
+/** An administrator's request that takes effect outside of the log, such as a backup, or a change of credentials. */
 export const admin = defineEvent(
   'admin',
-  { action: openEnum<AdminAction>(), subject: z.string(), detail: z.string(), actor: actorField },
+  { action: openEnum<Action>(), subject: z.string(), detail: z.string(), actor: actorField },
   {
     stage: 'input',
     subject: ({ actor }) => actorText(actor),

@@ -16,6 +16,7 @@ import { configOf } from '../../state/match/routing.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { lowerAscii } from '../../state/store/lower-ascii.ts';
+import { isOfAccount, issuerOf } from '../../state/tables/accounts.ts';
 import type { Session } from '../../state/tables/sessions.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
@@ -24,6 +25,15 @@ type Entry = readonly [id: string, session: Session];
 export function* startSession(tx: Transaction, { id, kind, ...user }: SignIn): Interruptible<void> {
   if (tx.get('sessions', id) !== undefined) {
     return tx.note({ kind: 'ignored', command: kind, subject: id, why: 'its id is in use' });
+  }
+  const password = tx.get('accounts', user.name)?.password;
+  if (isOfAccount(user) && (password === undefined || user.issuer !== issuerOf(password))) {
+    return tx.note({
+      kind: 'ignored',
+      command: kind,
+      subject: user.name,
+      why: 'the password is no longer valid',
+    });
   }
   const all: Entry[] = [];
   for (const entry of tx.entries('sessions')) {

@@ -35,6 +35,7 @@ import { routingInterruptibly } from '../../state/match/routing.ts';
 import type { Facts, State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { followPeople } from '../cluster/accounts.ts';
 import { definitionsOf, withDefinitions } from '../definitions/claims.ts';
 import { refusalOfFile } from '../definitions/refusals.ts';
 
@@ -70,6 +71,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Interruptib
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
   const routing = yield* routingInterruptibly(config);
   const pairing = yield* followRenames(tx, last?.command.config);
+  yield* followPeople(tx, [], command.actor);
   yield* endHeartbeats(tx, heartbeatsBefore);
   yield* followIntakes(tx, intakesBefore);
   yield* reloadRules(tx, rulesBefore);

@@ -45,6 +45,7 @@ import { isSameList } from '../../state/store/collections.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Defined, DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { followPeople } from '../cluster/accounts.ts';
 import { definitionsOf } from './claims.ts';
 import { handOverFromLeaver } from './leavers.ts';
 import { usesOf } from './references.ts';
@@ -98,6 +99,8 @@ export function* define(tx: Transaction, command: Define): Interruptible<void> {
   yield* followIntakes(tx, intakesBefore);
   for (const { name, successor } of changes)
     if (successor !== undefined) yield* handOverFromLeaver(tx, name, successor, command.actor);
+  if (namesOf('people').size + namesOf('teams').size > 0)
+    yield* followPeople(tx, changes, command.actor);
   const canRename = changes.some(
     ({ kind }) => kind === 'receivers' || ON_CALL_KINDS.includes(kind),
   );

@@ -1,6 +1,7 @@
 /** The audit table: the most recent actions of users and who performed them, keyed by sequence number. */
 
 import { actorText, type Actor } from '../../../../commands/actor.ts';
+import type { CredentialAction } from '../../../../commands/cluster/accounts.ts';
 import type { AdminAction } from '../../../../commands/cluster/admin.ts';
 import { rowsOf, type PagedTable } from '../store/paged-table.ts';
 import { numbered, section } from './layout.ts';
@@ -48,6 +49,7 @@ export type AuditAction =
   | 'revokeCalendarLink'
   | 'forgetSender'
   | 'forgetSeries'
+  | CredentialAction
   | AdminAction;
 
 /** The count is not printed when it is 0, because reducer versions before 3 record no events. */

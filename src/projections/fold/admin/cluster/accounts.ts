@@ -1,0 +1,173 @@
+/**
+ * Folds accounts and tokens.
+ *
+ * Every account has a person, and every session of an account began with the account's present password. An entry that
+ * removes the person or the password also removes what depended on it.
+ */
+
+import type { Actor } from '../../../../commands/actor.ts';
+import {
+  ACCOUNTS_MAX,
+  TOKENS_MAX,
+  type CreateToken,
+  type CredentialAction,
+  type CredentialCommand,
+  type Invite,
+  type SetPassword,
+  type SetRole,
+} from '../../../../commands/cluster/accounts.ts';
+import { DEFAULT_ROLE } from '../../../../commands/cluster/roles.ts';
+import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
+import { hasPerson } from '../../alerting/on-call/directory.ts';
+import { admin } from '../../state/audit.ts';
+import { compareStrings } from '../../state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import { issuerOf, type Account } from '../../state/tables/accounts.ts';
+import { Transaction } from '../../state/transaction.ts';
+import { endSession } from './sessions.ts';
+
+export function* foldCredential(tx: Transaction, command: CredentialCommand): Interruptible<void> {
+  switch (command.kind) {
+    case 'invite':
+      return invite(tx, command);
+    case 'password':
+      return yield* setPassword(tx, command);
+    case 'role':
+      return yield* setRole(tx, command);
+    case 'token':
+      return createToken(tx, command);
+    case 'revokeToken':
+      if (tx.get('tokens', command.name) === undefined)
+        return ignore(tx, command, 'there is no such token');
+      tx.remove('tokens', command.name);
+      return record(tx, command, 'revokeToken');
+  }
+}
+
+function invite(tx: Transaction, command: Invite): void {
+  const { expiresAt, hash, id, person, role } = command;
+  if (!hasPerson(tx, person)) return ignore(tx, command, 'there is no such person');
+  if (tx.get('accounts', person) === undefined) {
+    if (tx.base.accounts.size + tx.added.accounts >= ACCOUNTS_MAX)
+      return ignore(tx, command, `there are ${ACCOUNTS_MAX} accounts`);
+    tx.put('accounts', person, { role: DEFAULT_ROLE, at: tx.at });
+    tx.added.accounts++;
+  }
+  const invited = tx.update('accounts', person, (account) => {
+    account.role = role ?? account.role;
+    account.at = tx.at;
+    account.invitation = { id, hash, expiresAt };
+  });
+  record(tx, command, 'invite', invited.role);
+}
+
+function* setPassword(tx: Transaction, command: SetPassword): Interruptible<void> {
+  const { hash, id, person, replaces } = command;
+  const before = tx.get('accounts', person);
+  const isInvited = before?.invitation?.id === replaces;
+  if (!isInvited && before?.password?.id !== replaces)
+    return ignore(tx, command, 'the invitation or the old password is no longer valid');
+  for (const session of yield* sessionsOf(tx, before)) endSession(tx, session);
+  tx.update('accounts', person, (account) => {
+    account.at = tx.at;
+    account.password = { id, hash };
+    delete account.invitation;
+  });
+  record(tx, command, isInvited ? 'redeemInvitation' : 'changePassword');
+}
+
+function* setRole(tx: Transaction, command: SetRole): Interruptible<void> {
+  const { person, role } = command;
+  const before = tx.get('accounts', person);
+  if (before === undefined) return ignore(tx, command, 'there is no such account');
+  if (role === null) {
+    for (const session of yield* sessionsOf(tx, before)) endSession(tx, session);
+    tx.remove('accounts', person);
+    return record(tx, command, 'endAccount');
+  }
+  tx.update('accounts', person, (account) => {
+    account.role = role;
+    account.at = tx.at;
+  });
+  record(tx, command, 'changeRole', role);
+}
+
+function createToken(tx: Transaction, command: CreateToken): void {
+  const { actor = null, expiresAt, hash, name, scopes, teams } = command;
+  if (tx.get('tokens', name) !== undefined) return ignore(tx, command, 'its name is in use');
+  if (tx.base.tokens.size + tx.added.tokens >= TOKENS_MAX)
+    return ignore(tx, command, `there are ${TOKENS_MAX} tokens`);
+  const maker = command.maker !== null && hasPerson(tx, command.maker) ? command.maker : null;
+  tx.put('tokens', name, { hash, scopes, teams, expiresAt, maker, actor, at: tx.at });
+  tx.added.tokens++;
+  record(tx, command, 'createToken', scopes.join(', '));
+}
+
+/**
+ * Makes accounts and tokens follow the configuration that was just applied. `changes` is empty for a reload, because a
+ * reload only guesses renames, and a guess must not give anybody's password to another person.
+ */
+export function* followPeople(
+  tx: Transaction,
+  changes: readonly DefinitionChange[],
+  actor: Actor | undefined,
+): Interruptible<void> {
+  if (!tx.mayHaveRows('accounts') && !tx.mayHaveRows('tokens')) return;
+  const renames = changes.filter(({ renamedTo }) => renamedTo !== undefined);
+  const newName = (kind: 'people' | 'teams', name: string): string | undefined =>
+    renames.find((each) => each.kind === kind && each.name === name)?.renamedTo;
+  const orphans: (readonly [person: string, account: Account])[] = [];
+  for (const row of tx.entries('accounts')) {
+    yield;
+    if (!hasPerson(tx, row[0])) orphans.push(row);
+  }
+  // Sort the accounts, because members iterate over a table in different orders.
+  for (const [person, account] of yield* sortInterruptibly(orphans, ([a], [b]) =>
+    compareStrings(a, b),
+  )) {
+    const name = newName('people', person);
+    if (name === undefined) {
+      yield* setRole(tx, { kind: 'role', person, role: null, actor });
+      continue;
+    }
+    tx.remove('accounts', person);
+    tx.put('accounts', name, account);
+    for (const id of yield* sessionsOf(tx, account))
+      tx.update('sessions', id, (session) => void (session.name = name));
+  }
+  for (const [name, { maker, teams }] of tx.entries('tokens')) {
+    yield;
+    tx.update('tokens', name, (token) => {
+      if (maker !== null && !hasPerson(tx, maker)) token.maker = newName('people', maker) ?? null;
+      for (const [i, team] of teams.entries()) token.teams[i] = newName('teams', team) ?? team;
+    });
+  }
+}
+
+/** Returns the sorted ids of an account's sessions. */
+function* sessionsOf(
+  tx: Transaction,
+  account: Account | undefined,
+): Interruptible<readonly string[]> {
+  if (account?.password === undefined) return [];
+  const own = issuerOf(account.password);
+  const sessions = yield* tx.selected('sessions', ({ issuer }) => issuer === own);
+  return yield* sortInterruptibly([...sessions.keys()], compareStrings);
+}
+
+function subjectOf(command: CredentialCommand): string {
+  return 'person' in command ? command.person : command.name;
+}
+
+function record(
+  tx: Transaction,
+  command: CredentialCommand,
+  action: CredentialAction,
+  detail = '',
+): void {
+  admin(tx, { kind: 'admin', action, subject: subjectOf(command), detail, actor: command.actor });
+}
+
+function ignore(tx: Transaction, command: CredentialCommand, why: string): void {
+  tx.note({ kind: 'ignored', command: command.kind, subject: subjectOf(command), why });
+}
