@@ -13,7 +13,7 @@ export interface Principal {
   readonly scopes: readonly Scope[];
   /** The groups of a user who has signed in with the provider or through a proxy. */
   readonly groups?: readonly string[] | undefined;
-  /** The teams that the web configuration file lists for the principal's token. */
+  /** The teams of the principal's token. */
   readonly tokenTeams?: readonly string[] | undefined;
 }
 

@@ -174,6 +174,7 @@ function optionsOf(
     moreHttp,
     peer,
     httpPrefix: (flags['web.routePrefix'] || prefixOf(externalUrl)).replace(/\/$/, ''),
+    accounts: false,
     webConfig: flags['web.config.file'] || null,
     allowedHosts: flags.allowedHost.length === 0 ? ['*'] : flags.allowedHost,
     readOrigins: flags['web.cors.origin'] ?? flags.corsReadOrigin,

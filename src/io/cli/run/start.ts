@@ -35,6 +35,7 @@ interface Flags extends CommonFlags {
   readonly http: HostPort;
   readonly peer: HostPort;
   readonly httpPrefix: string;
+  readonly accounts: boolean;
   readonly webConfig?: string;
   readonly startDelay: number;
   readonly classicNames: boolean;
@@ -84,6 +85,10 @@ function startOptions(): readonly Option[] {
     envOption('--http-prefix <path>', 'path prefix of all HTTP routes')
       .default('')
       .argParser(parsePrefix),
+    toggleOption(
+      '--accounts',
+      'require a login on the HTTP port, and accept the accounts of tocsin invite and the tokens of tocsin token',
+    ),
     envOption(
       '--web-config <file>',
       "file with the TLS settings, users and tokens of the HTTP port, in the format of Alertmanager's web.config.file",
@@ -153,6 +158,7 @@ const FLAG_GROUPS = {
   'Send notifications:': ['start-delay', 'send-concurrency', 'shadow'],
   'Limit disk and memory:': ['retention', 'journal-retention', 'memory-limit'],
   'Secure the HTTP port, or put it behind a proxy:': [
+    'accounts',
     'web-config',
     'http-prefix',
     'allowed-host',
@@ -271,6 +277,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     moreHttp: [],
     peer: flags.peer,
     httpPrefix: flags.httpPrefix,
+    accounts: flags.accounts,
     webConfig: flags.webConfig ?? null,
     classicNames: flags.classicNames,
     externalUrl: flags.externalUrl ?? null,

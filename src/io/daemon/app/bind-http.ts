@@ -22,6 +22,7 @@ import { sendTest } from '../../connectors/notify/test-notification.ts';
 import type { Reach } from '../../service/api/forms.ts';
 import { reportTest } from '../answers/obstacle-reports.ts';
 import { RefusedSenders } from '../http/auth/refused-senders.ts';
+import { OPEN } from '../http/auth/web-settings.ts';
 import { clientTime, type FailedReload, type HttpModules, type Reloaded } from '../http/modules.ts';
 import { createHttpServer, type HttpServer } from '../http/server.ts';
 import type { Metrics } from '../metrics/metrics.ts';
@@ -142,6 +143,7 @@ async function listen(
     web,
   } = modules;
   const { httpPrefix, classicNames, lateAfterMs } = options;
+  const settings = web?.settings ?? (options.accounts ? { ...OPEN, hasAccounts: true } : null);
   const server = await createHttpServer(
     {
       ...http,
@@ -153,7 +155,7 @@ async function listen(
       trustedProxies: options.trustedProxies,
       bodyBytesMax: memoryShares(options.memoryLimitBytes).queueBytes,
       connectionLimits: connectionShares(options).http,
-      ...(web === null ? {} : { web: web.settings }),
+      web: settings ?? OPEN,
       classicNames,
       dataDirectory: path.resolve(options.dataDirectory),
       version: VERSION,
@@ -217,7 +219,7 @@ async function listen(
   ).catch(listenError('--http', http));
   cleanups.add('http', () => server.close());
   warnOfLinkPrefix(options, logger);
-  for (const warning of exposure(http.host, web?.settings ?? null)) {
+  for (const warning of exposure(http.host, settings)) {
     logger.warn('HTTP is open to the network', { address: server.address, warning });
   }
   return server;

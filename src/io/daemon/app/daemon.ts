@@ -163,9 +163,13 @@ class Daemon {
     // Read the configuration first, so that a mistake in it stops the start before any data is touched.
     const config = await this.#openConfigFile();
     const othersStamp = await filesStamp(await config.otherFiles());
-    const { webConfig } = this.#options;
+    const { accounts, webConfig } = this.#options;
     if (webConfig !== null) {
-      this.#web = await WebAccess.open(webConfig, { clock: realClock, logger: this.#logger });
+      this.#web = await WebAccess.open(
+        webConfig,
+        { clock: realClock, logger: this.#logger },
+        accounts,
+      );
     }
     const discovery = await openDiscovery(this.#options, {
       clock: realClock,

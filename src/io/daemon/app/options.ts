@@ -48,9 +48,11 @@ export interface DaemonOptions {
   readonly httpPrefix: string;
   /**
    * The path of Alertmanager's web configuration file, which has users and TLS settings. Null allows access without
-   * authentication.
+   * authentication, unless `accounts` is set.
    */
   readonly webConfig: string | null;
+  /** Whether the HTTP port requires credentials, and accepts the accounts and tokens in the state. */
+  readonly accounts: boolean;
   /** Additional host names that the HTTP port accepts. `*` accepts all. */
   readonly allowedHosts: readonly string[];
   /** The origins of the web pages that may send requests that change state. */

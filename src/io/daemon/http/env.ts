@@ -43,12 +43,17 @@ export interface HttpEnv {
     actor: Actor;
     /** The scopes of the client; `admin` includes the others. */
     scopes: readonly Scope[];
-    /** Set only if the client is a user who has signed in with the provider or through a proxy. */
-    signedIn?: { readonly by: 'oidc' | 'proxy'; readonly user: User };
+    /**
+     * Set only if the client is a user who has signed in with the provider, through a proxy or with an account.
+     * With `password`, the client has sent the password of an account, and has no session.
+     */
+    signedIn?: { readonly by: 'oidc' | 'proxy' | 'account' | 'password'; readonly user: User };
     /** Set only if the client has given the password of a user of `basic_auth_users`. It is that user's name. */
     login?: string;
-    /** Set only if the client has a token for which the web configuration file lists teams. */
+    /** Set only if the client has a token with teams. */
     tokenTeams?: readonly string[];
+    /** Set only if the client has a token that the API has made. */
+    hasStoredToken?: true;
     /** Set only if the client may not read but gets the web page anyway, with this status, so that it can sign in. */
     refusedWith?: 401 | 403;
     /** Whether the origin of the request may make changes. */

@@ -183,6 +183,8 @@ export const HTTP_LIMITS = {
    * memory limit that turns off V8's compilers.
    */
   passwordChecks: 100,
+  /** The maximum size of a body with passwords. Clients without a credential can send it, so it must take little memory. */
+  smallBodyBytes: 32_768,
   /** The capacity of each cache of password checks. Right and wrong passwords have separate caches. */
   passwordsRemembered: 1_000,
   /** One address may present this many wrong credentials in a burst, and then one more every `failureEveryMs`. */

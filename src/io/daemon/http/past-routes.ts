@@ -7,7 +7,6 @@ import { Hono } from 'hono';
 import { actorOf } from '../../../commands/actor.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { alertmanagerRoutes } from './alertmanager/routes.ts';
-import { OPEN } from './auth/web-settings.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import { LastBodies } from './intakes/last-bodies.ts';
@@ -35,15 +34,7 @@ export function pastRoutes(options: HttpOptions, modules: HttpModules): Hono<Htt
   app.route('/api/v2', alertmanagerRoutes(options, modules, unlimited));
   app.route(
     TOCSIN_API,
-    tocsinRoutes(
-      options,
-      modules,
-      noEvents,
-      unlimited,
-      noUnknownKeys,
-      new LastBodies(),
-      () => OPEN,
-    ),
+    tocsinRoutes(options, modules, noEvents, unlimited, noUnknownKeys, new LastBodies(), null),
   );
   app.onError((error, c) => problem(c, 500, error.message));
   return app;

@@ -3,7 +3,7 @@
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import type { Operation } from '../../service/api/operation.ts';
 import { routerPath } from '../../service/api/operations.ts';
-import { jsonBody, refusedBody } from './body/request-body.ts';
+import { jsonBody, refusedBody, smallJsonBody } from './body/request-body.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { requireReady, requireState } from './require-ready.ts';
@@ -25,14 +25,16 @@ export function serveOn(
     if (method === 'GET' && !skipsReadLimit) app.on(method, path, reads.limit);
     if (method === 'GET' && needs === undefined) app.on(method, path, requireReady(modules));
     if (needs === 'state') app.on(method, path, requireState(modules));
-    if (body !== undefined && !hasLargeBody) app.on(method, path, readJsonBody);
+    if (body !== undefined && !hasLargeBody) app.on(method, path, readJsonBody(operation));
     app.on(method, path, (c) => handler(c, modules));
   };
 }
 
-const readJsonBody: MiddlewareHandler<HttpEnv> = async (c, next) => {
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  c.set('body', body.value);
-  return next();
-};
+function readJsonBody({ hasSmallBody = false }: Operation): MiddlewareHandler<HttpEnv> {
+  return async (c, next) => {
+    const body = await (hasSmallBody ? smallJsonBody(c) : jsonBody(c));
+    if (!body.ok) return refusedBody(c, body);
+    c.set('body', body.value);
+    return next();
+  };
+}

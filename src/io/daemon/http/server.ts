@@ -37,7 +37,7 @@ import { rootsOfRoutes, routeKey } from './route-table.ts';
 import { TrustedProxies } from './server/client-address.ts';
 import { Connections } from './server/connections.ts';
 import { Listener } from './server/listener.ts';
-import { cleanPaths, pathReader } from './server/paths.ts';
+import { cleanPaths, normalPrefix, pathReader } from './server/paths.ts';
 import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
 import { nameRestorer } from './server/slashed-names.ts';
@@ -171,7 +171,7 @@ function routesOf(
   app.route(`${prefix}/api/v1`, removedRoutes());
   app.route(
     `${prefix}${TOCSIN_API}`,
-    tocsinRoutes(options, modules, events, reads, unknownKeys, lastBodies, () => access.settings),
+    tocsinRoutes(options, modules, events, reads, unknownKeys, lastBodies, access),
   );
   app.route(hostedRoot, hostedGraphiteRoutes(modules, reads));
   app.route(pingRoot, pingRoutes(modules, commitPing));
@@ -212,10 +212,4 @@ function answerErrors(app: Hono<HttpEnv>, prefix: string, { logger, node }: Http
   app.notFound((c) =>
     problem(c, 404, `route not found: ${c.req.method} ${pathWithoutKeys(node, c.req.path)}`),
   );
-}
-
-/** Normalizes a prefix to `/path`, without a trailing slash. Returns the empty string if there is no prefix. */
-function normalPrefix(prefix: string): string {
-  const path = prefix.replace(/^\/+|\/+$/g, '');
-  return path === '' ? '' : `/${path}`;
 }

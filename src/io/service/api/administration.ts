@@ -1,8 +1,9 @@
 /** The API schemas for pushing readings, and for the configuration, the members and the audit log. */
 
 import { z } from 'zod';
+import { ROLES } from '../../../commands/cluster/roles.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
-import { actorSchema, optionalTime } from './common-schemas.ts';
+import { actorSchema, optionalTime, trueOrAbsent } from './common-schemas.ts';
 import {
   AT_ANY_TIME,
   inHeader,
@@ -32,7 +33,7 @@ const person = z
   .string()
   .nullable()
   .describe(
-    "The person whose `email` is the signed-in user's verified address, or whose `login` is the user of the password. Null if there is no such person.",
+    "The person of the account, or the person whose `email` is the signed-in user's verified address, or whose `login` is the user of the password. Null if there is no such person.",
   );
 
 const teams = z
@@ -52,6 +53,8 @@ export type MeAnswer = z.infer<typeof meSchema>;
 
 /** The answer of `GET /login/methods`, which tells the web interface which ways to sign in it can offer. */
 export interface SignInMethods extends Readonly<Record<'oidc' | 'password' | 'token', boolean>> {
+  /** Present with `--accounts`. `needsAdmin` is true if no account with the role `admin` has a password. */
+  readonly accounts?: { readonly needsAdmin: boolean };
   /** Present with `proxy_auth`. `problem` says why the headers of this request are not believed, or is null. */
   readonly proxy?: { readonly problem: string | null };
 }
@@ -60,11 +63,13 @@ export const accessSchema = z.object({
   actor: actorSchema.describe('The authenticated identity of the client.'),
   scopes,
   teams,
+  hasAccounts: trueOrAbsent.describe('Present if this member runs with `--accounts`.'),
+  role: z.enum(ROLES).optional().describe('Present if the client has signed in with an account.'),
   signedIn: z
-    .object({ by: z.enum(['oidc', 'proxy', 'password']), person })
+    .object({ by: z.enum(['oidc', 'proxy', 'password', 'account']), person })
     .optional()
     .describe(
-      "Present if the client has signed in with `oidc` or `proxy_auth`, or with the password of a person's `login`.",
+      "Present if the client has signed in with `oidc` or `proxy_auth`, or with an account. `password` means basic authentication with an account, or with a person's `login`.",
     ),
 });
 

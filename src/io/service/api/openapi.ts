@@ -132,7 +132,10 @@ function operationJson(operation: Operation, schemaOf: (schema: z.ZodType) => Js
   return {
     operationId: `${method.toLowerCase()}${path.replaceAll(/\W+(\w?)/g, (_, letter: string) => letter.toUpperCase())}`,
     summary,
-    description: `Requires a credential with ${scope === 'any' ? 'any scope' : `the scope \`${scope}\``} if authentication is enabled.`,
+    description:
+      scope === 'public'
+        ? 'Requires no credential.'
+        : `Requires a credential with ${scope === 'any' ? 'any scope' : `the scope \`${scope}\``} if authentication is enabled.`,
     ...(parameters.length === 0
       ? {}
       : {

@@ -31,6 +31,11 @@ export interface RouteTraits {
   /** Whether a parameter in the path may be a key or a token. The log then shows the path without its parameters. */
   readonly hasSecretPath?: boolean;
   /**
+   * Whether the route makes a credential, or gives more scopes to a credential. Neither an open port nor a token of the
+   * API may use it. The backup key may, even without `--accounts`.
+   */
+  readonly makesCredentials?: boolean;
+  /**
    * By default, a route other than GET runs only after the member has caught up with the leader.
    *
    * - `by-route`: the route does not wait first. It calls `linearizableRead` itself, where a stale state could cause a
@@ -45,8 +50,8 @@ export interface Operation extends RouteTraits {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** The path below {@link TOCSIN_API}, with parameters written as `{name}`. */
   readonly path: string;
-  /** The scope that the client's credential must have. With `any`, each scope is enough. */
-  readonly scope: 'read' | 'push' | 'silence' | 'define' | 'admin' | 'any';
+  /** The scope that the client's credential must have. With `any`, each scope is enough. `public` needs no credential. */
+  readonly scope: 'read' | 'push' | 'silence' | 'define' | 'admin' | 'any' | 'public';
   readonly summary: string;
   /** Whether the operation accepts `at=POINT`, to show the state at an earlier point in the log. */
   readonly hasPast?: boolean;
@@ -61,6 +66,8 @@ export interface Operation extends RouteTraits {
   readonly body?: Bodies;
   /** Whether the handler reads the body itself, with limits of its own. By default, the handler gets the parsed JSON. */
   readonly hasLargeBody?: boolean;
+  /** Whether the body must be small, and may be empty. No error quotes such a body, so it can carry a password. */
+  readonly hasSmallBody?: boolean;
   /** The bodies of a response with status 200. */
   readonly answer: Bodies;
   /** True if the status is 201, with the same body, when the request creates the resource. */

@@ -22,6 +22,7 @@ import { NOTIFICATION_OPERATIONS } from './notifications.ts';
 import type { Operation, Parameter } from './operation.ts';
 import { PAGE_OPERATIONS } from './pages.ts';
 import { ABSENCE_OPERATIONS } from './people/absences.ts';
+import { ACCOUNT_OPERATIONS, TOKEN_OPERATIONS } from './people/accounts.ts';
 import { ME_OPERATIONS } from './people/me.ts';
 import { SESSION_OPERATIONS } from './people/sessions.ts';
 import { PREVIEW_OPERATIONS } from './preview.ts';
@@ -56,6 +57,8 @@ export const API = {
   schedules: SCHEDULE_OPERATIONS,
   absences: ABSENCE_OPERATIONS,
   sessions: SESSION_OPERATIONS,
+  accounts: ACCOUNT_OPERATIONS,
+  tokens: TOKEN_OPERATIONS,
   calendarLinks: CALENDAR_LINK_OPERATIONS,
   senders: SENDER_OPERATIONS,
   silences: SILENCE_OPERATIONS,

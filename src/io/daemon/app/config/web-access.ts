@@ -86,8 +86,12 @@ export class WebAccess {
   }
 
   /** Reads the file. Rejects with a {@link StartupError} that lists all its problems. */
-  static async open(file: string, modules: WebAccessModules): Promise<WebAccess> {
-    const read = await readWebSettings(file);
+  static async open(
+    file: string,
+    modules: WebAccessModules,
+    hasAccounts = false,
+  ): Promise<WebAccess> {
+    const read = await readWebSettings(file, hasAccounts);
     if (!read.ok) throw new StartupError(read.message);
     const access = new WebAccess(file, read, modules);
     await access.#warn(read.warnings);
@@ -127,7 +131,7 @@ export class WebAccess {
 
   async #reload(): Promise<Reloaded> {
     this.#tried = await this.#stamp();
-    const read = await readWebSettings(this.#file);
+    const read = await readWebSettings(this.#file, this.#settings.hasAccounts);
     const problem = read.ok ? this.#weakness(read.settings) : `${read.message}\n${BLOCKS_START}`;
     if (!read.ok || problem !== null) {
       const message = problem ?? '';
@@ -197,7 +201,7 @@ export class WebAccess {
   }
 }
 
-async function readWebSettings(file: string): Promise<Read> {
+async function readWebSettings(file: string, hasAccounts: boolean): Promise<Read> {
   const ownStamp = await fileStamp(file);
   const source = await readConfigText(file, FLAG);
   if (!source.ok) return { ok: false, message: problemText(source.problem) };
@@ -207,6 +211,7 @@ async function readWebSettings(file: string): Promise<Read> {
   const files = new SourceFiles();
   const settings: WebSettings = {
     ...rest,
+    hasAccounts,
     tls: tls === null ? null : await tlsSettings(tls, files),
     tokens: await tokenTable(tokens, files),
     oidc: oidc === null ? null : await oidcSettings(oidc, files),
@@ -333,7 +338,7 @@ export function exposure(host: string, settings: WebSettings | null): string[] {
   if (/^(?:127\.|::1$|\[::1\]$|::ffff:127\.|localhost$)/.test(host)) return [];
   if (settings === null) {
     return [
-      'anyone who can reach the HTTP port has full access: set --web-config FILE, see docs/guides/security.md',
+      'anyone who can reach the HTTP port has full access: set --accounts or --web-config FILE, see docs/guides/security.md',
     ];
   }
   const { tls } = settings;

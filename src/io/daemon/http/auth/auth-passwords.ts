@@ -1,5 +1,5 @@
 /**
- * Checks passwords against bcrypt hashes.
+ * Checks passwords against bcrypt hashes, and hashes new passwords.
  *
  * bcrypt is slow by design, so it runs in a worker thread, and its results are cached. Both the queue and the cache are
  * bounded. The cache never holds a password, only a digest that is keyed with a secret of this process.
@@ -15,15 +15,30 @@ import { HTTP_LIMITS } from '../limits.ts';
  */
 export type PasswordResult = 'right' | 'wrong' | 'busy';
 
+/** A client that has shown a session or an invitation is `proven`. It never waits behind a flood of guesses. */
+export type Lane = 'proven' | 'anonymous';
+
+/** The result of a comparison, a new hash, or null if the thread has not done the job. */
+type Answer = boolean | string | null;
+
+interface Job {
+  /** Without `hash`, the thread hashes the password. */
+  readonly request: { readonly password: string; readonly hash?: string };
+  readonly resolve: (answer: Answer) => void;
+}
+
+/** The cost of new hashes. It must be the cost of {@link NOBODY}. */
+const COST = 10;
+
 /**
  * The source of the worker thread. It is inline, because the path of a separate file would differ after the build.
  * Inline source must be CommonJS.
  */
 const THREAD = `
 const { parentPort, workerData } = require('node:worker_threads');
-const { compareSync } = require(workerData);
-parentPort.on('message', ({ id, password, hash }) => {
-  parentPort.postMessage({ id, isRight: compareSync(password, hash) });
+const { compareSync, hashSync } = require(workerData);
+parentPort.on('message', ({ password, hash }) => {
+  parentPort.postMessage(hash === undefined ? hashSync(password, ${COST}) : compareSync(password, hash));
 });
 `;
 
@@ -35,9 +50,10 @@ export class Passwords {
   readonly #right = new DigestCache();
   readonly #wrong = new DigestCache();
   readonly #underWay = new Map<string, Promise<PasswordResult>>();
-  readonly #waiting = new Map<number, (isRight: boolean | null) => void>();
+  readonly #queues: Readonly<Record<Lane, Job[]>> = { proven: [], anonymous: [] };
+  /** The queue whose first job is in the thread. */
+  #running: Job[] | null = null;
   #thread: Worker | null = null;
-  #lastId = 0;
 
   /**
    * Returns the cached result for these credentials, `under-way` if they are being checked, or null if they are new.
@@ -57,19 +73,32 @@ export class Passwords {
    * Checks a password. Concurrent calls with the same credentials share one check. Pass undefined as `hash` if the user
    * does not exist. Never rejects.
    */
-  compare(user: string, password: string, hash: string | undefined): Promise<PasswordResult> {
+  compare(
+    user: string,
+    password: string,
+    hash: string | undefined,
+    lane: Lane = 'anonymous',
+  ): Promise<PasswordResult> {
     const digest = this.#digestOf(user, password, hash ?? NOBODY);
     const underWay = this.#underWay.get(digest);
     if (underWay !== undefined) return underWay;
-    const asked = this.#ask(password, hash ?? NOBODY).then((isRight): PasswordResult => {
-      this.#underWay.delete(digest);
-      if (isRight === null) return 'busy';
-      const isUser = isRight && hash !== undefined;
-      (isUser ? this.#right : this.#wrong).add(digest);
-      return isUser ? 'right' : 'wrong';
-    });
+    const asked = this.#ask({ password, hash: hash ?? NOBODY }, lane).then(
+      (isRight): PasswordResult => {
+        this.#underWay.delete(digest);
+        if (isRight === null) return 'busy';
+        const isUser = isRight === true && hash !== undefined;
+        (isUser ? this.#right : this.#wrong).add(digest);
+        return isUser ? 'right' : 'wrong';
+      },
+    );
     this.#underWay.set(digest, asked);
     return asked;
+  }
+
+  /** Resolves to a salted hash, or to null if the thread is too busy. Call it only for a proven client. */
+  async hash(password: string): Promise<string | null> {
+    const hash = await this.#ask({ password }, 'proven');
+    return typeof hash === 'string' ? hash : null;
   }
 
   async close(): Promise<void> {
@@ -77,15 +106,21 @@ export class Passwords {
   }
 
   /** Runs bcrypt in the thread. Resolves to null if the queue is full or the thread ends. */
-  #ask(password: string, hash: string): Promise<boolean | null> {
-    if (this.#waiting.size >= HTTP_LIMITS.passwordChecks) return Promise.resolve(null);
-    this.#thread ??= this.#startThread();
-    const id = ++this.#lastId;
-    const answer = new Promise<boolean | null>((resolve) => {
-      this.#waiting.set(id, resolve);
+  #ask(request: Job['request'], lane: Lane): Promise<Answer> {
+    const queue = this.#queues[lane];
+    if (queue.length >= HTTP_LIMITS.passwordChecks) return Promise.resolve(null);
+    return new Promise((resolve) => {
+      queue.push({ request, resolve });
+      this.#runNext();
     });
-    this.#thread.postMessage({ id, password, hash });
-    return answer;
+  }
+
+  #runNext(): void {
+    const queue = [this.#queues.proven, this.#queues.anonymous].find(({ length }) => length > 0);
+    if (this.#running !== null || queue === undefined) return;
+    this.#running = queue;
+    this.#thread ??= this.#startThread();
+    this.#thread.postMessage(queue[0]?.request);
   }
 
   #startThread(): Worker {
@@ -96,16 +131,18 @@ export class Passwords {
       resourceLimits: { maxOldGenerationSizeMb: 64 },
     });
     thread.unref();
-    thread.on('message', ({ id, isRight }: { id: number; isRight: boolean }) => {
-      this.#waiting.get(id)?.(isRight);
-      this.#waiting.delete(id);
+    thread.on('message', (answer: Answer) => {
+      this.#running?.shift()?.resolve(answer);
+      this.#running = null;
+      this.#runNext();
     });
     // After an error the thread exits, and the next check starts a new one.
     thread.on('error', () => undefined);
     thread.on('exit', () => {
       this.#thread = null;
-      for (const resolve of this.#waiting.values()) resolve(null);
-      this.#waiting.clear();
+      this.#running = null;
+      for (const queue of Object.values(this.#queues))
+        for (const job of queue.splice(0)) job.resolve(null);
     });
     return thread;
   }

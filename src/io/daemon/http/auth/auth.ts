@@ -1,16 +1,18 @@
 /**
- * Authenticates and authorises every request, against the web settings. A client is identified by a bearer token, a
- * password, the headers of a proxy or the cookie of a session.
+ * Authenticates and authorises every request, against the web settings and the stored accounts and tokens. A client is
+ * identified by a bearer token, a password, the headers of a proxy, the cookie of a session or the backup key.
  *
  * No route runs unless the client has its scope, and a route without a listed scope requires `admin`. Password guessing
- * is rate-limited for each address and never blocks the event loop. Valid credentials that were used before keep
- * working during such an attack.
+ * is rate-limited for each address and never blocks the event loop. Sessions, tokens, and passwords of the file that
+ * were used before keep working during such an attack.
  */
 
-import { createHash } from 'node:crypto';
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
 import { actorOf, actorText } from '../../../../commands/actor.ts';
+import { ROLES, SCOPES_OF_ROLE } from '../../../../commands/cluster/roles.ts';
+import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
+import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import { hasScope } from '../../../base/ports/principal.ts';
 import type { Grant } from '../../../base/ports/sign-in.ts';
@@ -20,7 +22,7 @@ import { HOSTED_GRAPHITE_API } from '../hosted-graphite/scopes.ts';
 import { intakeRootOf } from '../intakes/paths.ts';
 import { HTTP_LIMITS, WARN_INTERVAL_MS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
-import { routeKey, ROUTES } from '../route-table.ts';
+import { routeKey, ROUTES, type RouteRow } from '../route-table.ts';
 import type { TrustedProxies } from '../server/client-address.ts';
 import { ProxyAuth } from '../sign-in/proxy-auth.ts';
 import { NO_GRANT, refusalFields } from '../sign-in/refusals.ts';
@@ -28,13 +30,16 @@ import { findSession, liveSession } from '../sign-in/sessions.ts';
 import { grantedScopes, type User } from '../sign-in/users.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
-import type { Identified, SignedIn } from './caller.ts';
+import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
+import { hasKey, isFromHere, KEY_ACTOR, offerKey } from './local-key.ts';
 import { REFUSAL } from './origins.ts';
+import { StoredCredentials } from './stored-credentials.ts';
 import { requiresAuthentication, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
-type Modules = Pick<HttpModules, 'clock' | 'logger' | 'node' | 'webApp'>;
+type Modules = Pick<HttpModules, 'backupKey' | 'clock' | 'logger' | 'node' | 'webApp'>;
 
 export class Access {
+  readonly stored: StoredCredentials;
   readonly #modules: Modules;
   readonly #proxies: TrustedProxies;
   readonly #failures: FailureLimit;
@@ -53,6 +58,7 @@ export class Access {
     this.#modules = modules;
     this.#proxies = proxies;
     this.#failures = new FailureLimit(modules.clock);
+    this.stored = new StoredCredentials(modules.node, this.#passwords, this.#failures);
     this.#limitedLog = new LogLimiter(modules, WARN_INTERVAL_MS);
     this.#failureLog = new LogLimiter(modules, WARN_INTERVAL_MS);
   }
@@ -125,32 +131,37 @@ export class Access {
       // An unknown path needs any valid credential, so that only authenticated clients learn that it does not exist. A
       // ping needs `push` even without a matching route, because pings are accepted with every method.
       const withoutRoute = c.get('ping') === undefined ? 'any' : 'push';
-      const scope =
-        route === undefined
-          ? withoutRoute
-          : (ROUTES[routeKey(prefix, route.method, route.path)]?.scope ?? 'admin');
+      const row = route && ROUTES[routeKey(prefix, route.method, route.path)];
+      const scope = route === undefined ? withoutRoute : (row?.scope ?? 'admin');
       if (scope === 'public') return next();
       // Clients of Hosted Graphite send their API key as the user name, with an empty password.
       const takesKey = c.req.path.startsWith(`${prefix}${HOSTED_GRAPHITE_API}/`);
-      const identified = await this.#identify(c, takesKey);
+      const identified = this.#byLocalKey(c, row) ?? (await this.#identify(c, takesKey));
       if (!identified.ok) {
         // An old cookie must not hide the page while there is no leader, because the page also accepts a token.
         const why =
           scope === 'page' && typeof identified.why === 'object' ? 'nobody' : identified.why;
+        if (why === 'nobody' && this.#takesLocalKey(row)) offerKey(c, this.#modules.backupKey);
         const refusal = this.#refuse(c, why, takesKey, scope === 'page');
         if (scope !== 'page' || refusal.status !== 401) return refusal;
         c.set('refusedWith', 401);
         return next();
       }
       const needed = scope === 'page' ? 'read' : scope;
-      const { actor, login, scopes, signedIn, tokenTeams } = identified.caller;
+      const { actor, login, scopes, signedIn, stored, tokenTeams } = identified.caller;
+      const behind =
+        stored !== undefined && isChangeOtherThanInput(c, row)
+          ? await this.#modules.node.linearizableRead()
+          : null;
+      if (behind !== null) return refusalResponse(c, behind);
       const known = scopes();
-      // A reload has removed the credentials while the password was being checked.
+      // The credentials have expired, or were removed while the request waited.
       if (known === null) return this.#refuse(c, 'wrong', takesKey);
       c.set('actor', actor);
       // Any change of the scopes ends an event stream. The web interface then connects again, and reads its new scopes.
       c.set('mayStay', () => scopes()?.join() === known.join());
       c.set('scopes', known);
+      if (stored === 'token') c.set('hasStoredToken', true);
       if (login !== undefined) c.set('login', login);
       if (tokenTeams !== undefined) c.set('tokenTeams', tokenTeams);
       if (signedIn !== undefined) {
@@ -172,7 +183,11 @@ export class Access {
           `${actorText(actor)} is not authorized: no grant matches this user${explanation}`,
         );
       }
-      return problem(c, 403, `${actorText(actor)} is not authorized: scope ${needed} is required`);
+      return problem(
+        c,
+        403,
+        `${actorText(actor)} is not authorized: scope ${needed} is required${roleHint(needed, signedIn?.user)}`,
+      );
     };
   }
 
@@ -192,14 +207,26 @@ export class Access {
     return `. ${[summary, ...facts, ...advice].join(' ')}`;
   }
 
+  #takesLocalKey(row: RouteRow | undefined): boolean {
+    return this.#settings.hasAccounts || row?.makesCredentials === true;
+  }
+
+  /** Returns null unless the backup key is the only credential of the request, and the route accepts that key. */
+  #byLocalKey(c: Context<HttpEnv>, row: RouteRow | undefined): Identified | null {
+    if (!this.#takesLocalKey(row) || c.req.header('authorization') !== undefined) return null;
+    if (!isFromHere(c) || !hasKey(c, this.#modules.backupKey)) return null;
+    return { ok: true, caller: { actor: KEY_ACTOR, scopes: () => ['admin'] } };
+  }
+
   async #identify(c: Context<HttpEnv>, takesKey: boolean): Promise<Identified> {
     const [written, credentials] = schemeAndCredentials(c.req.header('authorization') ?? '');
     const scheme = written.toLowerCase();
     const address = c.get('clientAddress');
     const proxied = this.#byProxy(c);
     // A proxy may pass on its own password or ID token. So only a token of this node outranks the proxy's user.
-    const hasToken = scheme === 'bearer' && this.#settings.tokens.has(tokenDigest(credentials));
-    if (proxied !== null && !hasToken) return proxied;
+    const caller = scheme === 'bearer' ? this.#callerWithToken(keyHashOf(credentials)) : null;
+    if (caller !== null) return { ok: true, caller };
+    if (proxied !== null) return proxied;
     if (scheme === 'bearer') return this.#byToken(address, credentials);
     if (scheme === 'basic') return this.#byPassword(address, credentials, takesKey);
     return this.#bySession(c);
@@ -219,34 +246,43 @@ export class Access {
 
   async #bySession(c: Context<HttpEnv>): Promise<Identified> {
     const { node } = this.#modules;
-    const issuer = this.#settings.oidc?.issuer;
-    if (issuer === undefined) return { ok: false, why: 'nobody' };
-    const id = await findSession(c, this.#modules, issuer);
+    if (this.#settings.oidc === null && !this.#settings.hasAccounts)
+      return { ok: false, why: 'nobody' };
+    const id = await findSession(c, this.#modules, this.#settings);
     if (typeof id !== 'string') return { ok: false, why: id ?? 'nobody' };
-    const session = liveSession(node, id, issuer);
+    const session = liveSession(node, id, this.#settings);
     if (session === undefined) return { ok: false, why: 'nobody' };
-    return signedInCaller('oidc', session, () => {
-      const { oidc } = this.#settings;
-      return oidc !== null && liveSession(node, id, oidc.issuer) !== undefined ? oidc.grants : null;
-    });
+    const isLive = (): boolean => liveSession(node, id, this.#settings) !== undefined;
+    if (isOfAccount(session))
+      return { ok: true, caller: this.stored.callerOf('account', session, isLive) };
+    return signedInCaller('oidc', session, () =>
+      isLive() ? (this.#settings.oidc?.grants ?? null) : null,
+    );
   }
 
   /**
    * Identifies the caller by a token. A token is too long to guess, so a fast hash is enough and bcrypt is not needed.
    */
-  #byToken(address: string, token: string): Identified {
-    const digest = tokenDigest(token);
-    const known = this.#settings.tokens.get(digest);
-    if (known !== undefined) {
-      const scopes = () => this.#settings.tokens.get(digest)?.scopes ?? null;
-      const actor = actorOf('token', known.name);
-      return { ok: true, caller: { actor, scopes, tokenTeams: known.teams } };
-    }
+  async #byToken(address: string, token: string): Promise<Identified> {
+    const digest = keyHashOf(token);
+    // Another member may have just made the token.
+    const mayBeNew = this.#settings.hasAccounts && this.#callerWithToken(digest) === null;
+    const behind = mayBeNew ? await this.#modules.node.linearizableRead() : null;
+    const caller = this.#callerWithToken(digest);
+    if (caller !== null) return { ok: true, caller };
+    if (behind !== null) return { ok: false, why: behind };
     // As with passwords, repeating a token that is known to be wrong does not count as another guess.
     if (this.#wrongTokens.has(digest)) return { ok: false, why: 'wrong' };
     if (!this.#failures.take(address)) return { ok: false, why: 'limited' };
     this.#wrongTokens.add(digest);
     return { ok: false, why: 'wrong' };
+  }
+
+  #callerWithToken(digest: string): Caller | null {
+    const known = this.#settings.tokens.get(digest);
+    if (known === undefined) return this.#settings.hasAccounts ? this.stored.byToken(digest) : null;
+    const scopes = () => this.#settings.tokens.get(digest)?.scopes ?? null;
+    return { actor: actorOf('token', known.name), scopes, tokenTeams: known.teams };
   }
 
   async #byPassword(address: string, credentials: string, takesKey: boolean): Promise<Identified> {
@@ -255,11 +291,23 @@ export class Access {
     const name = text.slice(0, Math.max(colon, 0));
     const password = text.slice(colon + 1);
     if (takesKey && password === '') return this.#byToken(address, name);
+    if (colon < 0) return { ok: false, why: 'wrong' };
+    const { hasAccounts, users } = this.#settings;
+    if (!hasAccounts || users.has(name)) {
+      const ofFile = await this.#byUserOfFile(address, name, password);
+      // While a team moves from the file to accounts, one name can have a password in both.
+      if (ofFile.ok || ofFile.why !== 'wrong' || !hasAccounts || !this.stored.hasPassword(name))
+        return ofFile;
+    }
+    return this.stored.byPassword(address, name, password);
+  }
+
+  async #byUserOfFile(address: string, name: string, password: string): Promise<Identified> {
     const user = this.#settings.users.get(name);
     const remembered = this.#passwords.known(name, password, user?.hash);
     // Repeating credentials that are known to be wrong does not count as a guess. Otherwise a client with an old
     // password would lock out the other clients at its address.
-    if (remembered === 'wrong' || colon < 0) return { ok: false, why: 'wrong' };
+    if (remembered === 'wrong') return { ok: false, why: 'wrong' };
     if (remembered !== 'right') {
       // Credentials that are already being checked do not count as another guess.
       const isGuess = remembered === null;
@@ -276,12 +324,8 @@ export class Access {
     return { ok: true, caller: { actor: actorOf('user', name), scopes, login: name } };
   }
 
-  #refuse(
-    c: Context<HttpEnv>,
-    why: Extract<Identified, { readonly ok: false }>['why'],
-    takesKey: boolean,
-    isPage = false,
-  ): Response {
+  /** Logs a failed attempt, and returns the response with 429 or 503. Returns null for missing or wrong credentials. */
+  temporaryRefusal(c: Context<HttpEnv>, why: WhyRefused): Response | null {
     if (typeof why === 'object') return refusalResponse(c, why);
     if (why === 'busy') {
       c.header('Retry-After', '1');
@@ -292,15 +336,24 @@ export class Access {
       c.header('Retry-After', String(HTTP_LIMITS.failureEveryMs / 1_000));
       return problem(c, 429, 'too many failed authentication attempts from this address');
     }
-    const { oidc, tokens, users } = this.#settings;
+    return null;
+  }
+
+  #refuse(c: Context<HttpEnv>, why: WhyRefused, takesKey: boolean, isPage = false): Response {
+    const temporary = this.temporaryRefusal(c, why);
+    if (temporary !== null) return temporary;
+    const { hasAccounts, oidc, tokens, users } = this.#settings;
+    const takesTokens = hasAccounts || tokens.size > 0;
     // A Basic challenge makes a browser prompt for a password. So it is omitted if the web interface has sent a token.
     const hasToken = /^\s*bearer\b/i.test(c.req.header('authorization') ?? '');
-    // With `oidc`, the web interface offers all ways to sign in, and a user who chooses the password gets `?password`.
+    // With sessions, the web interface offers all ways to sign in. A user who wants the browser's prompt gets `?password`.
     const isWebApp = isPage || c.req.header('x-requested-with') === 'tocsin';
-    const offersChoice = oidc !== null && isWebApp && c.req.query('password') === undefined;
-    if ((users.size > 0 || takesKey) && !(hasToken && tokens.size > 0) && !offersChoice)
+    const wantsPrompt = c.req.query('password') !== undefined;
+    const offersChoice = (hasAccounts || oidc !== null) && isWebApp && !wantsPrompt;
+    const takesPasswords = users.size > 0 || takesKey || (hasAccounts && wantsPrompt);
+    if (takesPasswords && !(hasToken && takesTokens) && !offersChoice)
       c.header('WWW-Authenticate', 'Basic realm="tocsin", charset="UTF-8"');
-    if (tokens.size > 0) c.header('WWW-Authenticate', 'Bearer realm="tocsin"', { append: true });
+    if (takesTokens) c.header('WWW-Authenticate', 'Bearer realm="tocsin"', { append: true });
     const message = why === 'nobody' ? 'authentication required' : 'invalid credentials';
     const reason = this.#proxyAuth?.problemOf(c.env.incoming) ?? null;
     if (reason === null) return problem(c, 401, message);
@@ -333,8 +386,15 @@ export function schemeAndCredentials(header: string): readonly [string, string] 
   return end < 0 ? [text, ''] : [text.slice(0, end), text.slice(end).trim()];
 }
 
-function tokenDigest(token: string): string {
-  return createHash('sha256').update(token).digest('hex');
+function isChangeOtherThanInput({ req }: Context<HttpEnv>, row: RouteRow | undefined): boolean {
+  if (req.method === 'GET' || req.method === 'HEAD' || row === undefined) return false;
+  return row.carriesAlerts !== true && row.catchUp !== 'if-possible';
+}
+
+/** Tells the user of an account which role has a scope. Returns '' for any other caller. */
+function roleHint(needed: Scope | 'any', { issuer = '' }: Partial<User> = {}): string {
+  if (!isOfAccount({ issuer })) return '';
+  return `; ask an admin for the role ${ROLES.find((role) => grants(SCOPES_OF_ROLE[role], needed))}`;
 }
 
 /** `currentGrants` returns the grants to look the user up in, or null once the user is no longer signed in. */

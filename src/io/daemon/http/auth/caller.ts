@@ -18,8 +18,12 @@ export interface Caller {
   /** The user's name in `basic_auth_users`, if the caller has given a password. */
   readonly login?: string;
   readonly tokenTeams?: readonly string[] | undefined;
+  /** Present if the credential is a token or a password in this member's state. The leader may have revoked it. */
+  readonly stored?: 'token' | 'password';
 }
+
+export type WhyRefused = 'nobody' | 'wrong' | 'limited' | 'busy' | RefusedProposal;
 
 export type Identified =
   | { readonly ok: true; readonly caller: Caller }
-  | { readonly ok: false; readonly why: 'nobody' | 'wrong' | 'limited' | 'busy' | RefusedProposal };
+  | { readonly ok: false; readonly why: WhyRefused };

@@ -2,7 +2,12 @@
 
 import { timingSafeEqual } from 'node:crypto';
 import type { Context } from 'hono';
-import { BACKUP_KEY_HEADER } from '../../../service/api/backup-key.ts';
+import { actorOf } from '../../../../commands/actor.ts';
+import {
+  BACKUP_KEY_FILE,
+  BACKUP_KEY_FILE_HEADER,
+  BACKUP_KEY_HEADER,
+} from '../../../service/api/backup-key.ts';
 import type { HttpEnv } from '../env.ts';
 import type { BackupKey } from '../modules.ts';
 
@@ -24,4 +29,13 @@ export function hasKey(c: Context<HttpEnv>, { value }: BackupKey): boolean {
     shown.length === wanted.length &&
     timingSafeEqual(shown, wanted)
   );
+}
+
+/** The actor of a client that has only the key. */
+export const KEY_ACTOR = actorOf('token', BACKUP_KEY_FILE);
+
+/** Tells a command on this machine where the key is, so that the command can repeat its request with the key. */
+export function offerKey(c: Context<HttpEnv>, { file }: BackupKey): void {
+  // A header cannot carry every path.
+  if (isFromHere(c) && /^[ -~\u00a0-\u00ff]*$/.test(file)) c.header(BACKUP_KEY_FILE_HEADER, file);
 }

@@ -136,7 +136,7 @@ function isOwnRequest(
   return site === undefined || site === 'none';
 }
 
-function hostOf(c: Context<HttpEnv>): string {
+export function hostOf(c: Context<HttpEnv>): string {
   const { headers } = c.env.incoming;
   return String(headers[':authority'] ?? headers.host ?? 'localhost');
 }

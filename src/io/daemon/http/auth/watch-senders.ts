@@ -11,6 +11,7 @@ import type { HttpEnv } from '../env.ts';
 import { HOSTED_GRAPHITE_API, HOSTED_GRAPHITE_ROUTES } from '../hosted-graphite/scopes.ts';
 import { intakeRootOf } from '../intakes/paths.ts';
 import { routeKey } from '../route-table.ts';
+import { KEY_ACTOR } from './local-key.ts';
 import type { Input, Reason, RefusedSenders } from './refused-senders.ts';
 
 /** The routes that take input with a token or a password. Pings and intakes are recognized by their paths. */
@@ -37,7 +38,8 @@ export function watchSenders(
     const [program = ''] = /^[\w.-]{0,32}/.exec(c.req.header('user-agent') ?? '') ?? [];
     const sender = { input, program, address: c.get('clientAddress') };
     const reason = reasonOf(c, input, node.view().state);
-    if (ok) senders.noteAccepted(sender, c.get('login') !== undefined);
+    const answersChallenge = c.get('login') !== undefined || c.get('actor') === KEY_ACTOR;
+    if (ok) senders.noteAccepted(sender, answersChallenge);
     else if (reason !== null) senders.noteRefused(sender, reason);
   };
 }

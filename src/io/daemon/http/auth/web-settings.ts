@@ -14,6 +14,8 @@ import type {
 export type { Scope };
 
 export interface WebSettings {
+  /** Whether the node runs with `--accounts`. This comes from the flag, and not from the file or from the state. */
+  readonly hasAccounts: boolean;
   /** Null for plain HTTP. */
   readonly tls: TlsSettings | null;
   /** Whether HTTP/2 is offered. It requires TLS. */
@@ -51,6 +53,7 @@ export interface TlsSettings {
 
 /** The settings without a web configuration file: plain HTTP, and every client may do everything. */
 export const OPEN: WebSettings = {
+  hasAccounts: false,
   tls: null,
   http2: false,
   headers: {},
@@ -62,6 +65,12 @@ export const OPEN: WebSettings = {
 };
 
 /** Whether clients must authenticate. */
-export function requiresAuthentication({ oidc, proxyAuth, tokens, users }: WebSettings): boolean {
-  return users.size > 0 || tokens.size > 0 || oidc !== null || proxyAuth !== null;
+export function requiresAuthentication({
+  hasAccounts,
+  oidc,
+  proxyAuth,
+  tokens,
+  users,
+}: WebSettings): boolean {
+  return hasAccounts || users.size > 0 || tokens.size > 0 || oidc !== null || proxyAuth !== null;
 }

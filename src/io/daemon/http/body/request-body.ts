@@ -80,6 +80,17 @@ export async function jsonBody(
   return done.ok ? { ok: true, value } : done;
 }
 
+/** Reads a small JSON body, which may have a password. So no error quotes the body. An empty body counts as `{}`. */
+export async function smallJsonBody(c: Context<HttpEnv>): Promise<Body<unknown>> {
+  const read = await textBody(c, HTTP_LIMITS.smallBodyBytes);
+  if (!read.ok) return read;
+  try {
+    return { ok: true, value: JSON.parse(read.value.bytes.toString() || '{}') };
+  } catch {
+    return { ok: false, status: 400, message: 'the body is not JSON' };
+  }
+}
+
 /**
  * Reads a URL-encoded or multipart form. The result is a function that returns a field's value, or the empty string if
  * it is absent.

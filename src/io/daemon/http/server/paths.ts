@@ -42,3 +42,9 @@ export function cleanPaths(root: string): MiddlewareHandler<HttpEnv> {
 
 /** Matches a doubled slash, or a segment that begins with a dot. */
 const MAY_BE_UNCLEAN = /\/[/.]/;
+
+/** Normalizes a prefix to `/path`, without a trailing slash. Returns the empty string if there is no prefix. */
+export function normalPrefix(prefix: string): string {
+  const path = prefix.replace(/^\/+|\/+$/g, '');
+  return path === '' ? '' : `/${path}`;
+}

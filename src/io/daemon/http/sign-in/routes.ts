@@ -5,28 +5,28 @@
  * cookie, and a session is committed only for a user whom the provider has authenticated and a grant matches.
  */
 
-import { randomBytes } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { Hono, type Context } from 'hono';
 import { deleteCookie, setCookie } from 'hono/cookie';
 import type { CookieOptions } from 'hono/utils/cookie';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import { SESSION_MS, type SignOut } from '../../../../commands/actor.ts';
+import { SESSION_MS } from '../../../../commands/actor.ts';
 import { teamsByGroup } from '../../../../projections/fold/admin/definitions/teams.ts';
 import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
 import type { OidcSettings } from '../../../base/ports/sign-in.ts';
 import type { LogFields } from '../../../base/ports/system.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
 import type { SignInMethods } from '../../../service/api/administration.ts';
+import { hasAdminAccount } from '../../../service/queries/accounts.ts';
+import { accountCookie, type RootOptions } from '../accounts/client-root.ts';
 import { page, POLICY } from '../ack-link/page.ts';
 import { sameSiteChanges } from '../auth/origins.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { noStore, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { WARN_INTERVAL_MS } from '../limits.ts';
-import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
+import type { HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
 import { findAttempt, forgetAttempt, keepAttempt, viewOf, type Attempt } from './attempts.ts';
 import { hasTooManyGroups, userOf, type Identity } from './claims.ts';
@@ -41,7 +41,7 @@ import {
   TOO_MANY_GROUPS,
   type Refusal,
 } from './refusals.ts';
-import { SESSION_COOKIE, sessionCookies, sessionId, type SessionCookie } from './sessions.ts';
+import { cookieName, newSession, ownCookies, randomToken, signOutOf } from './sessions.ts';
 import { grantedScopes, needsGroups, type User } from './users.ts';
 
 /** The most callbacks that wait for the provider at once. Further callbacks get 503. */
@@ -56,7 +56,7 @@ const METHODS = {
 
 /** `settings` returns the current web settings, which a reload can replace. */
 export function signInRoutes(
-  options: Pick<HttpOptions, 'externalUrl'>,
+  options: RootOptions,
   modules: HttpModules,
   settings: () => WebSettings,
 ): Hono<HttpEnv> {
@@ -81,13 +81,20 @@ export function signInRoutes(
     '/login/callback',
     withOidc((c, oidc) => flow.finish(c, oidc)),
   );
-  app.post(
-    '/logout',
-    withOidc((c) => flow.signOut(c)),
+  app.post('/logout', (c) =>
+    settings().hasAccounts ? flow.signOut(c) : withOidc(() => flow.signOut(c))(c),
   );
   app.get('/login/methods', (c) => {
-    const { oidc, proxyAuth, tokens, users } = settings();
-    const methods = { oidc: oidc !== null, password: users.size > 0, token: tokens.size > 0 };
+    const { hasAccounts, oidc, proxyAuth, tokens, users } = settings();
+    const { node } = modules;
+    // A member that is not ready may not know the admins yet.
+    const needsAdmin = node.ready() && !hasAdminAccount(node.view().state);
+    const methods = {
+      oidc: oidc !== null,
+      password: users.size > 0,
+      token: hasAccounts || tokens.size > 0,
+      ...(hasAccounts && { accounts: { needsAdmin } }),
+    };
     if (proxyAuth === null) return c.json(methods satisfies SignInMethods);
     const proxy = { problem: new ProxyAuth(proxyAuth).problemOf(c.env.incoming) };
     return c.json({ ...methods, proxy } satisfies SignInMethods);
@@ -97,7 +104,7 @@ export function signInRoutes(
 }
 
 class SignInFlow {
-  readonly #options: Pick<HttpOptions, 'externalUrl'>;
+  readonly #options: RootOptions;
   readonly #modules: HttpModules;
   readonly #provider: Provider;
   readonly #limitedLog: LogLimiter;
@@ -105,7 +112,7 @@ class SignInFlow {
   readonly #failureLog: LogLimiter;
   #callbacks = 0;
 
-  constructor(options: Pick<HttpOptions, 'externalUrl'>, modules: HttpModules) {
+  constructor(options: RootOptions, modules: HttpModules) {
     this.#options = options;
     this.#modules = modules;
     this.#provider = new Provider(modules);
@@ -197,13 +204,15 @@ class SignInFlow {
 
   /** Ends the session on all members. The cookie stays if that fails, so that the user can try again. */
   async signOut(c: Context<HttpEnv>): Promise<Response> {
-    const cookies = this.#ownCookies(c);
+    const { node } = this.#modules;
+    const cookies = ownCookies(c, node);
     if (cookies.length > 0) {
-      const proposed = await this.#modules.node.propose(cookies.map(signOutOf));
+      const proposed = await node.propose(cookies.map(signOutOf));
       if (!proposed.ok) return refusalResponse(c, proposed);
     }
-    for (const name of new Set([this.#cookieName(), ...cookies.map((each) => each.name)])) {
-      deleteCookie(c, name, this.#cookieOptions(c));
+    const ofAccount = accountCookie(c, this.#options, node);
+    for (const name of new Set([cookieName(node), ...cookies.map((each) => each.name)])) {
+      deleteCookie(c, name, name === ofAccount.name ? ofAccount.options : this.#cookieOptions(c));
     }
     return c.body(null, 204);
   }
@@ -225,16 +234,12 @@ class SignInFlow {
     if (behind !== null) return notStored(behind.message);
     const tooEarly = this.#upgradeRefusal();
     if (tooEarly !== null) return this.#loggedFailure(c, 409, tooEarly, user.name);
-    const token = randomToken();
-    const proposed = await node.propose([
-      // The new cookie replaces the old cookie, so the user could no longer sign out of the old session.
-      ...this.#ownCookies(c).map(signOutOf),
-      { kind: 'signIn', id: sessionId(token), ...user, endsAt: clientTime(node) + SESSION_MS },
-    ]);
+    const { commands, token } = newSession(c, node, user);
+    const proposed = await node.propose(commands);
     if (!proposed.ok) return notStored(proposed.message);
     logger.info('user signed in', { user: user.name, address: c.get('clientAddress') });
     const maxAge = SESSION_MS / 1_000;
-    setCookie(c, this.#cookieName(), token, { ...this.#cookieOptions(c), maxAge });
+    setCookie(c, cookieName(node), token, { ...this.#cookieOptions(c), maxAge });
     return c.redirect(new URL(next, this.#root()).href);
   }
 
@@ -248,16 +253,6 @@ class SignInFlow {
     const url =
       this.#options.externalUrl ?? node.view().state.config?.command.externalUrl ?? externalUrl();
     return `${url.replace(/\/+$/, '')}/`;
-  }
-
-  /** Returns the cookies of the request that stand for sessions of this cluster. */
-  #ownCookies(c: Context<HttpEnv>): readonly SessionCookie[] {
-    const { sessions } = this.#modules.node.view().state;
-    return sessionCookies(c).filter(({ id }) => get(sessions, id) !== undefined);
-  }
-
-  #cookieName(): string {
-    return SESSION_COOKIE + sessionId(this.#modules.node.status().clusterId).slice(0, 8);
   }
 
   /** `Lax` is needed because the browser returns from the provider, and opens links in messages, from another site. */
@@ -304,14 +299,6 @@ class SignInFlow {
       </ul>`;
     return c.html(page('Not signed in', body), status);
   }
-}
-
-function randomToken(): string {
-  return randomBytes(32).toString('base64url');
-}
-
-function signOutOf({ id }: SessionCookie): SignOut {
-  return { kind: 'signOut', id };
 }
 
 function explain(error: unknown): { readonly reason: string; readonly advice: string } {

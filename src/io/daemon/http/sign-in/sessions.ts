@@ -5,16 +5,21 @@
  * depend on the provider once it has started.
  */
 
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import type { Context } from 'hono';
 import { getCookie } from 'hono/cookie';
+import { SESSION_MS, type SignOut } from '../../../../commands/actor.ts';
+import type { Command } from '../../../../commands/command.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
+import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import type { Session } from '../../../../projections/fold/state/tables/sessions.ts';
 import { within } from '../../../base/lib/time/within.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
 import type { RefusedProposal } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
+import type { User } from './users.ts';
 
 /**
  * The start of the name of a session's cookie. The rest of the name differs between clusters, because a browser shares
@@ -39,17 +44,59 @@ export function sessionId(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }
 
-export function sessionCookies(c: Context<HttpEnv>): readonly SessionCookie[] {
+function sessionCookies(c: Context<HttpEnv>): readonly SessionCookie[] {
   return Object.entries(getCookie(c))
     .filter(([name]) => name.startsWith(SESSION_COOKIE))
     .slice(0, COOKIES_MAX)
     .map(([name, token]) => ({ name, id: sessionId(token) }));
 }
 
-/** Returns a session, or undefined if it has ended or was started with a provider other than `issuer`. */
-export function liveSession(node: NodeHandle, id: string, issuer: string): Session | undefined {
+/** Returns the cookies of the request that stand for sessions of this cluster. */
+export function ownCookies(c: Context<HttpEnv>, node: NodeHandle): readonly SessionCookie[] {
+  const { sessions } = node.view().state;
+  return sessionCookies(c).filter(({ id }) => get(sessions, id) !== undefined);
+}
+
+export function cookieName(node: NodeHandle): string {
+  return SESSION_COOKIE + sessionId(node.status().clusterId).slice(0, 8);
+}
+
+export function randomToken(): string {
+  return randomBytes(32).toString('base64url');
+}
+
+export function signOutOf({ id }: SessionCookie): SignOut {
+  return { kind: 'signOut', id };
+}
+
+/** Returns the cookie's value for a new session, and the commands that start that session. */
+export function newSession(
+  c: Context<HttpEnv>,
+  node: NodeHandle,
+  user: Required<User>,
+): { readonly token: string; readonly commands: readonly Command[] } {
+  const token = randomToken();
+  const signIn = {
+    kind: 'signIn',
+    id: sessionId(token),
+    ...user,
+    endsAt: clientTime(node) + SESSION_MS,
+  } as const;
+  // The new cookie replaces the old cookie, so the user could no longer sign out of the old session.
+  return { token, commands: [...ownCookies(c, node).map(signOutOf), signIn] };
+}
+
+/** Returns a session, or undefined if it has ended, or if this member does not accept its issuer. */
+export function liveSession(
+  node: NodeHandle,
+  id: string,
+  { hasAccounts, oidc }: WebSettings,
+): Session | undefined {
   const session = get(node.view().state.sessions, id);
-  return session?.issuer === issuer && clientTime(node) < session.endsAt ? session : undefined;
+  if (session === undefined || clientTime(node) >= session.endsAt) return undefined;
+  return (isOfAccount(session) ? hasAccounts : session.issuer === oidc?.issuer)
+    ? session
+    : undefined;
 }
 
 /**
@@ -61,12 +108,12 @@ export function liveSession(node: NodeHandle, id: string, issuer: string): Sessi
 export async function findSession(
   c: Context<HttpEnv>,
   { clock, node }: Pick<HttpModules, 'clock' | 'node'>,
-  issuer: string,
+  settings: WebSettings,
 ): Promise<string | RefusedProposal | null> {
   const cookies = sessionCookies(c);
   if (cookies.length === 0) return null;
   const find = (): string | null =>
-    cookies.find(({ id }) => liveSession(node, id, issuer) !== undefined)?.id ?? null;
+    cookies.find(({ id }) => liveSession(node, id, settings) !== undefined)?.id ?? null;
   const isRead = c.req.method === 'GET' || c.req.method === 'HEAD';
   if (!isRead || find() === null) return (await node.linearizableRead()) ?? find();
   await within(node.linearizableRead(), READ_WAIT_MS, clock).catch(() => null);

@@ -1,7 +1,8 @@
-/** Describes a user who has signed in with a provider or through a proxy, and looks up the user's scopes and person. */
+/** Describes a user who has signed in, and looks up the user's scopes and person. */
 
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
+import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import { SCOPES, type Grant, type OidcSettings, type Scope } from '../../../base/ports/sign-in.ts';
 
 export interface User {
@@ -10,6 +11,8 @@ export interface User {
   /** The user's e-mail address, or null if no address is verified. */
   readonly email: string | null;
   readonly groups: readonly string[];
+  /** As in a session. Absent for the user of a proxy. */
+  readonly issuer?: string;
 }
 
 /** Returns the scopes of all grants that match the user. */
@@ -23,8 +26,9 @@ export function grantedScopes({ email, groups }: User, grants: readonly Grant[])
   return SCOPES.filter((scope) => matching.some(({ scopes }) => scopes.includes(scope)));
 }
 
-/** Returns the name of the person who has the user's verified e-mail address, or null if there is no such person. */
-export function personOf({ config }: State, { email }: User): string | null {
+/** Returns the person of the user's account, or else the person who has the user's verified e-mail address, or null. */
+export function personOf({ config }: State, { email, issuer = '', name }: User): string | null {
+  if (isOfAccount({ issuer })) return name;
   if (email === null) return null;
   const address = lowerAscii(email);
   const receivers = config?.command.config.receivers ?? [];

@@ -1,6 +1,8 @@
 /** Identifies the principal of a request, and serves `/me` and `/access`, which tell a client who it is. */
 
 import type { Context } from 'hono';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
 import { hasScope, type Principal } from '../../../base/ports/principal.ts';
 import { SCOPES, type Scope } from '../../../base/ports/sign-in.ts';
@@ -8,6 +10,7 @@ import { mayAct, type Action, type Target } from '../../../service/actions/may-a
 import { teamsOfPrincipal } from '../../../service/actions/ownership.ts';
 import type { AccessAnswer, MeAnswer } from '../../../service/api/administration.ts';
 import { API } from '../../../service/api/operations.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
 import { refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -16,7 +19,7 @@ import { personOf, personWithLogin } from '../sign-in/users.ts';
 
 type Modules = Pick<HttpModules, 'node'>;
 
-export function identityRoutes(serve: Serve, modules: Modules): void {
+export function identityRoutes(serve: Serve, modules: Modules, settings: () => WebSettings): void {
   serve(API.administration.me, (c) => {
     const person = signedInPerson(c, modules);
     return c.json({
@@ -30,10 +33,15 @@ export function identityRoutes(serve: Serve, modules: Modules): void {
     const person = signedInPerson(c, modules);
     const by = c.get('signedIn')?.by ?? (person === null ? undefined : 'password');
     const signedIn = by && ({ by, person } as const);
+    const { issuer = '', name = '' } = c.get('signedIn')?.user ?? {};
     const answer: AccessAnswer = {
       actor: c.get('actor'),
       scopes: scopesOf(c),
       teams: teamsOf(c, modules),
+      hasAccounts: settings().hasAccounts || undefined,
+      role: isOfAccount({ issuer })
+        ? get(modules.node.view().state.accounts, name)?.role
+        : undefined,
       signedIn,
     };
     return c.json(answer);

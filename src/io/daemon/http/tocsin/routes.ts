@@ -24,12 +24,14 @@ import {
   notificationRows,
   STATUS_WORDS,
 } from '../../../service/queries/notifications/notification-rows.ts';
+import type { AccountModules } from '../accounts/requests.ts';
+import { accountRoutes } from '../accounts/routes.ts';
 import { alertList, urgentList } from '../alertmanager/alert-rows.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { alertQuery, matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { ownPages, sameSiteChanges } from '../auth/origins.ts';
-import type { WebSettings } from '../auth/web-settings.ts';
+import { OPEN, type WebSettings } from '../auth/web-settings.ts';
 import { readingsBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import {
   jsonList,
@@ -83,15 +85,20 @@ import { senderRoutes } from './senders.ts';
 import { silenceRoutes } from './silences.ts';
 import { watchedRoutes } from './watched.ts';
 
+/** `access` is null for a past state, which authenticates nobody. */
 export function tocsinRoutes(
-  options: Pick<HttpOptions, 'classicNames' | 'dataDirectory' | 'prefix' | 'version'>,
+  options: Pick<
+    HttpOptions,
+    'classicNames' | 'dataDirectory' | 'externalUrl' | 'prefix' | 'version'
+  >,
   modules: HttpModules,
   events: Pick<EventStreams, 'open'>,
   reads: Pick<ReadLimit, 'limit'>,
   unknownKeys: Pick<UnknownKeys, 'recent'>,
   lastBodies: LastBodies,
-  webSettings: () => WebSettings,
+  access: AccountModules['access'] | null,
 ): Hono<HttpEnv> {
+  const webSettings = (): WebSettings => access?.settings ?? OPEN;
   const app = new Hono<HttpEnv>();
   app.use(sameSiteChanges);
   app.use(noStore);
@@ -136,6 +143,7 @@ export function tocsinRoutes(
   routingRoutes(serve, modules);
   scheduleRoutes(serve, modules);
   absenceRoutes(serve, webSettings);
+  if (access !== null) accountRoutes(serve, { ...modules, access, options });
   calendarLinkRoutes(serve, modules);
   senderRoutes(serve, modules);
   ackRoutes(serve, modules);
@@ -157,7 +165,7 @@ export function tocsinRoutes(
   historyRoutes(serve, options.prefix, modules);
   serve(API.administration.backup, backupRoute(modules));
   serve(API.administration.audit, getAudit);
-  identityRoutes(serve, modules);
+  identityRoutes(serve, modules, webSettings);
   // The document is built at its first request, because most nodes are never asked for it.
   let document: ReturnType<typeof openApiDocument> | undefined;
   serve(API.administration.openApi, (c) =>

@@ -71,7 +71,12 @@ export const leaveSchema = z.object({
     .object({ overrides: z.number(), pages: z.number() })
     .describe('How many overrides and open pages by hand the successor takes.'),
   ended: z
-    .object({ acknowledgements: z.number(), sessions: z.number(), calendarLinks: z.number() })
+    .object({
+      acknowledgements: z.number(),
+      sessions: z.number(),
+      calendarLinks: z.number(),
+      accounts: z.number().optional(),
+    })
     .describe('How many of these end. Held alerts count as acknowledgements.'),
   schedules: z
     .array(calendarSchema)
@@ -80,6 +85,9 @@ export const leaveSchema = z.object({
   warnings: stringList.describe(
     'When the successor is away or their own backup, and each grant or password that still lets the leaver in.',
   ),
+  tokens: stringList
+    .optional()
+    .describe('The tokens that the leaver has made, which keep working. Absent if there are none.'),
   backupOffers: backupOffersSchema,
 });
 

@@ -1,4 +1,4 @@
-/** The API schemas for the sessions of users who have signed in with the provider. */
+/** The API schemas for the sessions of users who have signed in with an account or with the provider. */
 
 import { z } from 'zod';
 import { stringList, time } from '../common-schemas.ts';
@@ -25,7 +25,7 @@ export const SESSION_OPERATIONS = {
     method: 'GET',
     path: '/sessions',
     scope: 'admin',
-    summary: 'The users who are signed in with the provider, sorted by name.',
+    summary: 'The users who are signed in with an account or with the provider, sorted by name.',
     answer: json(z.array(signedInUserSchema)),
   },
   end: {

@@ -25,10 +25,12 @@ import { configOf, routingOf } from '../../../../../projections/fold/state/match
 import type { State } from '../../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
 import { entries, get } from '../../../../../projections/fold/state/store/table.ts';
+import { isOfAccount } from '../../../../../projections/fold/state/tables/accounts.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';
 import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
+import { tokensMadeBy } from '../../../../service/queries/accounts.ts';
 import { referrersOf } from '../../../../service/queries/dependents.ts';
 import {
   comingAbsences,
@@ -160,7 +162,12 @@ function* answerOf(
   );
   const sessions = yield* sessionsWhere(before, (each) => personOf(before, each) === leaver);
   const handedOver = { overrides: 0, pages: 0 };
-  const ended = { acknowledgements: 0, sessions: sessions.size, calendarLinks: 0 };
+  const ended = {
+    acknowledgements: 0,
+    sessions: sessions.size,
+    calendarLinks: 0,
+    ...(get(before.accounts, leaver) && { accounts: 1 }),
+  };
   for (const [schedule, { list }] of entries(before.overrides)) {
     yield;
     for (const { coveredShifts = [] } of list.filter((each) => isOverrideOf(leaver, each, now))) {
@@ -179,7 +186,8 @@ function* answerOf(
     if (isCalendarLinkOf(leaver, link)) ended.calendarLinks++;
   }
   const person = routingOf(configOf(before).command.config).receivers.get(leaver);
-  const groups = sessions.size === 0 ? null : [...sessions.values()].flatMap((each) => each.groups);
+  const ofProvider = [...sessions.values()].filter((each) => !isOfAccount(each));
+  const groups = ofProvider.length === 0 ? null : ofProvider.flatMap((each) => each.groups);
   const waysIn = waysInWarnings(settings, {
     name: leaver,
     email: person?.email ?? null,
@@ -189,8 +197,16 @@ function* answerOf(
   });
   const calendars = yield* calendarsOf(change, [...schedules].sort(), modules);
   const silences = yield* silenceWarnings(before, leaver, now);
-  const warnings = [...calendars.warnings, ...silences, ...waysIn];
-  return { changed, handedOver, ended, ...calendars, warnings };
+  const tokens = yield* tokensMadeBy(before, leaver, clientTime(modules.node));
+  const warnings = [...calendars.warnings, ...silences, ...waysIn, ...tokens.warnings];
+  return {
+    changed,
+    handedOver,
+    ended,
+    ...calendars,
+    warnings,
+    ...(tokens.names.length > 0 && { tokens: tokens.names }),
+  };
 }
 
 /** Returns the resulting shifts of the changed `schedules`, and the warnings about the successor. */

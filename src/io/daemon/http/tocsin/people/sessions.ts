@@ -11,6 +11,7 @@ import {
 } from '../../../../../projections/fold/state/store/interruptible.ts';
 import { lowerAscii } from '../../../../../projections/fold/state/store/lower-ascii.ts';
 import { entries } from '../../../../../projections/fold/state/store/table.ts';
+import { isOfAccount } from '../../../../../projections/fold/state/tables/accounts.ts';
 import type { Session } from '../../../../../projections/fold/state/tables/sessions.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
@@ -71,7 +72,7 @@ export async function deleteSessions(
   const [first] = sessions.values();
   if (first === undefined) {
     const hint =
-      '`tocsin session list` shows who is signed in; passwords, tokens and proxies have no sessions';
+      '`tocsin session list` shows who is signed in; basic authentication, tokens and proxies have no sessions';
     return problem(c, 404, `no user or person ${JSON.stringify(name)} has a session: ${hint}`);
   }
   const subject = auditText(first.name);
@@ -81,6 +82,11 @@ export async function deleteSessions(
   ]);
   if (!proposed.ok) return refusalResponse(c, proposed);
   const groups = [...sessions.values()].flatMap((each) => each.groups);
-  const warnings = waysInWarnings(settings, { name, email: first.email, groups });
+  const email = [...sessions.values()].find((each) => each.email !== null)?.email ?? null;
+  const warnings = [...waysInWarnings(settings, { name, email, groups })];
+  if ([...sessions.values()].some(isOfAccount))
+    warnings.push(
+      `the password of ${JSON.stringify(name)} still works (hint: if somebody else knows it, end the account, and invite the person again)`,
+    );
   return c.json({ ended: sessions.size, warnings } satisfies EndedSessions);
 }

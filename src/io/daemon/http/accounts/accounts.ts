@@ -1,0 +1,136 @@
+/** Serves the routes with which an admin invites a person, changes a role, and ends an account. */
+
+import type { Context } from 'hono';
+import { ACCOUNTS_MAX } from '../../../../commands/cluster/accounts.ts';
+import type { Role } from '../../../../commands/cluster/roles.ts';
+import { LIMITS } from '../../../../commands/limits.ts';
+import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
+import { keyHashOf } from '../../../base/lib/key-hash.ts';
+import { DAY_MS } from '../../../base/lib/time/durations.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import {
+  postedInvitationSchema,
+  putAccountSchema,
+  type ChangedAccount,
+  type InvitationAnswer,
+} from '../../../service/api/people/accounts.ts';
+import { hasAdminAccount, tokensMadeBy } from '../../../service/queries/accounts.ts';
+import { unknownName } from '../../../service/queries/on-call/schedules.ts';
+import { problem, refusalResponse } from '../body/responses.ts';
+import type { HttpEnv } from '../env.ts';
+import { clientTime } from '../modules.ts';
+import { waysInWarnings } from '../sign-in/ways-in.ts';
+import { refusedChange } from '../tocsin/definition-changes.ts';
+import { principalOf } from '../tocsin/identity.ts';
+import { peopleOf } from '../tocsin/schedules.ts';
+import { clientRoot, externalRoot } from './client-root.ts';
+import { flagWarnings, newSecret, readBody, type AccountModules } from './requests.ts';
+
+const INVITATION_MS = 7 * DAY_MS;
+
+export async function postInvitation(
+  c: Context<HttpEnv>,
+  modules: AccountModules,
+): Promise<Response> {
+  const { access, node, options, random } = modules;
+  const posted = readBody(c, postedInvitationSchema);
+  if (posted instanceof Response) return posted;
+  const [person, { state: before }] = [c.req.param('name') ?? '', node.view()];
+  if (person.length > LIMITS.actorName)
+    return problem(
+      c,
+      400,
+      `a person with an account needs a name of at most ${LIMITS.actorName} characters`,
+    );
+  if (before.accounts.size >= ACCOUNTS_MAX && get(before.accounts, person) === undefined)
+    return problem(
+      c,
+      409,
+      `the cluster has ${ACCOUNTS_MAX} accounts: end some, or use single sign-on`,
+    );
+  const isNewPerson = !hasPerson(before, person);
+  if (isNewPerson) {
+    if (posted.createPerson !== true)
+      return problem(c, 404, unknownName('person', person, peopleOf(before)));
+    const change = { kind: 'people', name: person, value: {}, expected: 0 } as const;
+    const created = await modules.definitions.change(() => [change], principalOf(c, modules));
+    if ('ok' in created && !created.ok) return refusedChange(c, created);
+  }
+  const secret = newSecret();
+  const invitation = {
+    id: random.uuid(),
+    hash: keyHashOf(secret),
+    expiresAt: clientTime(node) + INVITATION_MS,
+  };
+  const proposed = await node.propose([
+    { kind: 'invite', person, role: posted.role ?? null, ...invitation, actor: c.get('actor') },
+  ]);
+  if (!proposed.ok) return refusalResponse(c, proposed);
+  const { state } = node.view();
+  const account = get(state.accounts, person);
+  if (account?.invitation?.id !== invitation.id)
+    return problem(c, 409, 'another change of this person came between: try again');
+  // A browser sends the fragment to no server, so no proxy logs the secret.
+  const linkBelow = (root: URL): string => `${root.origin}${root.pathname}#/invitation/${secret}`;
+  const root = clientRoot(c, options, node);
+  const [url, externalUrl] = [linkBelow(root), linkBelow(externalRoot(options, node) ?? root)];
+  return c.json({
+    url,
+    ...(externalUrl !== url && { externalUrl }),
+    expiresAt: timeText(invitation.expiresAt),
+    role: account.role,
+    isNewPerson,
+    warnings: [...flagWarnings(access.settings), ...lastAdminWarnings(before, state)],
+  } satisfies InvitationAnswer);
+}
+
+export function putAccount(
+  c: Context<HttpEnv>,
+  modules: AccountModules,
+): Response | Promise<Response> {
+  const posted = readBody(c, putAccountSchema);
+  return posted instanceof Response ? posted : setRole(c, modules, posted.role);
+}
+
+export function deleteAccount(c: Context<HttpEnv>, modules: AccountModules): Promise<Response> {
+  return setRole(c, modules, null);
+}
+
+async function setRole(
+  c: Context<HttpEnv>,
+  { access, node }: AccountModules,
+  role: Role | null,
+): Promise<Response> {
+  const [person, { state: before }] = [c.req.param('name') ?? '', node.view()];
+  if (get(before.accounts, person) === undefined)
+    return problem(
+      c,
+      404,
+      `${JSON.stringify(person)} has no account: an invitation creates the account`,
+    );
+  const proposed = await node.propose([{ kind: 'role', person, role, actor: c.get('actor') }]);
+  if (!proposed.ok) return refusalResponse(c, proposed);
+  const { state } = node.view();
+  if (!hasPerson(state, person) || (get(state.accounts, person)?.role ?? null) !== role)
+    return problem(c, 409, 'another change of this person came between: try again');
+  const tokens = await c.get('work').steps(tokensMadeBy(state, person, clientTime(node)));
+  const { email = null, login = person } =
+    state.config?.command.config.receivers.find(({ name }) => name === person) ?? {};
+  const warnings = [
+    ...lastAdminWarnings(before, state),
+    ...(role === 'admin' ? [] : tokens.warnings),
+    ...(role === null
+      ? waysInWarnings(access.settings, { name: person, email, login, groups: [] })
+      : []),
+  ];
+  return c.json({ person, role, warnings } satisfies ChangedAccount);
+}
+
+function lastAdminWarnings(before: State, after: State): readonly string[] {
+  if (!hasAdminAccount(before) || hasAdminAccount(after)) return [];
+  return [
+    'no admin can sign in with an account now (hint: run `tocsin invite NAME --role admin` on the machine of a member)',
+  ];
+}

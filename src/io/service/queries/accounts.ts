@@ -1,0 +1,154 @@
+/** Looks up accounts and tokens, and lists them without their hashes. */
+
+import type { State } from '../../../projections/fold/state/state.ts';
+import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
+import {
+  sortInterruptibly,
+  type Interruptible,
+} from '../../../projections/fold/state/store/interruptible.ts';
+import { lowerAscii } from '../../../projections/fold/state/store/lower-ascii.ts';
+import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import type { Account, Token } from '../../../projections/fold/state/tables/accounts.ts';
+import { listText } from '../../base/lib/text/message-words.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
+import type { AccountRow, TokenRow } from '../api/people/accounts.ts';
+
+type Accounts = Pick<State, 'accounts'>;
+type Tokens = Pick<State, 'tokens'>;
+
+/** The most tokens that a warning names. */
+const NAMED_MAX = 10;
+
+/** Returns a function that computes its result once for each table. Requests without a credential call such functions. */
+function cached<Rows extends object, Result>(
+  compute: (rows: Rows) => Result,
+): (rows: Rows) => Result {
+  const results = new WeakMap<Rows, Result>();
+  return (rows) => {
+    if (!results.has(rows)) results.set(rows, compute(rows));
+    return results.get(rows) as Result;
+  };
+}
+
+const tokenNamesByHash = cached(
+  // oxlint-disable-next-line walks/interruptible -- the table has at most TOKENS_MAX rows
+  (tokens: State['tokens']) =>
+    new Map(Array.from(entries(tokens), ([name, { hash }]) => [hash, name])),
+);
+
+const accountIndex = cached((accounts: State['accounts']) => {
+  const index = {
+    byInvitation: new Map<string, string>(),
+    byLowerName: new Map<string, string | null>(),
+    hasAdmin: false,
+  };
+  // oxlint-disable-next-line walks/interruptible -- the table has at most ACCOUNTS_MAX rows
+  for (const [person, { invitation, password, role }] of entries(accounts)) {
+    if (invitation !== undefined) index.byInvitation.set(invitation.hash, person);
+    const lower = lowerAscii(person);
+    index.byLowerName.set(lower, index.byLowerName.has(lower) ? null : person);
+    index.hasAdmin ||= role === 'admin' && password !== undefined;
+  }
+  return index;
+});
+
+export function tokenWithHash({ tokens }: Tokens, hash: string): string | undefined {
+  return tokenNamesByHash(tokens).get(hash);
+}
+
+export function personWithInvitation({ accounts }: Accounts, hash: string): string | undefined {
+  return accountIndex(accounts).byInvitation.get(hash);
+}
+
+/** Whether somebody can sign in with an account that has the role `admin`. */
+export function hasAdminAccount({ accounts }: Accounts): boolean {
+  return accountIndex(accounts).hasAdmin;
+}
+
+/**
+ * Returns the person whose name or e-mail address a user has typed. Phones add capitals and spaces, so these matter only
+ * if two accounts differ in nothing else.
+ */
+export function personSigningIn(
+  { accounts, config }: Pick<State, 'accounts' | 'config'>,
+  typed: string,
+): string {
+  if (get(accounts, typed) !== undefined) return typed;
+  const lower = lowerAscii(typed.trim());
+  return (
+    accountIndex(accounts).byLowerName.get(lower) ??
+    config?.command.config.receivers.find(({ email }) => email === lower)?.name ??
+    typed
+  );
+}
+
+/** `now` is a time on the believed clock, here and below. */
+export function hasExpired({ expiresAt }: Pick<Token, 'expiresAt'>, now: number): boolean {
+  return expiresAt !== null && expiresAt <= now;
+}
+
+export function accountRow(
+  person: string,
+  { invitation, password, role }: Account,
+  now: number,
+): AccountRow {
+  const waiting = invitation === undefined || hasExpired(invitation, now) ? 'expired' : 'invited';
+  return {
+    person,
+    role,
+    status: password === undefined ? waiting : 'active',
+    invitationExpiresAt: invitation === undefined ? null : timeText(invitation.expiresAt),
+  };
+}
+
+export function* accountRows(
+  { accounts }: Accounts,
+  now: number,
+): Interruptible<readonly AccountRow[]> {
+  const rows: AccountRow[] = [];
+  for (const [person, account] of entries(accounts))
+    yield void rows.push(accountRow(person, account, now));
+  return yield* sortInterruptibly(rows, (a, b) => compareStrings(a.person, b.person));
+}
+
+export function tokenRow(name: string, token: Token, now: number): TokenRow {
+  const { actor, at, expiresAt, scopes, teams } = token;
+  return {
+    name,
+    scopes,
+    teams,
+    expiresAt: expiresAt === null ? null : timeText(expiresAt),
+    isExpired: hasExpired(token, now),
+    createdAt: timeText(at),
+    createdBy: actor,
+  };
+}
+
+export function* tokenRows({ tokens }: Tokens, now: number): Interruptible<readonly TokenRow[]> {
+  const rows: TokenRow[] = [];
+  for (const [name, token] of entries(tokens)) yield void rows.push(tokenRow(name, token, now));
+  return yield* sortInterruptibly(rows, (a, b) => compareStrings(a.name, b.name));
+}
+
+/** Returns the names of the valid tokens that a person has made, and a warning if there are any. */
+export function* tokensMadeBy(
+  state: Tokens,
+  person: string,
+  now: number,
+): Interruptible<Readonly<Record<'names' | 'warnings', readonly string[]>>> {
+  const names = (yield* tokenRows(state, now))
+    .filter(({ isExpired, name }) => !isExpired && get(state.tokens, name)?.maker === person)
+    .map(({ name }) => name);
+  if (names.length === 0) return { names, warnings: [] };
+  const named = listText(
+    names.slice(0, NAMED_MAX).map((name) => JSON.stringify(name)),
+    names.length,
+  );
+  const hint = 'give each sender a new token, and then revoke the old token';
+  return {
+    names,
+    warnings: [
+      `the tokens that ${JSON.stringify(person)} has made keep working: ${named} (hint: ${hint})`,
+    ],
+  };
+}
