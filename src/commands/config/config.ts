@@ -398,3 +398,8 @@ export function withoutPeople(receivers: readonly Receiver[]): readonly Receiver
 export function integrationKey(receiver: string, integration: Integration): string {
   return `${receiver}/${integration.type}[${integration.position}]`;
 }
+
+/** Whether this is a person who has no channel, and so cannot be paged. */
+export function lacksChannels(receiver: Receiver | undefined): boolean {
+  return receiver?.isPerson === true && receiver.integrations.length === 0;
+}

@@ -266,7 +266,6 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
     ['2026-01-05T10:00', '1969-01-05T10:00', 'is before 1970'],
     ['2027-01-04T09:00:30', '2026-01-05T09:00', 'end: is not after start'],
     ["/push'", "/push', after: 1m", 'the person "kim" needs a channel that notifies at once'],
-    ['people:', 'people:\n  - name: max', 'the person "max" needs a channel'],
     ["/chat'", "/chat', after: 1m", 'after: only a channel of a person can have after'],
     ['    fallback: mail\n', '', 'deliver_within: needs fallback'],
     ['    deliver_within: 2m\n', '', 'fallback: needs deliver_within'],

@@ -5,7 +5,12 @@
  * This code reads no file and no environment variable, and does not parse the applied file again.
  */
 
-import type { ApplyConfig, Config, Receiver } from '../../../commands/config/config.ts';
+import {
+  lacksChannels,
+  type ApplyConfig,
+  type Config,
+  type Receiver,
+} from '../../../commands/config/config.ts';
 import {
   defineSchema,
   DEFINITION_TEXT_MAX,
@@ -152,6 +157,11 @@ export function readDefinition(
   if (reader.problems.length > 0) return refusedDefinition(kind, reader.problems);
   warnOfOddValues(reader, reader.sections, [], false);
   const names = new Names(reader, (wanted) => namesOutside(wanted, context));
+  const receivers = kind === 'schedules' || kind === 'escalations' ? applied.config.receivers : [];
+  // A person whom the same command changes may get a channel. The fold checks the result.
+  for (const person of receivers.filter(lacksChannels))
+    if (context.coming?.people?.includes(person.name) !== true)
+      names.withoutChannels.add(person.name);
   const subscriptions = readSubscriptions(reader, names);
   const model = MODEL_READERS[kind]({ reader, names, item, context, subscriptions });
   const namesake = kindOfNamesake(applied.config, { kind, name });

@@ -10,11 +10,17 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
+import {
+  NO_CHANNEL_HINT,
+  noChannelText,
+} from '../../../projections/fold/alerting/on-call/without-channels.ts';
 import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
 import { missingName } from '../nearest.ts';
 import type { Reader } from '../reader.ts';
 
 export class Names {
+  /** The people who have no channel. Fill this before reading schedules and policies. */
+  readonly withoutChannels = new Set<string>();
   readonly #reader: Reader;
   readonly #outside: (kind: DefinitionKind) => readonly string[];
   readonly #byKind = new Map<DefinitionKind, ReadonlySet<string>>();
@@ -48,6 +54,13 @@ export class Names {
     }
     const hint = `name a ${what} here; the steps of a policy can notify a ${singular(other)}`;
     this.#reader.problem(path, `"${wanted}" is a ${singular(other)}, not a ${what}`, hint);
+  }
+
+  /** Like {@link require}, but also records a problem if `wanted` is a person who has no channel. */
+  requirePageable(kinds: readonly DefinitionKind[], wanted: string, path: Path): void {
+    if (this.withoutChannels.has(wanted))
+      this.#reader.problem(path, noChannelText(wanted), NO_CHANNEL_HINT);
+    else this.require(kinds, wanted, path);
   }
 
   /** Records a problem for each name that occurs more than once among the items of `kinds`. */

@@ -107,10 +107,10 @@ export function readSchedules(
 /** Validates the names of a turn. A list of one person becomes that person's name, because both mean the same. */
 function readTurn(names: Names, turn: Turn, path: Path): Turn {
   if (typeof turn === 'string') {
-    names.require(['people'], turn, path);
+    names.requirePageable(['people'], turn, path);
     return turn;
   }
-  for (const [i, person] of turn.entries()) names.require(['people'], person, [...path, i]);
+  for (const [i, person] of turn.entries()) names.requirePageable(['people'], person, [...path, i]);
   return turn.length === 1 ? (turn[0] ?? turn) : turn;
 }
 
@@ -122,7 +122,7 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
     const { steps: givenSteps, ...keys } = given;
     const steps = givenSteps.map(({ notify, wait = null }, position) => {
       for (const [i, name] of notify.entries()) {
-        names.require(NOTIFIED_KINDS, name, [...path, 'steps', position, 'notify', i]);
+        names.requirePageable(NOTIFIED_KINDS, name, [...path, 'steps', position, 'notify', i]);
       }
       return { notify, waitMs: wait };
     });

@@ -161,7 +161,7 @@ function readShiftNotice(
   const at = [...path, 'shift_notice'];
   const shiftNoticeMs = reader.read(shiftNoticeField, value['shift_notice'], at);
   if (shiftNoticeMs === undefined) return {};
-  if (quietIntegrations(integrations).length === 0) {
+  if (integrations.length > 0 && quietIntegrations(integrations).length === 0) {
     const message =
       'this person gets no shift notices, because a notice is never a call or an incident';
     reader.warning(at, message, 'add a channel that sends messages, and that has no after');
@@ -187,7 +187,7 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
   const immediate = items.filter((item) => keyOf(item, 'after') === null);
   const needs = `the person "${receiverName}" needs a channel`;
   if (isPerson && items.length === 0) {
-    reader.problem(path, needs, 'add one, such as ntfy_configs or email_configs');
+    context.names.withoutChannels.add(receiverName);
   } else if (isPerson && immediate.length === 0) {
     const hint = 'remove "after" from one channel, or add a channel without it';
     reader.problem(path, `${needs} that notifies at once`, hint);

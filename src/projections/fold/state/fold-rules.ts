@@ -4,6 +4,7 @@
  * can decode.
  */
 
+import { lacksChannels } from '../../../commands/config/config.ts';
 import { withoutFallMarks } from '../../../commands/input/intakes.ts';
 import type { FoldRuleDefinition } from './fold-rule-definition.ts';
 import { RULES_UP_TO_8 } from './released-rules/up-to-8.ts';
@@ -73,6 +74,12 @@ export const FOLD_RULES = {
    * The leader stores that in the person's model, and stores it again when the provider or the external URL changes.
    */
   answersByDefault: { since: 12 },
+  /** A person can have no channel while nothing names that person. An older member would let a schedule name the person. */
+  peopleWithoutChannels: {
+    since: 12,
+    setting: 'a person without a channel',
+    usedBy: ({ config }) => config.receivers.some(lacksChannels),
+  },
 
   // Accounts and tokens
   /** A person can have an account. The deletion of a renamed person or team has the new name. */

@@ -212,7 +212,7 @@ describe('definitions', () => {
         put(check({ name: 'Load', series: 'load' }), ownRoute({ escalation: 'own' })),
         put({ name: 'own', steps: [{ notify: ['shifts'], waitMs: null }] }),
         put({ name: 'shifts', zone: 'UTC', rotations: [rotation({ people: ['dee'] })] }),
-        put({ name: 'dee', integrations: [], isPerson: true }),
+        put({ ...receiver('dee'), isPerson: true }),
       ),
     );
     const present = scenario();

@@ -236,7 +236,7 @@ export class DefinitionChanges implements Definitions {
     }
     const readWith = wanted.some(needsGlobal) ? (before.config?.index ?? null) : null;
     const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
-    const refusal = await runInTurns(clock, refusalOfDefine(definitionsIn(before), command));
+    const refusal = await runInTurns(clock, refusalOfDefine(definitionsIn(before, at), command));
     if (refusal !== null) return { ok: false, ...refusal };
     const inUse = await runInTurns(clock, refusalOfOverrides(before, changes, now));
     if (inUse !== null) return { ok: false, code: 'in-use', message: inUse };

@@ -51,6 +51,7 @@ class OwnTests {
     const integrations = model.integrations.filter(
       (_, i) => (asked.integration ?? keys[i]) === keys[i],
     );
+    if (keys.length === 0) return problem(c, 404, 'you have no channel yet: add a channel first');
     if (integrations.length === 0)
       return problem(c, 404, `you have no such channel; your channels: ${keys.join(', ')}`);
     const refused = this.#admit(c, name);

@@ -17,6 +17,7 @@ import {
   rosterOf,
   type Roster,
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { refusalIfNoChannel } from '../../../../projections/fold/alerting/on-call/without-channels.ts';
 import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
@@ -268,6 +269,8 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
   if (notYet !== null) return problem(c, 409, notYet);
   if (unknown !== undefined)
     return problem(c, 400, unknownName('person', unknown, peopleOf(state)));
+  const unpageable = refusalIfNoChannel(state, people);
+  if (unpageable !== null) return problem(c, 400, unpageable);
   if (planned.length === 0)
     return problem(c, 400, `${JSON.stringify(replaces)} is not on call in this time`);
   const ids = posted.value.isDryRun

@@ -31,7 +31,10 @@ export async function refusalOfReload(
 ): Promise<Refusal | null> {
   const { clock } = context;
   const state = context.state();
-  const clash = await runInTurns(clock, clashOf(command, state, context.refusalOfFile));
+  const clash = await runInTurns(
+    clock,
+    clashOf(command, state, context.refusalOfFile, context.time().at),
+  );
   if (clash !== null) return { ok: false, code: 'malformed', message: clash };
   const growth = await runInTurns(clock, growthOf(command, state));
   const { limits } = command;
@@ -50,7 +53,10 @@ export async function refusalOfIgnored(
   const state = context.state();
   if (state.config === null || state.config.index >= index || !hasRule(state, 'definitions'))
     return null;
-  const why = await runInTurns(context.clock, refusalOfFile(definitionsIn(state), config));
+  const why = await runInTurns(
+    context.clock,
+    refusalOfFile(definitionsIn(state, context.time().at), config),
+  );
   const message = why ?? 'a definition of the API was changed at the same time; reload again';
   return { ok: false, code: 'malformed', message };
 }
@@ -94,8 +100,9 @@ function* clashOf(
   command: ApplyConfig,
   state: State,
   refusalOf: AdmissionContext['refusalOfFile'],
+  now?: number,
 ): Interruptible<string | null> {
-  const why = yield* refusalOfFile(definitionsIn(state), command.config);
+  const why = yield* refusalOfFile(definitionsIn(state, now), command.config);
   return why !== null || refusalOf === undefined ? why : yield* refusalOf(command, state);
 }
 

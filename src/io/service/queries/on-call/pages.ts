@@ -5,6 +5,7 @@ import type { StateAtTime } from '../../../../projections/decisions/suppressors/
 import { teamOf, teamsOfPerson } from '../../../../projections/fold/admin/definitions/teams.ts';
 import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { refusalIfNoChannel } from '../../../../projections/fold/alerting/on-call/without-channels.ts';
 import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
@@ -86,6 +87,8 @@ function pageTargets(state: State): PageList['targets'] {
 export function targetProblem(state: State, name: string): string | null {
   const names = pageTargets(state).map((each) => each.name);
   if (names.includes(name)) return null;
+  const unpageable = refusalIfNoChannel(state, [name]);
+  if (unpageable !== null) return `to: ${unpageable}`;
   const problem = `to: ${JSON.stringify(name)} is not a person, a schedule or a policy`;
   if (names.length === 0) return `${problem}; add a person to the configuration`;
   const more = names.length > NAMES_MAX ? ', …' : '';
@@ -97,6 +100,11 @@ export function* pageWarnings(
   at: StateAtTime,
   fingerprint: string,
 ): Interruptible<readonly string[]> {
+  const to = get(at.state.alerts, fingerprint)?.page?.to;
+  if (to !== undefined && targetProblem(at.state, to) !== null)
+    return [
+      `${JSON.stringify(to)} is not paged, because another change has just removed that name or its last channel: page somebody else`,
+    ];
   const next = yield* nextSteps(at, [fingerprint]);
   if (next.canEscalate) return [];
   if (next.obstacle === 'muted')

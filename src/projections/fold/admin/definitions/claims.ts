@@ -26,6 +26,9 @@ export function definitionsOf(tx: Transaction): DefinitionsView {
     config: tx.config,
     get: (key) => tx.get('definitions', key),
     all: () => tx.entries('definitions'),
+    now: tx.at,
+    overrides: () => tx.entries('overrides'),
+    alerts: () => tx.entries('alerts'),
   };
 }
 

@@ -15,12 +15,14 @@ import {
   hasIntegrations,
   KINDS,
   NOTIFIED_KINDS,
+  ON_CALL_KINDS,
   singular,
   type Define,
   type DefinitionChange,
   type DefinitionKind,
 } from '../../../../commands/config/definitions.ts';
 import { firstChainedBackup } from '../../../../commands/on-call/schedules.ts';
+import { refusalIfNoChannel } from '../../alerting/on-call/without-channels.ts';
 import { SPREAD_HINT, whySpread } from '../../sources/conditions/check-placement.ts';
 import {
   changedLists,
@@ -38,6 +40,7 @@ import type { Interruptible } from '../../state/store/interruptible.ts';
 import { entries, get } from '../../state/store/table.ts';
 import type { AppliedConfig, MergedConfig } from '../../state/tables/config.ts';
 import type { DefinitionRow } from '../../state/tables/definitions.ts';
+import { refusalIfChannelNeeded, type DutiesView } from './needed-channels.ts';
 import {
   keysOfUse,
   kindOfNamesake,
@@ -59,7 +62,7 @@ export interface DefinitionRefusal {
     | 'not-found'
     /** The definition refers to something that does not exist, its fallbacks form a cycle, or `backs_up` forms a chain. */
     | 'unknown'
-    /** The inputs of the check would be spread over several shards. */
+    /** The inputs of the check would be spread over several shards, or a person who needs a channel would have none. */
     | 'invalid'
     | 'in-use'
     /** Another definition has the same name, key or identity, or would raise the same alert. */
@@ -69,18 +72,24 @@ export interface DefinitionRefusal {
 }
 
 /** Read access to the definitions, either in a state or in a transaction. */
-export interface DefinitionsView {
+export interface DefinitionsView extends DutiesView {
   readonly config: AppliedConfig | null;
   readonly get: (key: string) => DefinitionRow | undefined;
   readonly all: () => Iterable<readonly [key: string, row: DefinitionRow]>;
 }
 
-export function definitionsIn(state: Pick<State, 'config' | 'definitions'>): DefinitionsView {
+/** `now` is the present log time. Without it, even an override that has ended keeps its people from losing their channels. */
+export function definitionsIn(state: State, now = 0): DefinitionsView {
   return {
+    now,
     config: state.config,
     get: (key) => get(state.definitions, key),
     // oxlint-disable-next-line walks/interruptible -- the iterator is lazy, so the caller can yield between rows
     all: () => entries(state.definitions),
+    // oxlint-disable-next-line walks/interruptible -- the table has one row for each schedule
+    overrides: () => entries(state.overrides),
+    // oxlint-disable-next-line walks/interruptible -- the iterator is lazy, so the caller can yield between rows
+    alerts: () => entries(state.alerts),
   };
 }
 
@@ -124,6 +133,13 @@ export function* refusalOfDefine(
   );
   if (absent?.successor !== undefined)
     return { code: 'unknown', message: `${titleOf('people', absent.successor)} does not exist` };
+  const successors = changes.flatMap(({ successor }) => successor ?? []);
+  const unpageable = refusalIfNoChannel(view, successors);
+  if (unpageable !== null) return { code: 'invalid', message: `successor: ${unpageable}` };
+  const needed = changes.some(({ kind }) => ON_CALL_KINDS.includes(kind))
+    ? yield* refusalIfChannelNeeded(view, config, after)
+    : null;
+  if (needed !== null) return { code: 'invalid', message: needed };
   const cycle = fallbackCycle(after, changes);
   if (cycle !== null) return { code: 'unknown', message: cycle };
   const chain = changes.some(({ kind }) => kind === 'schedules') ? backupChain(after) : null;
@@ -275,13 +291,15 @@ function* firstUse(
 }
 
 /**
- * Returns why a configuration file conflicts with the definitions that the API would keep, or null if the file can be
- * applied.
+ * Returns why a configuration file conflicts with the definitions that the API would keep, or leaves out a channel that
+ * a person needs. Returns null if the file can be applied.
  */
 export function* refusalOfFile(view: DefinitionsView, file: Config): Interruptible<string | null> {
   const config = view.config?.command.config;
-  if (config?.defined === undefined) return null;
-  const merged = withRemaining(file, config);
+  if (config === undefined) return null;
+  const merged = config.defined === undefined ? file : withRemaining(file, config);
+  const needed = yield* refusalIfChannelNeeded(view, config, merged);
+  if (needed !== null || config.defined === undefined) return needed;
   const spread = yield* firstSpread(file, merged.expressionChecks);
   if (spread !== null) return spread;
   const isKnown = referenceTestOf(merged);

@@ -46,14 +46,14 @@ export class PageRoutes {
     this.#root = root;
   }
 
-  /** The names that can be paged: all escalation policies, schedules and people. */
+  /** The names that can be paged: all escalation policies, all schedules, and the people who have a channel. */
   get names(): ReadonlySet<string> {
+    if (this.#names !== undefined) return this.#names;
     const { escalations = [], receivers, schedules = [] } = this.#config;
-    this.#names ??= new Set(
-      [...escalations, ...schedules, ...receivers.filter(({ isPerson }) => isPerson === true)].map(
-        ({ name }) => name,
-      ),
+    const people = receivers.filter(
+      (each) => each.isPerson === true && each.integrations.length > 0,
     );
+    this.#names = new Set([...escalations, ...schedules, ...people].map(({ name }) => name));
     return this.#names;
   }
 

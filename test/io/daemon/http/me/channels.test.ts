@@ -51,6 +51,15 @@ describe('a new destination', () => {
     expect(stored()).toMatchObject(expected);
   });
 
+  it('can be the first channel of a person', async () => {
+    const { codeTo, put, stored, verify } = await openRig({});
+
+    await put(sms(NEW));
+    await verify(codeTo(NEW));
+
+    expect(stored()).toHaveProperty('twilio_configs', [{ to: NEW }]);
+  });
+
   it('hears its code in a call, if it gets no SMS', async () => {
     const { put, twilio, verify } = await openRig();
 

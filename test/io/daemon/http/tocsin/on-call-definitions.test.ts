@@ -92,7 +92,7 @@ describe('people, schedules and escalations', () => {
   test('are refused with the key that is wrong', async () => {
     const { put } = await openWithAll();
     const cases: readonly (readonly [string, object, number, string])[] = [
-      ['people/bob', {}, 400, 'needs a channel'],
+      ['people/ann', {}, 400, 'needs a channel'],
       ['people/bob', { webhook_configs: [{ url_file: '/u' }] }, 400, 'cannot name a file'],
       ['people/fay', ANN, 409, 'the person "fay" is owned by the configuration file'],
       ['people/team', ANN, 409, 'the receiver "team" is owned by the configuration file'],

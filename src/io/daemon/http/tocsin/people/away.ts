@@ -28,6 +28,7 @@ import {
   absentPerson,
   type Span,
 } from '../../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import { refusalIfNoChannel } from '../../../../../projections/fold/alerting/on-call/without-channels.ts';
 import { hasRule, ruleRefusal } from '../../../../../projections/fold/state/fold-rules.ts';
 import { configOf } from '../../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../../projections/fold/state/state.ts';
@@ -116,6 +117,8 @@ export async function postAway(c: Context<HttpEnv>, modules: HttpModules): Promi
   const { cover } = absence;
   if (!hasPerson(state, cover))
     return problem(c, 400, `cover: ${unknownName('person', cover, peopleOf(state))}`);
+  const unpageable = refusalIfNoChannel(state, [cover, person]);
+  if (unpageable !== null) return problem(c, 400, unpageable);
   const enter = hasRule(state, 'storedAbsences') ? storeAbsence : storeAsOverrides;
   const entered = await enter(c, modules, state, absence);
   if (entered instanceof Response) return entered;
@@ -203,9 +206,12 @@ async function storeAbsence(
     { kind: 'override', schedule: ABSENCES, ...content, coveredShifts, actor: c.get('actor') },
   ]);
   if (!proposed.ok) return refusalResponse(c, proposed);
-  // The fold drops the absence if a concurrent request has reached the limit first.
-  if (!overridesOf(node.view().state, ABSENCES).some((each) => each.id === id))
-    return problem(c, 429, full);
+  // The fold drops the absence if a concurrent request has reached the limit first, or has removed a person's last channel.
+  const { state: after } = node.view();
+  if (!overridesOf(after, ABSENCES).some((each) => each.id === id)) {
+    const unpageable = refusalIfNoChannel(after, [cover, person]);
+    return unpageable === null ? problem(c, 429, full) : problem(c, 400, unpageable);
+  }
   return { ...entered, id, ids: coveredShifts.map((each) => each.id) };
 }
 

@@ -16,6 +16,10 @@ import {
   type StoredOverrides,
 } from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import type { Roster } from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import {
+  peopleNamedBy,
+  refusalIfNoChannel,
+} from '../../../../../projections/fold/alerting/on-call/without-channels.ts';
 import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
 import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
 import { replacing, type Period } from '../../../../service/queries/on-call/replacement.ts';
@@ -118,12 +122,15 @@ export async function commitOverrides(
     overridesOf(state, schedule).some((each) => each.id === id);
   const dropped = commands.find((each) => !isStored(each));
   if (dropped === undefined) return commands.map(({ id }) => id);
-  // The fold drops an override if a concurrent request has reached the limit first. The others must not stay.
+  // The fold drops an override if a concurrent request has reached the limit first, or has removed a person's last
+  // channel. The other overrides must not stay.
   const cancellations = commands
     .filter(isStored)
     .map(({ id, schedule }) => ({ kind: 'cancelOverride' as const, schedule, id, actor }));
   const undone = cancellations.length === 0 ? null : await node.propose(cancellations);
-  return undone?.ok === false ? refusalResponse(c, undone) : tooMany(c, dropped.schedule);
+  if (undone?.ok === false) return refusalResponse(c, undone);
+  const unpageable = refusalIfNoChannel(state, peopleNamedBy(dropped));
+  return unpageable === null ? tooMany(c, dropped.schedule) : problem(c, 400, unpageable);
 }
 
 function tooMany(c: Context<HttpEnv>, schedule: string): Response {

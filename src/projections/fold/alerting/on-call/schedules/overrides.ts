@@ -2,7 +2,7 @@
  * Folds overrides, which put people, or nobody, on call in a schedule for a limited time. Absences are stored
  * like overrides, and are folded here too.
  *
- * The fold does not validate an override against the configuration, so the override survives a reload that temporarily
+ * The schedule and the people of an override need not exist, so the override survives a reload that temporarily
  * removes its schedule or person. If a reload renames the schedule or the person, the override is updated.
  */
 
@@ -26,6 +26,7 @@ import { get } from '../../../state/store/table.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
 import type { Transaction } from '../../../state/transaction.ts';
 import { newName, type Renames } from '../../reload/pairing.ts';
+import { peopleNamedBy, refusalIfNoChannel } from '../without-channels.ts';
 import { namesText } from './names-text.ts';
 import { absencesOfPerson, absentPerson, type Span } from './stand-ins.ts';
 import { noteIndirectChanges, noteOverrideChange } from './watches.ts';
@@ -100,6 +101,8 @@ export function setOverride(tx: Transaction, command: SetOverride): void {
     return ignore(tx, command, schedule === ABSENCES ? 'there are too many absences' : full);
   }
   if (endsAt <= startsAt || forgetAt <= tx.at) return ignore(tx, command, 'it covers no time');
+  const unpageable = refusalIfNoChannel(tx, peopleNamedBy(command));
+  if (unpageable !== null) return ignore(tx, command, unpageable);
   const people = overridePeopleFields(peopleOfOverride(command));
   const by = { author, ...verifiedUser(tx, actor) };
   const { absence, coveredShifts = [] } = command;
@@ -219,9 +222,7 @@ export function* renameOverrides(
   for (const [schedule, { list }] of tx.entries('overrides')) {
     yield;
     const hasRenamedPerson = list.some((each) =>
-      peopleOfOverride(each)
-        .concat(each.absence?.person ?? [])
-        .some((name) => people.has(name)),
+      peopleNamedBy(each).some((name) => people.has(name)),
     );
     if (!schedules.has(schedule) && !hasRenamedPerson && schedule !== ABSENCES) continue;
     const renamed = list.map((each) => ({
