@@ -7,20 +7,15 @@
  */
 
 import { createReadStream } from 'node:fs';
-import { access, link, open, readFile, rename } from 'node:fs/promises';
+import { access, link, open, rename } from 'node:fs/promises';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { syncDirectory } from '../../base/lib/durable-files.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import {
-  BACKUP_KEY_FILE,
-  BACKUP_KEY_FILE_HEADER,
-  BACKUP_KEY_HEADER,
-} from '../../service/api/backup-key.ts';
 import { BackupDamaged, readBackup, type BackupHead } from '../../storage/disk/backup-format.ts';
-import { withNodeOptions } from '../shared/client.ts';
+import { credentialsHint, withNodeOptions } from '../shared/client.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
@@ -151,27 +146,13 @@ async function fetchBackup<Result>(
 ): Promise<Result> {
   const { timeout, webClientConfig: web } = flags;
   const endpoint = `${urlOf(flags)}/tocsin/v1/backup`;
-  const ask = (headers: Readonly<Record<string, string>>) =>
-    send(endpoint, { headers, web, silenceMsMax: timeout }).catch((error: Error) => {
-      throw new CommandFailed(EXIT.unavailable, `${endpoint} did not respond: ${error.message}`);
-    });
-  let answer = await ask({});
+  const answer = await send(endpoint, { web, silenceMsMax: timeout }).catch((error: Error) => {
+    throw new CommandFailed(EXIT.unavailable, `${endpoint} did not respond: ${error.message}`);
+  });
   try {
-    const keyFile = answer.headers[BACKUP_KEY_FILE_HEADER.toLowerCase()];
-    if (answer.status === 403 && typeof keyFile === 'string') {
-      answer.close();
-      answer = await ask({ [BACKUP_KEY_HEADER]: await readBackupKey(keyFile, endpoint) });
-      if (answer.status === 403) {
-        const hint =
-          'give the address of one member with --url, and not the address of a load balancer';
-        throw new CommandFailed(
-          EXIT.refused,
-          `${endpoint} has refused the key in ${keyFile}: ${hint}`,
-        );
-      }
-    }
     if (answer.status !== 200) {
-      const text = (await textOf(answer).catch(() => '')).slice(0, 1_000);
+      const hint = answer.status === 401 ? credentialsHint(answer, web) : answer.keyProblem;
+      const text = hint ?? (await textOf(answer).catch(() => '')).slice(0, 1_000);
       const code = answer.status < 500 ? EXIT.refused : EXIT.unavailable;
       throw new CommandFailed(code, `${endpoint} answered ${answer.status}: ${text}`);
     }
@@ -210,32 +191,6 @@ async function write(file: string, chunks: Chunks): Promise<number> {
     await handle.close();
   }
   return bytes;
-}
-
-/**
- * Reads the backup key from the file that the node named. The server chooses the path, so a malicious server could ask
- * for any file. Therefore the key is sent only to a loopback address, and only if the file has the name and the format
- * of a backup key.
- */
-async function readBackupKey(file: string, endpoint: string): Promise<string> {
-  const asks = `${endpoint} requires the key in ${file}`;
-  if (!isLoopback(new URL(endpoint).hostname) || path.basename(file) !== BACKUP_KEY_FILE) {
-    throw new CommandFailed(EXIT.refused, `${asks}: run this on the machine of the node`);
-  }
-  const key = await readFile(file, 'utf8').catch((error: Error) => {
-    const hint = 'run this as the user of the node, on its machine or in its container';
-    throw new CommandFailed(
-      EXIT.refused,
-      `${asks}, which cannot be read: ${error.message}. ${hint}`,
-    );
-  });
-  if (!/^[0-9a-f]{64}\n$/.test(key))
-    throw new CommandFailed(EXIT.refused, `${asks}, which contains no key`);
-  return key.trim();
-}
-
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '[::1]' || /^127\.[\d.]+$/.test(host);
 }
 
 /**

@@ -6,7 +6,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
-import { CREDENTIALS_HINT, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
+import { credentialsHint, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
@@ -99,7 +99,7 @@ async function printAnswer(
     const { body, status } = answer;
     if (status !== 200) {
       const json = jsonOf(await textOf(answer), status);
-      const hint = status === 401 ? ` (hint: ${CREDENTIALS_HINT})` : '';
+      const hint = status === 401 ? ` (hint: ${credentialsHint(answer, web)})` : '';
       return failure(
         `${errorText(url, { status, json })}${hint}`,
         status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,

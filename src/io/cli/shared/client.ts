@@ -7,7 +7,7 @@ import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { parseDuration } from '../../base/lib/time/durations.ts';
 import { envOption } from './environment.ts';
 import type { NodeFlags } from './failover.ts';
-import { DELAY_MS_MAX, send, textOf } from './http-request.ts';
+import { DELAY_MS_MAX, send, textOf, type HttpAnswer } from './http-request.ts';
 import { urlOption, webClientOption, type UrlList } from './node-address.ts';
 import { readWebClient, type WebClient } from './web-client.ts';
 
@@ -71,14 +71,14 @@ export async function call({
     const { status } = answer;
     if (status === 401) {
       answer.close();
-      const message = `${url} requires credentials: ${CREDENTIALS_HINT}`;
+      const message = `${url} requires credentials: ${credentialsHint(answer, web)}`;
       return { ok: false, message, isUnauthorized: true };
     }
     const text = await textOf(answer, answerBytesMax);
     // A body without a length ends without an error when the timeout closes its connection.
     signal.throwIfAborted();
     const isText = status < 300 && textType?.test(String(answer.headers['content-type'])) === true;
-    return { ok: true, status, json: isText ? text : jsonOf(text, status) };
+    return { ok: true, status, json: answer.keyProblem ?? (isText ? text : jsonOf(text, status)) };
   } catch (error) {
     const cause = signal.aborted ? `timed out after ${timeoutMs} ms` : causeOf(error as Error);
     const message = `${url} did not respond: ${cause}`;
@@ -99,7 +99,13 @@ export function errorText(
   return `${url} answered ${status}${reason}${hint}`;
 }
 
-export const CREDENTIALS_HINT = 'put valid credentials in the file of --web-client-config';
+/** Says what to do about an answer with the status 401. */
+export function credentialsHint({ keyProblem }: HttpAnswer, web: WebClient | undefined): string {
+  const hint = 'put valid credentials in the file of --web-client-config';
+  if (keyProblem !== undefined) return `${keyProblem}; or ${hint}`;
+  if (web?.authorization) return `the password or token is wrong, revoked or expired; ${hint}`;
+  return `${hint}. If the node has --accounts, you can instead run this on its machine, with --url http://127.0.0.1:PORT`;
+}
 
 /** Parses the body of an answer as JSON. Returns null if the body is empty. */
 export function jsonOf(text: string, status: number): unknown {

@@ -1,12 +1,15 @@
 /**
  * Sends one HTTP request to a node, with the credentials and TLS settings of `--web-client-config`. It uses no proxy, and
- * follows no redirect.
+ * follows no redirect. If a node on this machine asks for its backup key, the request is repeated with that key.
  *
  * It uses the client that is built into Node.js, because loading undici and compiling its parser would take longer than
  * the rest of most commands.
  */
 
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { KEY_PROOF_HEADER } from '../../base/lib/net/key-proof.ts';
+import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../service/api/backup-key.ts';
+import { DIRECT_HINT, readLocalKey } from './local-key.ts';
 import { connectOptions, type WebClient } from './web-client.ts';
 
 /** The longest wait for a connection, even if the command waits longer for the answer. */
@@ -34,12 +37,37 @@ export interface HttpAnswer {
   readonly body: AsyncIterable<Buffer>;
   /** Closes the connection. Call it if you may not read the body, because an open connection keeps the process alive. */
   readonly close: () => void;
+  /** The server's end of the connection. */
+  readonly server: { readonly address: string; readonly port: number };
+  /** If the node has asked for its backup key in vain: the reason and the remedy. */
+  readonly keyProblem?: string;
 }
 
 /** Resolves when the headers of the answer have arrived. Rejects with an error whose message is meant for the user. */
-export async function send(
+export async function send(url: string, request: HttpRequest): Promise<HttpAnswer> {
+  const first = await sendOnce(url, request);
+  const file = keyFileOf(first);
+  if (file === null) return first;
+  const proof = first.headers[KEY_PROOF_HEADER.toLowerCase()];
+  const read = await readLocalKey(url, { file, proof, ...first.server });
+  if ('problem' in read) return { ...first, keyProblem: read.problem };
+  first.close();
+  const headers = { ...request.headers, [BACKUP_KEY_HEADER]: read.key };
+  const second = await sendOnce(url, { ...request, headers }, first.server.address);
+  if (keyFileOf(second) === null) return second;
+  return { ...second, keyProblem: `the node has refused the key in ${file}: ${DIRECT_HINT}` };
+}
+
+function keyFileOf({ headers, status }: HttpAnswer): string | null {
+  const file = headers[BACKUP_KEY_FILE_HEADER.toLowerCase()];
+  return (status === 401 || status === 403) && typeof file === 'string' ? file : null;
+}
+
+/** With `address`, the host name is not resolved again, because another address of that name may have another server. */
+async function sendOnce(
   url: string,
   { body, headers, method = 'GET', onConnect, signal, silenceMsMax = Infinity, web }: HttpRequest,
+  address?: string,
 ): Promise<HttpAnswer> {
   const isTls = /^https:/i.test(url);
   // An `import` would evaluate all lazy exports of `node:http`, and the export `WebSocket` loads a copy of undici.
@@ -47,8 +75,13 @@ export async function send(
     ? process.getBuiltinModule('node:https')
     : process.getBuiltinModule('node:http');
   const json = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
+  const family = address?.includes(':') === true ? 6 : 4;
   const sent = request(url, {
     ...(await connectOptions(url, web)),
+    ...(address !== undefined && {
+      family,
+      lookup: (_host, _options, found) => void setImmediate(found, null, address, family),
+    }),
     method,
     signal,
     agent: false,
@@ -65,9 +98,11 @@ export async function send(
   const target = `attempted address: ${new URL(url).host}, timeout: ${CONNECT_MS}ms`;
   const connecting = destroyAfter(CONNECT_MS, sent, `Connect Timeout Error (${target})`);
   const waiting = destroyAfter(silenceMsMax, sent, 'Headers Timeout Error');
+  let server = { address: '', port: 0 };
   sent.once('socket', (socket) =>
     socket.once(isTls ? 'secureConnect' : 'connect', () => {
       clearTimeout(connecting);
+      server = { address: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 };
       onConnect?.();
     }),
   );
@@ -80,6 +115,7 @@ export async function send(
       headers: response.headers,
       body: chunksOf(response, silenceMsMax),
       close: () => response.destroy(),
+      server,
     };
   } catch (error) {
     throw reworded(error as Error);

@@ -79,7 +79,7 @@ export type StoredHistory = Pick<HttpPortModules, keyof KeptHistory | 'snapshots
 /** Binds every address of `--http`. Rejects with a StartupError if an address is already in use. */
 export async function bindHttp(options: DaemonOptions, modules: HttpPortModules): Promise<void> {
   const { cleanups, journal, onAddress, web } = modules;
-  const backupKey = await writeBackupKey(options.dataDirectory);
+  const backupKey = await writeBackupKey(options.dataDirectory, options.accounts);
   const history = historyOf(options, modules);
   cleanups.add('history', () => history.close());
   cleanups.add('journal repair', () => journal.stopRepair());

@@ -6,13 +6,18 @@
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { replaceFile } from '../../../base/lib/durable-files.ts';
+import { ADMIN_KEY_PREFIX } from '../../../base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE } from '../../../service/api/backup-key.ts';
 import type { BackupKey } from '../../http/modules.ts';
 
 /** Rejects with the file system's error if the key cannot be written. */
-export async function writeBackupKey(dataDirectory: string): Promise<BackupKey> {
+export async function writeBackupKey(
+  dataDirectory: string,
+  hasAccounts: boolean,
+): Promise<BackupKey> {
   const file = path.resolve(dataDirectory, BACKUP_KEY_FILE);
-  const value = randomBytes(32).toString('hex');
+  const prefix = hasAccounts ? ADMIN_KEY_PREFIX : '';
+  const value = prefix + randomBytes(32).toString('hex').slice(prefix.length);
   await replaceFile(file, `${value}\n`);
   return { file, value };
 }
