@@ -103,6 +103,7 @@ Clusters:
 Security (the defaults are open, so that existing setups keep working):
   Any node that reaches --cluster.listen-address can join, unless you set --cluster.tls-config or
   TOCSIN_CLUSTER_SECRET_FILE.
+  HTTP requests need no login, unless you set --accounts or users in --web.config.file.
   HTTP requests may use any host name, unless you set --allowed-host.
   Any web page may read /api/v2, unless you set --web.cors.origin.
 
@@ -174,7 +175,6 @@ function optionsOf(
     moreHttp,
     peer,
     httpPrefix: (flags['web.routePrefix'] || prefixOf(externalUrl)).replace(/\/$/, ''),
-    accounts: false,
     webConfig: flags['web.config.file'] || null,
     allowedHosts: flags.allowedHost.length === 0 ? ['*'] : flags.allowedHost,
     readOrigins: flags['web.cors.origin'] ?? flags.corsReadOrigin,

@@ -33,6 +33,7 @@ export interface CommonFlags {
   readonly retention: Retention;
   readonly journalRetention?: number;
   readonly memoryLimit?: number;
+  readonly accounts: boolean;
   readonly allowedHost: readonly string[];
   readonly corsOrigin: readonly string[];
   readonly corsReadOrigin?: string;
@@ -72,6 +73,10 @@ export function addCommonFlags(command: Command, carbon: string): void {
       '--memory-limit <size>',
       'how much memory the process may use, such as 256Mi (default: the limit of its cgroup)',
     ).argParser(parseMemoryLimit),
+    toggleOption(
+      '--accounts',
+      'require a login on the HTTP port, and accept the accounts of tocsin invite and the tokens of tocsin token',
+    ),
     envOption(
       '--allowed-host <names>',
       'additional host names that HTTP requests may use for this node, separated by commas',
@@ -147,6 +152,7 @@ export function commonOptions(flags: CommonFlags) {
     autoReloads: flags.configAutoReload,
     carbon: flags.carbon,
     pickle: flags.pickle,
+    accounts: flags.accounts,
     allowedHosts: flags.allowedHost,
     corsOrigins: flags.corsOrigin,
     readOrigins: flags.corsReadOrigin,

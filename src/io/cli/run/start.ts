@@ -35,7 +35,6 @@ interface Flags extends CommonFlags {
   readonly http: HostPort;
   readonly peer: HostPort;
   readonly httpPrefix: string;
-  readonly accounts: boolean;
   readonly webConfig?: string;
   readonly startDelay: number;
   readonly classicNames: boolean;
@@ -85,10 +84,6 @@ function startOptions(): readonly Option[] {
     envOption('--http-prefix <path>', 'path prefix of all HTTP routes')
       .default('')
       .argParser(parsePrefix),
-    toggleOption(
-      '--accounts',
-      'require a login on the HTTP port, and accept the accounts of tocsin invite and the tokens of tocsin token',
-    ),
     envOption(
       '--web-config <file>',
       "file with the TLS settings, users and tokens of the HTTP port, in the format of Alertmanager's web.config.file",
@@ -215,7 +210,7 @@ Signals:
 
 Examples:
   tocsin start --config tocsin.yml --data-dir /var/lib/tocsin
-  tocsin start --config alertmanager.yml --http 0.0.0.0:9093 --carbon 0.0.0.0:2003
+  tocsin start --config alertmanager.yml --accounts --http 0.0.0.0:9093 --carbon 0.0.0.0:2003
   tocsin start --config tocsin.yml --data-dir b --name b --peer :9094 --cluster-secret-file secret \\
     --join a.example.com:9094`;
 
@@ -277,7 +272,6 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     moreHttp: [],
     peer: flags.peer,
     httpPrefix: flags.httpPrefix,
-    accounts: flags.accounts,
     webConfig: flags.webConfig ?? null,
     classicNames: flags.classicNames,
     externalUrl: flags.externalUrl ?? null,
