@@ -184,6 +184,21 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'show and change the members of the cluster',
     load: async (io) => (await import('./client/members.ts')).membersCommand(io),
   },
+  invite: {
+    group: 'operate',
+    description: 'print a link with which a person chooses a password',
+    load: async (io) => (await import('./client/people/invite.ts')).inviteCommand(io),
+  },
+  account: {
+    group: 'operate',
+    description: 'list and end accounts, and change roles and passwords',
+    load: async (io) => (await import('./client/people/account.ts')).accountCommand(io),
+  },
+  token: {
+    group: 'operate',
+    description: 'make, list and revoke tokens for Prometheus and scripts',
+    load: async (io) => (await import('./client/people/token.ts')).tokenCommand(io),
+  },
   session: {
     group: 'operate',
     description: 'show who is signed in, and end the sessions of a user',

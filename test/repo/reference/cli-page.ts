@@ -99,7 +99,7 @@ function isOfHistory(command: Command): boolean {
 }
 
 function isOfOnCall(command: Command): boolean {
-  return ['page', 'oncall', 'me', 'session'].includes(command.name());
+  return ['page', 'oncall', 'me', 'invite', 'account', 'token', 'session'].includes(command.name());
 }
 
 function sectionsOf(groups: readonly Command[], shared: ReadonlyMap<string, Entry>): string {

@@ -25,7 +25,12 @@ const UNKNOWN_OUTCOME =
 /** A server's answer with the URL that was requested, or the reason why there is no usable answer. */
 type NodeCall =
   | (Extract<CallAnswer, { readonly ok: true }> & { readonly url: string })
-  | { readonly ok: false; readonly message: string; readonly canTryNext?: boolean };
+  | {
+      readonly ok: false;
+      readonly message: string;
+      readonly isUnauthorized?: true;
+      readonly canTryNext?: boolean;
+    };
 
 /**
  * Sends a request to the node of `--url`, or to one member of a list. A read goes on to the next member after a failure.
@@ -61,6 +66,7 @@ export type NodeResponse<Answer> =
       /** If the node answered with an error, `status` is the HTTP status and `reason` is the node's error message. */
       readonly status?: number;
       readonly reason?: string;
+      readonly isUnauthorized?: true | undefined;
     };
 
 /**
@@ -72,7 +78,10 @@ export async function askNode<Answer>(
   flags: NodeFlags,
 ): Promise<NodeResponse<Answer>> {
   const answer = await callNode({ ...request, answerBytesMax: LIST_BYTES_MAX }, flags);
-  if (!answer.ok) return { ok: false, exit: EXIT.unavailable, message: answer.message };
+  if (!answer.ok) {
+    const { isUnauthorized, message } = answer;
+    return { ok: false, exit: EXIT.unavailable, message, isUnauthorized };
+  }
   const { json, status, url } = answer;
   if (![200, 201, 202].includes(status)) {
     // A retry can succeed after a 429 or a 5xx, such as from a node without a leader. Other errors are final.
@@ -97,7 +106,7 @@ export function printFailure(
 
 export type Fetched<Answer> =
   | { readonly ok: true; readonly value: Answer; readonly json: unknown }
-  | { readonly ok: false; readonly message: string };
+  | { readonly ok: false; readonly message: string; readonly isUnauthorized?: true };
 
 /**
  * Fetches a small document that only a Tocsin node has, such as its status. Unlike {@link askNode}, it also returns the

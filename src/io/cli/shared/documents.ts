@@ -15,6 +15,12 @@ import { listedDefinitionSchema } from '../../service/api/definitions.ts';
 import { incidentSchema } from '../../service/api/incidents.ts';
 import { noiseRow } from '../../service/api/noise.ts';
 import { messageSchema, pendingSchema } from '../../service/api/notifications.ts';
+import {
+  accountSchema,
+  createdTokenSchema,
+  invitationSchema,
+  tokenSchema,
+} from '../../service/api/people/accounts.ts';
 import { ownOverviewSchema } from '../../service/api/people/me.ts';
 import { signedInUserSchema } from '../../service/api/people/sessions.ts';
 import { previewSchema } from '../../service/api/preview.ts';
@@ -51,6 +57,8 @@ const ROWS = {
   shifts: shiftSchema,
   absences: absenceSchema,
   links: calendarLinkSchema,
+  accounts: accountSchema,
+  tokens: tokenSchema,
   sessions: signedInUserSchema,
   definitions: listedDefinitionSchema,
   members: memberSchema.omit({ fitness: true }),
@@ -261,6 +269,11 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
       .array(previewSchema.extend({ name: z.string(), alerts: z.number() }))
       .describe('Each check of the file; the other fields are their sums.'),
   }),
+  invitation: invitationSchema.extend({
+    schema: z.literal('tocsin.invitation/1'),
+    person: z.string(),
+  }),
+  token: createdTokenSchema.extend({ schema: z.literal('tocsin.token/1') }),
   finalize: finalizedSchema.extend({ schema: z.literal('tocsin.finalize/1') }),
   status: z.looseObject({
     schema: z.literal('tocsin.status/1'),

@@ -141,7 +141,7 @@ export async function leave(person: string, flags: LeaveFlags, io: Terminals): P
   const [path, body] = [pathOf(person, 'leave'), { successor, dryRun }];
   const asked = await askNode({ method: 'POST', path, body }, leaveSchema, flags);
   if (!asked.ok) return asked;
-  const { changed, ended, handedOver, schedules, warnings } = asked.value;
+  const { changed, ended, handedOver, schedules, tokens = [], warnings } = asked.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
   const definitions = changed.map(({ kind, name }) => `${kind}/${name}`).join(', ') || 'none';
   const lines = [
@@ -149,7 +149,8 @@ export async function leave(person: string, flags: LeaveFlags, io: Terminals): P
     `Deleted: people/${person}`,
     `Changed: ${definitions}`,
     `Taken by ${successor}: ${counted(handedOver.overrides, 'override')}, ${counted(handedOver.pages, 'open page')}`,
-    `Ended: ${counted(ended.acknowledgements, 'acknowledgement')}, ${counted(ended.sessions, 'session')}, ${counted(ended.calendarLinks, 'calendar link')}`,
+    `Ended: ${counted(ended.acknowledgements, 'acknowledgement')}, ${counted(ended.sessions, 'session')}, ${counted(ended.calendarLinks, 'calendar link')}${ended.accounts ? ', 1 account' : ''}`,
+    ...(tokens.length === 0 ? [] : [`Tokens that keep working: ${tokens.join(', ')}`]),
   ];
   return { ok: true, value: dryRun ? [...lines, DRY_RUN] : lines };
 }

@@ -1,4 +1,4 @@
-/** `tocsin session` shows who is signed in with the provider, and ends the sessions of a user on every member. */
+/** `tocsin session` shows who is signed in, and ends the sessions of a user on every member. */
 
 import { Command } from 'commander';
 import { z } from 'zod';
@@ -38,8 +38,9 @@ export function sessionCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Both commands need the scope admin. Only users who sign in with OpenID Connect have sessions. A user
-can sign in again for as long as the provider knows them, and a grant matches them.
+Both commands need the scope admin. Users who sign in with an account or with OpenID Connect have
+sessions. A user can sign in again for as long as they have an account, or the provider knows them
+and a grant matches them.
 
 ${CLIENT_EXIT_CODES}
 
