@@ -5,10 +5,9 @@
 
 import { createReadStream } from 'node:fs';
 import { isSameData } from '../../../log/codec.ts';
-import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
 import { rowsOfPage, type StateRow } from '../../../projections/fold/state/store/page-rows.ts';
 import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
 import {
   pagesOf,
   stateFrom,
@@ -28,13 +27,7 @@ import { csvColumns } from './snapshot-diff-csv.ts';
 import { diffLines } from './snapshot-diff-text.ts';
 import type { RowFilter } from './snapshot-filter.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
-import {
-  HIDDEN_SECRET,
-  redactedConfig,
-  redactedDefinition,
-  redactedState,
-  type Redact,
-} from './snapshot-redact.ts';
+import { redactedRow, redactedState, type Redact } from './snapshot-redact.ts';
 import { describeChanges } from './snapshot-sentences.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 
@@ -280,14 +273,9 @@ function changesBetween(before: Rows, after: Rows): readonly Change[] {
 
 function redactChange(change: Change, redact: Redact): Change {
   const { before, after, table } = change;
-  if (table !== 'config' && table !== 'definitions' && table !== 'secrets') return change;
-  const hidden = (row: unknown): object => {
-    if (table === 'definitions') return redactedDefinition(row as DefinitionRow, redact);
-    return table === 'config' ? redactedConfig(row as AppliedConfig, redact) : HIDDEN_SECRET;
-  };
   return {
     ...change,
-    ...(before === undefined ? {} : { before: hidden(before) }),
-    ...(after === undefined ? {} : { after: hidden(after) }),
+    ...(before === undefined ? {} : { before: redactedRow(table, before, redact) }),
+    ...(after === undefined ? {} : { after: redactedRow(table, after, redact) }),
   };
 }

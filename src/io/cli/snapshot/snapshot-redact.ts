@@ -1,25 +1,42 @@
 /**
- * Removes secrets from a state before it is shown. These are the cluster's own keys, and the secrets in the settings of
- * integrations and monitors.
+ * Removes secrets from a state before it is shown. These are the cluster's own keys, the hashes of credentials, and the
+ * secrets in the settings of integrations and monitors.
  */
 
 import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
 import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import type { KeysAndRows } from '../../../projections/fold/state/store/row-page.ts';
-import { changedTable, entries, get } from '../../../projections/fold/state/store/table.ts';
+import { changedTable, entries, type Table } from '../../../projections/fold/state/store/table.ts';
+import type { Account, Token } from '../../../projections/fold/state/tables/accounts.ts';
 import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
-import { LINK_KEY, type Secret } from '../../../projections/fold/state/tables/secrets.ts';
+import { tableOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
+import type { TableWithSecrets } from '../../../projections/views/table-access.ts';
 import { maskedConfig } from '../../replay/masked-config.ts';
 
-export const HIDDEN_SECRET: Secret = { value: '<secret>' };
+const HIDDEN = '<secret>';
 
 /** Returns the text of a configuration file with its secrets redacted. */
 export type Redact = (source: string) => string;
 
+type Mask = (row: never, redact: Redact) => object;
+
+/** For each table with secrets, the function that returns a row without its secrets. */
+const MASKS: Readonly<Record<string, Mask>> = {
+  config: redactedConfig,
+  definitions: redactedDefinition,
+  secrets: () => ({ value: HIDDEN }),
+  accounts: (account: Account): Account => ({
+    ...account,
+    ...(account.password && { password: { ...account.password, hash: HIDDEN } }),
+    ...(account.invitation && { invitation: { ...account.invitation, hash: HIDDEN } }),
+  }),
+  tokens: (token: Token): Token => ({ ...token, hash: HIDDEN }),
+} satisfies Record<TableWithSecrets, Mask>;
+
 export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedConfig {
   const { config, externalUrl, source, templates } = applied.command;
   const masked = maskedConfig(config, {
-    secret: () => '<secret>',
+    secret: () => HIDDEN,
     url: redact,
     settings: ({ settings }, keys) => redactSettings(keys, settings, redact),
   });
@@ -38,7 +55,7 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
   };
 }
 
-export function redactedDefinition(row: DefinitionRow, redact: Redact): DefinitionRow {
+function redactedDefinition(row: DefinitionRow, redact: Redact): DefinitionRow {
   const { attachment, kind, text } = row;
   // Show only the length of an attachment. It uses the keys of another API, so its secrets cannot be identified.
   return {
@@ -62,30 +79,32 @@ function redactSettings(keys: readonly string[], settings: string, redact: Redac
   const after = ']}'.repeat(keys.length);
   const text = redact(before + settings + after);
   const isIntact = text.startsWith(before) && text.endsWith(after);
-  return isIntact ? text.slice(before.length, -after.length) : '<secret>';
+  return isIntact ? text.slice(before.length, -after.length) : HIDDEN;
+}
+
+export function redactedRow(table: string, row: unknown, redact: Redact): unknown {
+  return MASKS[table]?.(row as never, redact) ?? row;
 }
 
 export function redactedState(state: State, redact: Redact): State {
-  const { config, definitions, secrets } = state;
-  const rows = Array.from(
-    entries(definitions),
-    ([key, row]) => [key, redactedDefinition(row, redact)] as const,
-  );
-  const hasKey = get(secrets, LINK_KEY) !== undefined;
-  return {
-    ...state,
-    config: config && redactedConfig(config, redact),
-    definitions: changedTable(definitions, rows),
-    secrets: hasKey ? changedTable(secrets, [[LINK_KEY, HIDDEN_SECRET]]) : secrets,
-  };
+  const tables = (Object.keys(MASKS) as TableWithSecrets[]).map((name) => {
+    if (name === 'config') return [name, state.config && redactedConfig(state.config, redact)];
+    const table: Table<unknown> = state[name];
+    const rows = Array.from(
+      entries(table),
+      ([key, row]) => [key, redactedRow(name, row, redact)] as const,
+    );
+    return [name, changedTable(table, rows)];
+  });
+  return { ...state, ...Object.fromEntries(tables) } as State;
 }
 
 export function redactedPage(path: string, page: object, redact: Redact): object {
   if (path === 'config') return redactedConfig(page as AppliedConfig, redact);
-  if (path.startsWith('definitions/')) {
-    const rows = (page as KeysAndRows).rows as readonly DefinitionRow[];
-    return { ...page, rows: rows.map((row) => redactedDefinition(row, redact)) };
-  }
-  if (!path.startsWith('secrets/')) return page;
-  return { ...page, rows: (page as KeysAndRows).rows.map(() => HIDDEN_SECRET) };
+  const table = tableOf(path);
+  if (MASKS[table] === undefined) return page;
+  return {
+    ...page,
+    rows: (page as KeysAndRows).rows.map((row) => redactedRow(table, row, redact)),
+  };
 }

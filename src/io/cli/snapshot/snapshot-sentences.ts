@@ -192,6 +192,24 @@ const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> 
   sessions: ({ after, before }) => [
     `session of ${(after ?? before)?.name}: ${after === undefined ? 'ended' : 'signed in'}`,
   ],
+  accounts: ({ after, before, key }, names) => {
+    if (after === undefined) return [`account of ${key}: removed`];
+    const { invitation, password, role } = after;
+    return [
+      before === undefined && `added, with the role ${role}`,
+      before !== undefined && before.role !== role && `role ${before.role} → ${role}`,
+      before?.password?.id !== password?.id && (password ? 'new password' : 'no password'),
+      invitation !== undefined &&
+        before?.invitation?.id !== invitation.id &&
+        `invited until ${names.time(invitation.expiresAt)}`,
+    ].flatMap((text) => (text === false ? [] : `account of ${key}: ${text}`));
+  },
+  tokens: ({ after, before, key }) => {
+    if (after === undefined) return [`token ${key}: revoked`];
+    if (before?.at === after.at) return null;
+    const verb = before === undefined ? 'made' : 'revoked and made again';
+    return [`token ${key}: ${verb}, with the scopes ${after.scopes.join(', ')}`];
+  },
   channelCodes: ({ after, key }) =>
     after === undefined ? [] : [`${key}: is verifying a new channel`],
   facts: ({ after, before }, names) => {

@@ -7,11 +7,10 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import type { TableName } from '../../../projections/fold/state/tables.ts';
+import { TABLE_ACCESS } from '../../../projections/views/table-access.ts';
 import { hasScope } from '../../base/ports/principal.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { ALERTMANAGER_PAST, API, OPERATIONS } from '../../service/api/operations.ts';
-import type { Scope } from './auth/web-settings.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { History, HistoryQuery } from './history-port.ts';
@@ -40,16 +39,6 @@ const HAS_PAST = [
   ...OPERATIONS.filter(({ hasPast }) => hasPast).map(({ path }) => TOCSIN_API + path),
 ].map((path) => new RegExp(`^${path.replaceAll(/\{\w+\}/g, '[^/]+')}$`));
 
-/**
- * The tables that need more than the scope `read`, each with the scope of the route that lists its rows. No route shows
- * the pending code of another person, so that table needs `admin`.
- */
-const TABLE_SCOPES: Readonly<Partial<Record<TableName, Scope>>> = {
-  audit: API.administration.audit.scope,
-  sessions: API.sessions.list.scope,
-  channelCodes: 'admin',
-};
-
 /** Adds the routes below {@link TOCSIN_API} that can be answered only from the journal or the log. */
 export function historyRoutes(
   serve: Serve,
@@ -64,8 +53,8 @@ export function historyRoutes(
   serve(API.history.output, async (c) => {
     // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
     const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;
-    const closed = Object.entries(TABLE_SCOPES)
-      .flatMap(([table, scope]) => (hasScope(c.get('scopes'), scope) ? [] : table))
+    const closed = Object.entries(TABLE_ACCESS)
+      .flatMap(([table, { scope }]) => (hasScope(c.get('scopes'), scope) ? [] : table))
       .join();
     return fromHistory(c, prefix, history, { behind: refusal?.message ?? '', closed });
   });

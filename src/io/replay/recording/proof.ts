@@ -10,6 +10,7 @@ import { isSameData } from '../../../log/codec.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
 import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
 import { pagesOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
+import { isOpenTable } from '../../../projections/views/table-access.ts';
 import { rootOf, type PageHashes } from '../../storage/snapshots/root.ts';
 import { Fold } from './fold.ts';
 import type { ManifestHead, Recording } from './recording.ts';
@@ -238,14 +239,10 @@ function addRows(rows: Map<string, unknown>, path: string, page: object): void {
   for (const { table, key, row } of rowsOfPage(path, page)) rows.set(`${table} ${key}`, row);
 }
 
-/** Returns a differing row for display. The content of a table that may hold secrets is hidden. */
+/** Returns a differing row for display. Its content is hidden if the table may hold secrets, or is only for admins. */
 function rowDifference(id: string, recorded: unknown, replayed: unknown): RowDifference {
   const [table = '', ...key] = id.split(' ');
   const hidden = (row: unknown): unknown =>
-    row === undefined
-      ? null
-      : ['config', 'definitions', 'secrets'].includes(table)
-        ? '<not shown>'
-        : row;
+    row === undefined ? null : isOpenTable(table) ? row : '<not shown>';
   return { table, key: key.join(' '), recorded: hidden(recorded), replayed: hidden(replayed) };
 }

@@ -6,6 +6,7 @@
  * Every string that is not known to be harmless is replaced or left out.
  */
 
+import { ADMIN_ACTIONS } from '../../../../commands/cluster/admin.ts';
 import type { Batch } from '../../../../commands/command.ts';
 import { integrationKey, type Config } from '../../../../commands/config/config.ts';
 import type { Define } from '../../../../commands/config/definitions.ts';
@@ -241,6 +242,8 @@ function transitionKinds(folded: Folded | null): string {
 /** Whether the export has the cause of a transition. It leaves out monitors, teams, and some kinds of command. */
 function isInExport(transition: Transition): boolean {
   if (transition.kind === 'definition') return isExported({ kind: transition.of });
+  // The other actions change accounts and tokens. The removal of a person causes such an action too.
+  if (transition.kind === 'admin') return ADMIN_ACTIONS.some((each) => each === transition.action);
   if (transition.kind === 'ignored') return !isLeftOut(transition.command);
   return transition.kind !== 'poll' && transition.kind !== 'connection';
 }

@@ -1,9 +1,10 @@
 /** The table of accounts, keyed by the person's name, and the table of the API's tokens, keyed by the token's name. */
 
-import type { Actor } from '../../../../commands/actor.ts';
+import { actorText, type Actor } from '../../../../commands/actor.ts';
 import type { CreateToken } from '../../../../commands/cluster/accounts.ts';
 import type { Role } from '../../../../commands/cluster/roles.ts';
-import { keyed } from './layout.ts';
+import { entries, type Table } from '../store/table.ts';
+import { keyed, section } from './layout.ts';
 
 /** A password or an invitation. Its id is random, and is no secret. */
 export interface Credential {
@@ -28,9 +29,45 @@ export interface Token extends Omit<CreateToken, 'actor' | 'kind' | 'name'> {
   readonly actor: Actor | null;
 }
 
-export const ACCOUNTS = { ...keyed<Account>(), counted: 'with rows', section: null } as const;
+export const ACCOUNTS = {
+  ...keyed<Account>(),
+  counted: 'with rows',
+  section: section('ACCOUNTS', allAccounts, [
+    { title: 'PERSON', cell: ([person]) => person },
+    { title: 'ROLE', cell: ([, { role }]) => role },
+    { title: 'PASSWORD', cell: ([, { password }]) => (password ? 'set' : 'none') },
+    {
+      title: 'INVITED-UNTIL',
+      cell: ([, { invitation }], timeText) => (invitation ? timeText(invitation.expiresAt) : ''),
+    },
+  ]),
+} as const;
 
-export const TOKENS = { ...keyed<Token>(), counted: 'with rows', section: null } as const;
+export const TOKENS = {
+  ...keyed<Token>(),
+  counted: 'with rows',
+  section: section('TOKENS', allTokens, [
+    { title: 'NAME', cell: ([name]) => name },
+    { title: 'SCOPES', cell: ([, { scopes }]) => scopes.join(', ') },
+    { title: 'TEAMS', cell: ([, { teams }]) => teams.join(', ') },
+    {
+      title: 'EXPIRES',
+      cell: ([, { expiresAt }], timeText) => (expiresAt === null ? 'never' : timeText(expiresAt)),
+    },
+    { title: 'CREATED', cell: ([, { at }], timeText) => timeText(at) },
+    { title: 'CREATED-BY', cell: ([, { actor }]) => actorText(actor) },
+  ]),
+} as const;
+
+function* allAccounts(state: {
+  readonly accounts: Table<Account>;
+}): Generator<readonly [string, Account]> {
+  yield* entries(state.accounts);
+}
+
+function* allTokens(state: { readonly tokens: Table<Token> }): Generator<readonly [string, Token]> {
+  yield* entries(state.tokens);
+}
 
 const ISSUER_PREFIX = 'password:';
 
