@@ -47,6 +47,7 @@ import { entries, get, type Table } from '../../../src/projections/fold/state/st
 import type { Timers } from '../../../src/projections/fold/state/store/timers.ts';
 import { namesOf } from '../../../src/projections/fold/state/tables.ts';
 import { isDeferred } from '../../../src/projections/fold/state/tables/series.ts';
+import { faultsOfAccounts } from './accounts.ts';
 import { faultsOfConditions } from './conditions.ts';
 import { faultsOfDefinitions } from './definitions.ts';
 import { isHeldByGroups } from './holds.ts';
@@ -56,7 +57,7 @@ import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
 /** Throws if a state violates an invariant. The result must depend on the state alone. */
 export type Invariant = (state: State) => void;
 
-/** Invariants 1 to 19, and 21. */
+/** Invariants 1 to 19, 21 and 22. */
 export const INVARIANTS: readonly Invariant[] = [
   ...invariantsOfTables(),
   checkSeriesIds,
@@ -80,6 +81,7 @@ export const INVARIANTS: readonly Invariant[] = [
   withoutFaults(18, faultsOfDefinitions),
   withoutFaults(19, faultsOfSuccessors),
   withoutFaults(21, faultsOfIntakes),
+  withoutFaults(22, faultsOfAccounts),
 ];
 
 /** Checks all of `INVARIANTS`. It reads every row of the state. */

@@ -23,7 +23,7 @@ import { admin } from '../../state/audit.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { issuerOf, type Account } from '../../state/tables/accounts.ts';
-import { Transaction } from '../../state/transaction.ts';
+import type { Transaction } from '../../state/transaction.ts';
 import { endSession } from './sessions.ts';
 
 export function* foldCredential(tx: Transaction, command: CredentialCommand): Interruptible<void> {
@@ -50,12 +50,14 @@ function invite(tx: Transaction, command: Invite): void {
   if (tx.get('accounts', person) === undefined) {
     if (tx.base.accounts.size + tx.added.accounts >= ACCOUNTS_MAX)
       return ignore(tx, command, `there are ${ACCOUNTS_MAX} accounts`);
-    tx.put('accounts', person, { role: DEFAULT_ROLE, at: tx.at });
+    const changedAt = { role: 0, password: 0, invitation: 0 };
+    tx.put('accounts', person, { id, role: DEFAULT_ROLE, at: tx.at, changedAt });
     tx.added.accounts++;
   }
   const invited = tx.update('accounts', person, (account) => {
+    if (role !== null && role !== account.role) account.changedAt.role = timeOf(tx, command);
     account.role = role ?? account.role;
-    account.at = tx.at;
+    account.changedAt.invitation = timeOf(tx, command);
     account.invitation = { id, hash, expiresAt };
   });
   record(tx, command, 'invite', invited.role);
@@ -69,7 +71,8 @@ function* setPassword(tx: Transaction, command: SetPassword): Interruptible<void
     return ignore(tx, command, 'the invitation or the old password is no longer valid');
   for (const session of yield* sessionsOf(tx, before)) endSession(tx, session);
   tx.update('accounts', person, (account) => {
-    account.at = tx.at;
+    account.changedAt.password = timeOf(tx, command);
+    account.changedAt.invitation = timeOf(tx, command);
     account.password = { id, hash };
     delete account.invitation;
   });
@@ -87,7 +90,7 @@ function* setRole(tx: Transaction, command: SetRole): Interruptible<void> {
   }
   tx.update('accounts', person, (account) => {
     account.role = role;
-    account.at = tx.at;
+    account.changedAt.role = timeOf(tx, command);
   });
   record(tx, command, 'changeRole', role);
 }
@@ -113,7 +116,11 @@ export function* followPeople(
   actor: Actor | undefined,
 ): Interruptible<void> {
   if (!tx.mayHaveRows('accounts') && !tx.mayHaveRows('tokens')) return;
-  const renames = changes.filter(({ renamedTo }) => renamedTo !== undefined);
+  // In a what-if, the new name of a person may be missing, or may have an account already.
+  const renames = changes.filter(
+    ({ kind, renamedTo }) =>
+      renamedTo !== undefined && (kind !== 'people' || hasPerson(tx, renamedTo)),
+  );
   const newName = (kind: 'people' | 'teams', name: string): string | undefined =>
     renames.find((each) => each.kind === kind && each.name === name)?.renamedTo;
   const orphans: (readonly [person: string, account: Account])[] = [];
@@ -126,7 +133,7 @@ export function* followPeople(
     compareStrings(a, b),
   )) {
     const name = newName('people', person);
-    if (name === undefined) {
+    if (name === undefined || tx.get('accounts', name) !== undefined) {
       yield* setRole(tx, { kind: 'role', person, role: null, actor });
       continue;
     }
@@ -153,6 +160,11 @@ function* sessionsOf(
   const own = issuerOf(account.password);
   const sessions = yield* tx.selected('sessions', ({ issuer }) => issuer === own);
   return yield* sortInterruptibly([...sessions.keys()], compareStrings);
+}
+
+/** Returns the time for `changedAt` of an account. A node is the actor only in a merge. */
+function timeOf(tx: Transaction, { actor }: CredentialCommand): number {
+  return actor?.kind === 'node' ? 0 : tx.at;
 }
 
 function subjectOf(command: CredentialCommand): string {

@@ -13,9 +13,16 @@ export interface Credential {
 }
 
 export interface Account {
+  /** The id of the first invitation. A merge recognizes the account by this id, even after a rename. */
+  readonly id: string;
   readonly role: Role;
-  /** The log time at which the role, the password or the invitation last changed. */
+  /** The log time at which the account was made. */
   readonly at: number;
+  /**
+   * The log time at which each field was last set. A new password counts for the invitation too, which it ends. The time
+   * is 0 if the field was never set, or if a merge has copied it, because the age of a copy is unknown.
+   */
+  readonly changedAt: Readonly<Record<'role' | 'password' | 'invitation', number>>;
   /** Absent until the first invitation is redeemed. */
   readonly password?: Credential;
   /** Stays after it has expired, so that an admin sees why the person cannot sign in. */
