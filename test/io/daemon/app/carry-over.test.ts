@@ -4,59 +4,24 @@ import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../../src/commands/command.ts';
 import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
 import type { Proposed } from '../../../../src/io/base/ports/ingest.ts';
-import { carryState } from '../../../../src/io/daemon/app/merge/carry-over.ts';
-import { realClock } from '../../../../src/io/daemon/app/process/system-ports.ts';
-import { decodeBatch } from '../../../../src/log/codec.ts';
-import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
 import { silenceStatus } from '../../../../src/projections/fold/alerting/muting/silences.ts';
 import { overridesOf } from '../../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { A, ack, B, scenarioOf, fingerprintOf } from '../../../projections/on-call/scenario.ts';
-import { InstantNode } from '../../../support/instant-node.ts';
 import { closing, intake, trigger } from '../../../support/intake-commands.ts';
 import { check, config, heartbeat, receiver, route } from '../../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { calendarLink, rotation, override as overrideOf } from '../../../support/schedules.ts';
+import { EPOCH, merge } from './merge.ts';
 
 const DOWN = { alertname: 'Down' };
 const LONG = { until: '999:00:00' };
-/** Another epoch of the cluster of {@link InstantNode}. */
-const EPOCH = 'cluster-1~0';
 
 function scenario(reducers = REDUCERS_MAX): Scenario {
   const model = config({ route: route({ wait: '30s', repeat: '999h' }), checks: [check()] });
   return new Scenario({ reducers, config: model });
-}
-
-interface Circumstances {
-  readonly from?: string;
-  /** The refusal of a proposal, by the ids of its silences. */
-  readonly refuses?: (ids: readonly string[]) => Proposed | null;
-}
-
-async function merge(
-  old: Scenario,
-  present: Scenario,
-  { from = 'other', refuses }: Circumstances = {},
-) {
-  const node = new InstantNode(realClock);
-  node.view = () => ({ state: present.state, index: present.log.length, term: 1, at: present.now });
-  node.time = () => ({ at: present.now, offsetMs: 0 });
-  node.propose = (commands) => {
-    const refusal = refuses?.(commands.flatMap((each) => ('freshId' in each ? each.freshId : [])));
-    if (refusal) return Promise.resolve(refusal);
-    present.append(...readableCommands(present.state, commands));
-    return Promise.resolve({ ok: true, index: present.log.length, at: present.now });
-  };
-  const errors: unknown[] = [];
-  const quiet = () => undefined;
-  const error = (_: string, fields?: object) => void errors.push(fields);
-  const logger = { debug: quiet, info: quiet, warn: quiet, error };
-  const oldAt = decodeBatch(old.log.at(-1) ?? new Uint8Array()).at;
-  const modules = { node, logger, clock: realClock, signal: new AbortController().signal };
-  return { ...(await carryState({ old: old.state, oldAt }, from, modules)), errors };
 }
 
 function active({ now, state }: Scenario): readonly string[] {
