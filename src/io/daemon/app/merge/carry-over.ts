@@ -1,6 +1,6 @@
 /**
  * Imports the state from before a merge into the present cluster. Silences, sent notifications, overrides and calendar
- * links come first, then the definitions and the alerts that they apply to, and acknowledgements last.
+ * links come first, then the definitions, the tokens and accounts, and the alerts. Acknowledgements come last.
  *
  * The old data is only read. An interrupted carry-over can safely be repeated. Rows that cannot be read or stored are
  * logged, and do not prevent the start.
@@ -9,6 +9,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { actorOf, type Actor } from '../../../../commands/actor.ts';
+import { ACCOUNTS_MAX, TOKENS_MAX } from '../../../../commands/cluster/accounts.ts';
 import { auditText } from '../../../../commands/cluster/admin.ts';
 import type { Command } from '../../../../commands/command.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../../commands/entry-size.ts';
@@ -46,6 +47,14 @@ import {
   definitionsToCarry,
   revokedCalendarLinks,
 } from './carried-changes.ts';
+import {
+  carriedAccount,
+  carriedToken,
+  changedAccount,
+  revokedToken,
+  type CarryCredential,
+  type CredentialStates,
+} from './carried-credentials.ts';
 import { carriedClose, carriedTrigger } from './carried-intakes.ts';
 import {
   carriedAlert,
@@ -74,7 +83,10 @@ interface Tally {
   refused: number;
 }
 
+type CredentialRows = 'revokedTokens' | 'tokens' | 'changedAccounts' | 'accounts';
+
 type TableName =
+  | CredentialRows
   | 'silences'
   | 'notifiedGroups'
   | 'overrides'
@@ -122,8 +134,11 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
     return;
   }
   const tallies = await carryState(old, from, modules);
-  const counts = Object.entries(tallies).map(([rows, { carried }]) => `${rows}: ${carried}`);
-  await audit(merge, `carried over ${counts.join(', ')}`, modules);
+  // The audit cuts a long text, so it gets only the counts above zero.
+  const counts = Object.entries(tallies).flatMap(([rows, { carried }]) =>
+    carried === 0 ? [] : `${rows}: ${carried}`,
+  );
+  await audit(merge, `carried over ${counts.join(', ') || 'nothing'}`, modules);
   logger.warn('merged into the cluster', { ...about, ...tallies });
 }
 
@@ -214,6 +229,7 @@ export async function carryState(
     onLeftOut: ([link], problem = 'this cluster may have revoked it') =>
       logger.error('calendar link not carried over', { link, problem }),
   });
+  const { state: beforeDefinitions } = node.view();
   const definitions = await carryRows(definitionsToCarry(old), modules, {
     *select(entry) {
       yield;
@@ -225,6 +241,10 @@ export async function carryState(
     onLeftOut: ([definition], problem = 'this cluster may have deleted it') =>
       logger.error('definition not carried over', { definition, problem }),
   });
+  const credentials = await carryCredentials(
+    () => ({ ...states(), from, beforeDefinitions, actor }),
+    modules,
+  );
   const alerts = await carryRows(entries(old.alerts), modules, {
     *select(entry) {
       yield;
@@ -272,6 +292,50 @@ export async function carryState(
     revokedCalendarLinks: revoked,
     intakeAlerts,
     intakeCloses,
+    ...credentials,
+  };
+}
+
+const WHY_LEFT_OUT = {
+  token: 'it may have been revoked, or its name is taken: give its sender a new token',
+  account:
+    'it may have been ended, or its person is missing or may be somebody else: invite the person again',
+};
+
+/** Revokes what the old cluster has revoked, and then carries its other tokens and accounts over. */
+async function carryCredentials(
+  states: () => CredentialStates,
+  modules: CarryOverModules,
+): Promise<Readonly<Record<CredentialRows, Tally>>> {
+  const { logger } = modules;
+  const carry = async (
+    kind: 'token' | 'account',
+    side: 'old' | 'present',
+    commandsFor: CarryCredential,
+  ): Promise<Tally> => {
+    const names = Array.from(entries<object>(states()[side][`${kind}s`]), ([name]) => name);
+    const failure = side === 'old' ? 'not carried over' : 'not updated by the merge';
+    const tally = await carryRows(names, modules, {
+      *select(name) {
+        yield;
+        return commandsFor(name, states());
+      },
+      commands: (items) => items.flat(),
+      onLeftOut: (name, problem = WHY_LEFT_OUT[kind]) =>
+        logger.error(`${kind} ${failure}`, { [kind]: name, problem }),
+    });
+    const rows = states()[side][`${kind}s`];
+    for (const name of names.filter((each) => !get<object>(rows, each)).slice(0, NAMED_MAX))
+      logger.warn(`${kind} revoked by the merge`, { [kind]: name });
+    return tally;
+  };
+  // Wait until the node is ready, because a stale state could lack a row that must be revoked.
+  await commit(modules, () => []);
+  return {
+    revokedTokens: await carry('token', 'present', revokedToken),
+    tokens: await carry('token', 'old', carriedToken),
+    changedAccounts: await carry('account', 'present', changedAccount),
+    accounts: await carry('account', 'old', carriedAccount),
   };
 }
 
@@ -362,6 +426,13 @@ function* refusalOfFold(state: State, commands: readonly Command[]): Interruptib
   if (losesPeople || readableCommands(state, commands).length < commands.length) {
     return 'the upgrade of this cluster is not finalized';
   }
+  if (state.tokens.size + commands.filter(({ kind }) => kind === 'token').length > TOKENS_MAX)
+    return `the cluster has ${TOKENS_MAX} tokens`;
+  const invited = commands.flatMap((each) =>
+    each.kind === 'invite' && !get(state.accounts, each.person) ? each.person : [],
+  );
+  if (state.accounts.size + new Set(invited).size > ACCOUNTS_MAX)
+    return `the cluster has ${ACCOUNTS_MAX} accounts`;
   for (const command of commands) {
     if (command.kind === 'define') {
       return (yield* refusalOfDefine(definitionsIn(state), command))?.message ?? null;
