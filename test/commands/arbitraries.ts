@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
 import { ADMIN_ACTIONS } from '../../src/commands/cluster/admin.ts';
+import { ROLES, SCOPES } from '../../src/commands/cluster/roles.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
 import type { Check, Config, Route } from '../../src/commands/config/config.ts';
 import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/definitions.ts';
@@ -26,6 +27,8 @@ export const text = fc.oneof(
 );
 const time = fc.oneof(fc.nat(2_000_000_000), fc.constantFrom(0, 1.7e12, 281_474_976_710_655));
 const id = fc.stringMatching(/^[0-9A-Za-z-]{1,36}$/);
+const sha256 = fc.stringMatching(/^[0-9a-f]{64}$/);
+const role = fc.option(fc.constantFrom(...ROLES));
 const list = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 3 });
 /** Minus zero is written as zero (see the `finite` schema), so it would not be restored. */
 const finite = fc
@@ -422,6 +425,19 @@ const FIELDS: {
     endsAt: time,
   }),
   signOut: fc.record({ id }),
+  invite: fc.record({ person: text, role, id, hash: sha256, expiresAt: time, actor }),
+  password: fc.record({ person: text, replaces: id, id, hash: text, actor }),
+  role: fc.record({ person: text, role, actor }),
+  token: fc.record({
+    name: text,
+    hash: sha256,
+    scopes: list(fc.constantFrom(...SCOPES)),
+    teams: list(text),
+    expiresAt: fc.option(time),
+    maker: fc.option(text),
+    actor,
+  }),
+  revokeToken: fc.record({ name: text, actor }),
   sender: fc.record({
     sender: text,
     signal: fc.constantFrom('alive', 'goodbye', 'forget'),
@@ -547,6 +563,7 @@ const FIELDS: {
           expected: fc.option(counter),
           definition: fc.option(definition),
           successor: text,
+          renamedTo: text,
         },
         { requiredKeys: ['kind', 'name', 'expected', 'definition'] },
       ),

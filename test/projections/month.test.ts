@@ -20,6 +20,7 @@ import type { State } from '../../src/projections/fold/state/state.ts';
 import { TABLES } from '../../src/projections/fold/state/tables.ts';
 import { tableOf } from '../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
+import { credentials } from '../support/accounts.ts';
 import { closing, intake, trigger } from '../support/intake-commands.ts';
 import { checkState } from '../support/invariants/state.ts';
 import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
@@ -315,6 +316,7 @@ function eachDay(hour: number, at: number): readonly Command[] {
     { kind: 'polls', node: 'node-1', results },
     { kind: 'linkKey', key: name },
     ...triedCode(name),
+    ...credentials('ana', `day-${hour / 24}`),
     { kind: 'revokeCalendarLink', id: `day-${hour / 24 - 1}` },
     calendarLink(`day-${hour / 24}`),
     // The usual 30 days would outlast the test.

@@ -17,6 +17,7 @@ import { rowAt } from '../../../src/projections/fold/state/store/paged-table.ts'
 import { EMPTY_CONFIG, encodeConfState } from '../../../src/raft/confchange.ts';
 import { commandsOf, KINDS } from '../../commands/arbitraries.ts';
 import { LOGS, readLogs, statesOf } from '../../released/pinned-logs.ts';
+import { credentials, HASH_MARK } from '../../support/accounts.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ask, scenarioWith, incident, recorded } from '../replay/incident.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
@@ -312,6 +313,7 @@ describe('what the log lacks', () => {
 const SECRET_FIELDS = `
   config.source config.config config.templates config.externalUrl config.routeLabels
   define.changes.definition linkKey.key signIn.id signIn.issuer signIn.email signIn.groups signOut.id
+  password.hash
   calendarLink.id revokeCalendarLink.id issueCode.id issueCode.to issueCode.sealed tryCode.id tryCode.attempt
   answer.id answer.copy.receipt answer.refusal.sender outcome.detail outcome.receipt
   connections.connections.problem polls.results.problem evaluation.results.error evaluation.results.generatorUrl
@@ -345,6 +347,8 @@ test('no format shows a secret of any kind of command', async () => {
       .sample(commandsOf(kind), { seed: 1, numRuns: kind === 'config' ? 4 : 8 })
       .map(withPlantedPaths),
   );
+  // No path can be planted in a hexadecimal hash.
+  planted.push(...credentials('ana', 'p1'));
   const secretsIn = (text: string) =>
     SECRET_FIELDS.filter((field) => new RegExp(`<${field}(\\\\?>|\\.)`).test(text));
   expect(secretsIn(JSON.stringify(planted))).toEqual(SECRET_FIELDS);
@@ -356,5 +360,6 @@ test('no format shows a secret of any kind of command', async () => {
     const { talk, text } = await log(folder, '-o', format);
     expect(text).toContain('<silence.comment');
     expect(secretsIn(text + talk)).toEqual([]);
+    expect(text + talk).not.toContain(HASH_MARK);
   }
 });

@@ -11,6 +11,7 @@ import { fitLine, markdownLine, wrapLine } from '../../../src/io/cli/shared/rend
 import { tableLines, terminalLines } from '../../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { openAttempts } from '../../../src/projections/views/views.ts';
+import { credentials } from '../../support/accounts.ts';
 import { intake, trigger } from '../../support/intake-commands.ts';
 import { evaluationOf, ruleMonitors } from '../../support/rule-groups.ts';
 import {
@@ -259,6 +260,7 @@ test('every kind of event has its schema', async () => {
   );
   const user = { issuer: 'https://login.example.com', name: 'ana', email: null, groups: [] };
   scenario.append({ kind: 'signIn', id: 's1', ...user, endsAt: 0 }, { kind: 'signOut', id: 's1' });
+  scenario.append(...credentials('ana', 'p1'));
   scenario.answers('team', 'hangs').push({ alertname: 'Texted' }).wait('2s');
   const accepted = { try: 1, result: 'accepted', status: 201, detail: '', tookMs: 0 } as const;
   for (const { id } of openAttempts(scenario.state))

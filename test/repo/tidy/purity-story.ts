@@ -15,6 +15,7 @@ import { decodeBatch, encodeBatch, encodeCanonical } from '../../../src/log/code
 import { Projection } from '../../../src/projections/fold/projection.ts';
 import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { credentials } from '../../support/accounts.ts';
 import { triedCode } from '../../support/schedules.ts';
 
 /** Any day will do, as long as it is not today. */
@@ -276,6 +277,7 @@ const STORY: readonly Batch[] = [
       { kind: 'obstacle', integration: 'chat/slack[0]', obstacle: 'blocked', isGone: false },
       { kind: 'signIn', id: 's1', issuer: 'i', name: 'ana', email: null, groups: [], endsAt: NOON },
       { kind: 'signOut', id: 's0' },
+      ...credentials('ana', 'p1'),
       { kind: 'ping', heartbeat: 'backup', signal: 'fail', exitStatus: 3, output: 'voll' },
       {
         kind: 'sender',

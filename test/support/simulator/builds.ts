@@ -98,6 +98,11 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   tryCode: 11,
   lateNote: 12,
   withdrawNote: 12,
+  invite: 12,
+  password: 12,
+  role: 12,
+  token: 12,
+  revokeToken: 12,
 };
 
 /**

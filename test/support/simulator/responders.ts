@@ -18,6 +18,7 @@ import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { interactiveIntegrations } from '../../../src/projections/fold/alerting/answers/interactive.ts';
 import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
+import { ACCOUNT_HOLDER, startAccountUsers } from './on-call/account-users.ts';
 import { Answers } from './on-call/answers.ts';
 import { Disturbances } from './on-call/disturbances.ts';
 
@@ -65,6 +66,8 @@ export class Responders {
     new Disturbances(this.#cluster, this.#seed, untilMs).start();
     if (interactiveIntegrations(this.#config).size > 0)
       new Answers(this.#cluster, this.#seed, untilMs).act();
+    if (this.#config.receivers.some(({ name }) => name === ACCOUNT_HOLDER))
+      startAccountUsers(this.#cluster, this.#seed, untilMs);
     this.#act(untilMs);
   }
 

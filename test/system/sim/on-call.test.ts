@@ -11,6 +11,7 @@ const SEEDS = thorough(
   [
     ...seedsFrom(1, 40),
     ...seedsFrom(51, 3),
+    ...seedsFrom(91, 4),
     ...seedsFrom(101, 12),
     ...seedsFrom(151, 6),
     ...seedsFrom(201, 8),
@@ -18,11 +19,16 @@ const SEEDS = thorough(
     ...seedsFrom(301, 4),
     ...seedsFrom(403, 5),
   ],
-  [2, 151, 204, 252, 301, 404],
+  [2, 93, 151, 204, 252, 301, 404],
 );
 
 /** The length of the phase with faults in the short form, by seed. Other seeds need the full length for their coverage. */
-const SHORT_FAULTY_MS: Readonly<Record<number, number>> = { 2: 40_000, 151: 20_000, 301: 20_000 };
+const SHORT_FAULTY_MS: Readonly<Record<number, number>> = {
+  2: 40_000,
+  93: 20_000,
+  151: 20_000,
+  301: 20_000,
+};
 
 /** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
 const RARE: Readonly<Record<number, readonly string[]>> = {
@@ -34,6 +40,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'step requested in a dip',
     'acknowledgement withdrawn in a dip',
   ],
+  93: ['account with a password'],
   204: [
     'alert escalated after its hold',
     'alert taken over',

@@ -8,6 +8,7 @@ import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { rotation } from '../../support/schedules.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { ACCOUNT_HOLDER } from '../../support/simulator/on-call/account-users.ts';
 import { FOLLOWED_TYPE } from '../../support/simulator/receivers.ts';
 import { ACTIONS, RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';
 import { simulate, type SimulationResult } from '../../support/simulator/simulation.ts';
@@ -184,6 +185,12 @@ const WITH_TIMEOUT: Config = {
   escalations: (WITH_HOLDS.escalations ?? []).map((each) => ({ ...each, ackTimeoutMs: 5_000 })),
 };
 
+/** The same as `WITH_SUBSCRIPTION`, but people have accounts. */
+const WITH_ACCOUNTS: Config = {
+  ...WITH_SUBSCRIPTION,
+  receivers: [...WITH_SUBSCRIPTION.receivers, withOwnUrls(person(ACCOUNT_HOLDER))],
+};
+
 /** Whether a seed runs the configuration with `ack_timeout` and `announce`. */
 function hasTimeout(seed: number): boolean {
   return seed > 250 && seed <= 300;
@@ -220,7 +227,7 @@ function configOf(seed: number): Config {
   if (hasTimeout(seed)) return WITH_TIMEOUT;
   if (hasHolds(seed)) return WITH_HOLDS;
   if (hasNotices(seed)) return seed > 150 ? WITH_CHAIN : WITH_NOTICES;
-  if (hasSubscription(seed)) return WITH_SUBSCRIPTION;
+  if (hasSubscription(seed)) return seed > 90 ? WITH_ACCOUNTS : WITH_SUBSCRIPTION;
   return hasSms(seed) ? WITH_SMS : ON_CALL;
 }
 

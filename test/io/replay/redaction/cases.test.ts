@@ -6,6 +6,7 @@ import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
 import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
 import { configOf as appliedConfigOf } from '../../../../src/projections/fold/state/match/routing.ts';
 import { openAttempts } from '../../../../src/projections/views/views.ts';
+import { credentials, token } from '../../../support/accounts.ts';
 import { define } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { configOf } from '../incident.ts';
@@ -38,6 +39,16 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-zoe, privat-ana], wait
     scenario.append({ kind: 'ack', alerts: [fingerprint(LABELS)], ...terms }).at('1:01');
     scenario.answers('privat-zoe/email[0]', 404).push({ alertname: 'PrivatSlow' }).at('5:00');
     return checkExport(scenario, { from });
+  });
+
+  test('has no accounts and tokens, even if a reload ends an account', () => {
+    const scenario = scenarioOf(`${FILE}people: [{name: privat-ana, webhook_configs: [${HOOK}]}]`);
+    scenario.append(...credentials('privat-ana', 'privat-1'), token('privat-ci'));
+    scenario
+      .append(...credentials('privat-ana', 'privat-2'))
+      .push(ALERT)
+      .at('1:00');
+    return checkExport(scenario.config(configOf(FILE)), { from });
   });
 
   test('holds the same pods, series and URLs as the original', () => {

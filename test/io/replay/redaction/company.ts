@@ -149,9 +149,10 @@ export class Company {
       );
     const applied = appliedConfigOf(state).command;
     const context = { applied, classicNames: false, coming: namesOf(false), going: namesOf(true) };
-    const changes = wanted.flatMap(({ kind, name, successor, value }) => {
+    const changes = wanted.flatMap(({ kind, name, renamedTo, successor, value }) => {
       const change = { kind, name, expected: null, ...(successor !== undefined && { successor }) };
-      if (value === null) return { ...change, definition: null };
+      if (value === null)
+        return { ...change, definition: null, ...(renamedTo !== undefined && { renamedTo }) };
       const read = readDefinition(kind, name, JSON.stringify(value), context);
       return read.ok ? { ...change, definition: read.definition } : [];
     });

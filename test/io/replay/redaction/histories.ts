@@ -25,6 +25,7 @@ import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts
 import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
 import { entries, get, type Table } from '../../../../src/projections/fold/state/store/table.ts';
 import { storm } from '../../../projections/bundles/storm-scenario.ts';
+import { account, invite, revoke, setRole, token } from '../../../support/accounts.ts';
 import { evaluationOf } from '../../../support/rule-groups.ts';
 import { matchers } from '../../../support/scenario-config.ts';
 import type { Answer, Scenario } from '../../../support/scenario.ts';
@@ -391,6 +392,14 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
     },
   ],
   signOut: [(c) => c.append({ kind: 'signOut', id: keyIn(c, c.scenario.state.sessions) })],
+  invite: [(c) => c.append({ ...invite(c.name('people'), 'privat-link'), actor: ACTOR })],
+  password: [(c) => c.append(...account(c.name('people'), 'privat'))],
+  role: [(c) => c.append(setRole(c.name('people'), c.one('admin', null)))],
+  token: [
+    (c) =>
+      c.append({ ...token('privat'), maker: c.name('people'), teams: ['privat'], actor: ACTOR }),
+  ],
+  revokeToken: [(c) => c.append(revoke('privat'))],
   linkKey: [(c) => c.append({ kind: 'linkKey', key: 'privat-key' })],
   lead: [(c) => c.scenario.dies().wait(c.one('3s', '4m')).leads(NODE)],
   member: [

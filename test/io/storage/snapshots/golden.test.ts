@@ -28,6 +28,7 @@ import { openLevel } from '../../../../src/io/storage/snapshots/leveldb/open.ts'
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
 import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
 import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
+import { pagesOf } from '../../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { EMPTY_CONFIG } from '../../../../src/raft/confchange.ts';
 import {
   A,
@@ -42,6 +43,15 @@ import {
 } from '../../../projections/on-call/scenario.ts';
 import { critical, Site } from '../../../projections/reload/site.ts';
 import { RELEASES } from '../../../released/from-git.ts';
+import {
+  credentials,
+  HASH_MARK,
+  invite,
+  password,
+  revoke,
+  setRole,
+  token,
+} from '../../../support/accounts.ts';
 import { intake, trigger } from '../../../support/intake-commands.ts';
 import { evaluationOf, ruleMonitors } from '../../../support/rule-groups.ts';
 import {
@@ -87,6 +97,7 @@ const CURRENT = (
     { suffix: '-fold-10', reducers: 10, story: heldAlerts },
     { suffix: '-fold-11', reducers: 11, story: heldAlerts },
     { suffix: '-fold-12', reducers: 12, story: nightOfTwoTeams },
+    { suffix: '-fold-12-accounts', reducers: 12, story: changedCredentials },
   ] satisfies Golden[]
 ).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
 
@@ -167,6 +178,39 @@ describe('the golden store v2-fold-12', () => {
     expect(rows(state.groups).some(({ ackHolds }) => ackHolds?.[0]?.sharedLabels)).toBe(true);
     expect(rows(state.alerts).some(({ isWithCatchAll }) => isWithCatchAll)).toBe(true);
     expect(state.allowances.size).toBeGreaterThan(0);
+  });
+});
+
+describe('the golden store v2-fold-12-accounts', () => {
+  const golden = path.join(GOLDENS, 'v2-fold-12-accounts');
+
+  it('is shown without the hashes that it has', async () => {
+    const store = await openStore(crashImage(path.join(golden, 'store')));
+    const { state } = await store.load();
+    await store.close();
+    const pages = [...pagesOf(state)].filter(({ page }) =>
+      JSON.stringify(page).includes(HASH_MARK),
+    );
+    expect(pages).toHaveLength(3);
+    const lines = [
+      ...PINNED_COMMANDS,
+      'diff -o wide',
+      ...pages.map((each) => `show latest --path ${each.path}`),
+    ];
+    for (const line of lines) expect(await printed(golden, line), line).not.toContain(HASH_MARK);
+  });
+
+  it('has a diff with a sentence for each change of an account or a token', async () => {
+    const sentences = (await printed(golden, 'diff')).match(/(account of|token) \w+: .*/g);
+    expect(sentences?.toSorted()).toEqual([
+      'account of ana: new password',
+      'account of ana: role editor → admin',
+      'account of ben: added, with the role viewer',
+      expect.stringContaining('account of ben: invited until 2027-01-'),
+      'account of cy: removed',
+      'token ci: made, with the scopes push',
+      'token prometheus: revoked',
+    ]);
   });
 });
 
@@ -594,4 +638,11 @@ subscriptions:
   site.push(down('a')).at('1:00').acknowledge(down('a'), 'ben').push(down('b')).at('6:00');
   onHalf(site);
   return site.push(critical('Slow', { team: 'payments' })).at('8:00');
+}
+
+function changedCredentials(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const site = new Scenario({ reducers, config: config({ receivers: PEOPLE }) });
+  onHalf(site.append(...credentials('ana', 'p1'), invite('cy', 'c1')));
+  site.at('1:00').append(password('ana', 'p1', 'p2'), setRole('ana', 'admin'), setRole('cy', null));
+  return site.append(invite('ben', 'b1', 'viewer'), revoke('prometheus'), token('ci'));
 }

@@ -19,6 +19,7 @@ import type { Script, Stage } from '../../../../../src/io/tools/sample/story/sta
 import { wasDefined } from '../../../../../src/projections/fold/admin/definitions/define.ts';
 import { seriesGenerationOf } from '../../../../../src/projections/fold/sources/series/series-ids.ts';
 import { configOf } from '../../../../../src/projections/fold/state/match/routing.ts';
+import { credentials } from '../../../../support/accounts.ts';
 
 /** The value of `before` with which an answer covers every firing so far. */
 const ANY_INDEX = 2 ** 48 - 1;
@@ -149,6 +150,7 @@ function* project(stage: Stage): Script {
   ];
   define(stage, drafts);
   useSchedule(stage, name, person);
+  stage.send(...credentials(person, person));
   yield 14 * DAY_MS;
   report(stage, { [`${name}.errors`]: 9 });
   ping(stage, name, 'fail');
