@@ -30,7 +30,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'GET /login/callback':
     'The provider sends the browser here. It starts the session and sets its cookie.',
   'GET /login/methods':
-    'Whether the node accepts `oidc`, a `password` and a `token`, as three booleans. With `proxy_auth`, `proxy.problem` says why the headers of the request are not believed.',
+    'Whether the node accepts `oidc`, a `password` and a `token`, as three booleans. With `--accounts`, `accounts.needsAdmin` says that no admin has a password yet. With `proxy_auth`, `proxy.problem` says why the headers of the request are not believed.',
   'POST /logout': 'Ends the session of the cookie on all members; 204.',
   'GET /ack/{token}':
     'The page of the link in a message; it changes nothing. The token is the credential.',

@@ -67,7 +67,7 @@ async function ask(
 ): Promise<ApiResponse> {
   const [method = '', path = ''] = route.split(' ');
   const headers: Record<string, string> = {
-    ...WITH_BACKUP_KEY,
+    ...(path.endsWith('/backup') && WITH_BACKUP_KEY),
     ...(authorization === null ? {} : { authorization }),
   };
   const url = path.replace(/:\w+/g, 'x');

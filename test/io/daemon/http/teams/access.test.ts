@@ -27,6 +27,8 @@ const ALLOWED = {
   people: ['sam', 'gita'],
   owners: ['paymentsToken', 'gita', 'admin'],
   admins: ['admin'],
+  /** These clients have no accounts. `accounts/every-route.test.ts` tries each role. */
+  accounts: [],
 } satisfies Record<string, readonly Client[]>;
 
 interface Attempt {
@@ -149,6 +151,11 @@ const DEFINITION_ROWS = [...KIND_OPERATIONS, ...REFERENCE_OPERATIONS].flatMap(
       }),
 );
 
+const invited: Prepare = async (ok) => {
+  await ok('POST /tocsin/v1/people/hugo/invitation');
+  return { params: ['hugo'], body: { role: 'viewer' } };
+};
+
 const ROWS: Readonly<Record<string, Row>> = {
   ...Object.fromEntries(DEFINITION_ROWS),
   ...hostedRows('alerts', ['allTeams', 'owners']),
@@ -242,6 +249,18 @@ const ROWS: Readonly<Record<string, Row>> = {
   'POST /tocsin/v1/me/channels/test': ['people', withBody({})],
   'POST /tocsin/v1/people/:name/leave': ['admins', on('people', () => ({ successor: 'sam' }))],
   'DELETE /tocsin/v1/sessions/:user': ['admins', () => ({ params: ['newcomer@example.com'] })],
+  'POST /tocsin/v1/people/:name/invitation': ['admins', invited],
+  'PUT /tocsin/v1/people/:name/account': ['admins', invited],
+  'DELETE /tocsin/v1/people/:name/account': ['admins', invited],
+  'PUT /tocsin/v1/me/password': ['accounts'],
+  'POST /tocsin/v1/tokens': ['admins', withBody({ name: 'ci', scopes: ['read'] })],
+  'DELETE /tocsin/v1/tokens/:name': [
+    'admins',
+    async (ok, name) => {
+      await ok('POST /tocsin/v1/tokens', { name, scopes: ['read'] });
+      return { params: [name] };
+    },
+  ],
   'POST /tocsin/v1/import': ['admins', withBody({ silences: [{ ...SILENCE, id: 'a' }] })],
   'POST /tocsin/v1/receivers/:name/test': ['admins', on('receivers', () => ({}))],
   'POST /tocsin/v1/intakes/:name/preview': ['admins', on('intakes', () => ({ body: '{}' }))],

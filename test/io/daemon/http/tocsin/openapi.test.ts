@@ -19,6 +19,7 @@ import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers
 import { check, heartbeat, receiver } from '../../../../support/scenario-config.ts';
 import { calendarLink, override, PEOPLE, rotation } from '../../../../support/schedules.ts';
 import { intake } from '../../../connectors/intakes/fixtures.ts';
+import { basic, KEY, openSite, PASSWORD, type Client } from '../accounts/site.ts';
 import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -266,10 +267,39 @@ describe('/tocsin/v1/openapi.json', () => {
 
   // test/system/blackbox/history/history.test.ts tests the routes that a thread answers from a log.
   const fromLog = new Set<string>([...Object.values(HISTORY_PATHS), TOCSIN_API + PREVIEW_PATH]);
+  const ofAccounts: readonly Operation[] = [
+    ...Object.values(API.accounts),
+    ...Object.values(API.tokens),
+  ];
+  it('the operations of accounts and tokens answer as their schemas say', async () => {
+    const { ok } = await openSite({}, { externalUrl: 'https://tocsin.example' });
+    const asked = new Set<Operation>();
+    const call = async (operation: Operation, body?: object, client: Client = KEY) => {
+      const answer = await ok(
+        client,
+        `${operation.method} ${TOCSIN_API}${operation.path.replace('{name}', 'ana')}`,
+        body,
+      );
+      expectToBe(operation.answer['application/json'] ?? z.never(), answer);
+      asked.add(operation);
+      return answer;
+    };
+    const [{ accounts, tokens }, password] = [API, PASSWORD];
+    const secret = (await call(accounts.invite))['url']?.split('/').at(-1);
+    await call(accounts.checkInvitation, { secret });
+    await call(accounts.redeem, { secret, password });
+    await call(accounts.signIn, { name: 'ana', password });
+    await call(accounts.changePassword, { oldPassword: password, password }, basic('ana'));
+    await call(accounts.setRole, { role: 'admin' });
+    await call(tokens.create, { name: 'ana', scopes: ['push'] });
+    for (const each of [accounts.list, accounts.end, tokens.list, tokens.revoke]) await call(each);
+    expect(asked.size).toBe(ofAccounts.length);
+  });
+
   const withJson = OPERATIONS.filter(
     ({ answer, path }) => 'application/json' in answer && !fromLog.has(TOCSIN_API + path),
     // test/io/daemon/http/me/channels.test.ts tests the routes that need a person.
-  ).filter(({ path }) => !path.startsWith('/me/'));
+  ).filter((each) => !each.path.startsWith('/me/') && !ofAccounts.includes(each));
   it.each(withJson.map((each) => [`${each.method} ${each.path}`, each] as const))(
     '%s answers as its schema says',
     async (_, operation) => {
