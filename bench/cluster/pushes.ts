@@ -9,6 +9,7 @@ export interface Traffic {
   readonly alertsPerRequest: number;
   /** Connections to each server, each with one request in flight. */
   readonly connections: number;
+  readonly token?: string;
 }
 
 /** Enough to keep a server busy. Prometheus itself uses one connection, and sends at most 256 alerts in a request. */
@@ -112,7 +113,7 @@ export class Pushes {
 
   /** Pushes each alert, as many requests at a time as there are connections; gives their number. */
   async push({ count, from, round = 0, untilMs = Infinity }: PushedRange): Promise<number> {
-    const { alertsPerRequest, connections } = this.#traffic;
+    const { alertsPerRequest, connections, token } = this.#traffic;
     let next = from;
     const worker = async (): Promise<void> => {
       while (next < from + count && performance.now() <= untilMs) {
@@ -120,7 +121,7 @@ export class Pushes {
         const body = this.#bodies.get(key) ?? bodyOf(next, alertsPerRequest, round);
         this.#bodies.delete(key);
         next += alertsPerRequest;
-        await Promise.all(this.#pools.map((pool) => post(pool, body)));
+        await Promise.all(this.#pools.map((pool) => post(pool, body, token)));
       }
     };
     await Promise.all(Array.from({ length: connections }, worker));
@@ -137,11 +138,11 @@ function bodyOf(first: number, count: number, round: number): Buffer {
   return Buffer.from(JSON.stringify(alerts));
 }
 
-async function post(pool: Pool, body: Buffer): Promise<void> {
+async function post(pool: Pool, body: Buffer, token?: string): Promise<void> {
   const answer = await pool.request({
     path: '/api/v2/alerts',
     method: 'POST',
-    headers: HEADERS,
+    headers: token === undefined ? HEADERS : { ...HEADERS, authorization: `Bearer ${token}` },
     body,
   });
   await answer.body.dump();
