@@ -80,6 +80,8 @@ export const FOLD_RULES = {
     setting: 'a person without a channel',
     usedBy: ({ config }) => config.receivers.some(lacksChannels),
   },
+  /** The audit says so if an edit of a person, or a reload of a file with people, changes no person's channel. */
+  auditedSameChannels: { since: 12 },
 
   // Accounts and tokens
   /** A person can have an account. The deletion of a renamed person or team has the new name. */

@@ -38,6 +38,7 @@ import type { Transaction } from '../../state/transaction.ts';
 import { followPeople } from '../cluster/accounts.ts';
 import { definitionsOf, withDefinitions } from '../definitions/claims.ts';
 import { refusalOfFile } from '../definitions/refusals.ts';
+import { channelsDetail } from './same-channels.ts';
 
 /** Folds the `config` command. It yields regularly, because a reload may touch every series and every alert. */
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Interruptible<void> {
@@ -50,7 +51,12 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Interruptib
   const heartbeatsBefore = heartbeatsOf(tx);
   const intakesBefore = intakesOf(tx);
   const rulesBefore = ruleIndexOf(tx);
-  audit(tx, { action: 'applyConfig', subject: origin, actor });
+  audit(tx, {
+    action: 'applyConfig',
+    subject: origin,
+    detail: channelsDetail(tx, file.receivers),
+    actor,
+  });
   tx.note({ kind: 'config', origin, config: file, actor: actor ?? null });
   const isResharded = shardText(shardOf(tx)) !== shardText(file.shard);
   if (isResharded) yield* releaseMoved(tx, file.shard);

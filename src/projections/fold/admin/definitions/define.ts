@@ -46,6 +46,7 @@ import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Defined, DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { followPeople } from '../cluster/accounts.ts';
+import { channelsDetail } from '../config/same-channels.ts';
 import { definitionsOf } from './claims.ts';
 import { handOverFromLeaver } from './leavers.ts';
 import { usesOf } from './references.ts';
@@ -142,7 +143,10 @@ function store(
   const key = definitionKey(kind, name);
   const isNew = tx.get('definitions', key) === undefined;
   const change = definition === null ? 'deleted' : isNew ? 'created' : 'changed';
-  const detail = successor === undefined ? '' : `has left; the successor is ${successor}`;
+  const detail =
+    successor === undefined
+      ? channelsDetail(tx, [definition?.model.receivers ?? []].flat())
+      : `has left; the successor is ${successor}`;
   audit(tx, { action: AUDITED[change], subject: key, detail, actor });
   tx.note({ kind: 'definition', of: kind, name, change, actor: actor ?? null });
   if (definition === null) return tx.remove('definitions', key);

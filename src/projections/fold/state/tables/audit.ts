@@ -26,6 +26,9 @@ export interface AuditEvent {
   readonly createdBy: string | null;
 }
 
+/** The detail of an edit or a reload after which the people have the same channels, so that their tests still count. */
+export const SAME_CHANNELS = "no person's channel has changed";
+
 export type AuditAction =
   | 'createSilence'
   | 'updateSilence'
