@@ -148,6 +148,11 @@ const signsSchema = z.object({
     .describe(
       'For each author, the log index of the newest acknowledgement by a link, button or reply that the audit still has.',
     ),
+  channelChanges: z
+    .array(z.object({ person: z.string().nullable(), index: z.number() }))
+    .describe(
+      'For each person of the API, the log index of the newest change of their channels that the audit still has. Null stands for all people of the file.',
+    ),
   pushedAlert: z.string().nullable().describe('The name of a recently pushed alert, or null.'),
 });
 
@@ -205,6 +210,12 @@ const progressSchema = setupSchema.extend(signsSchema.shape).extend({
     .array(z.string())
     .describe(
       'The keys that a new definition should not get by default: they need a finalized upgrade, the file has a value for them, or the cluster chooses their value itself.',
+    ),
+  fileUsers: z
+    .array(z.object({ name: z.string(), person: z.string().nullable() }))
+    .optional()
+    .describe(
+      'The users of `basic_auth_users`, each with their person. Only a client with the scope `admin` gets them.',
     ),
   reach: reachSchema.optional().describe('How other machines reach the node that answers.'),
   started: startCommandSchema

@@ -9,6 +9,7 @@ import type { State } from '../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
 import { entries } from '../../../projections/fold/state/store/table.ts';
+import { SAME_CHANNELS } from '../../../projections/fold/state/tables/audit.ts';
 import type { SetupSigns } from '../api/forms.ts';
 
 /** The search for a pushed alert ends after this many alerts, because every load of the web interface asks for it. */
@@ -24,6 +25,7 @@ export function* setupSigns(state: State): Interruptible<SetupSigns> {
     pagesCritical: yield* pagesCritical(state),
     answeredPage: yield* answeredPage(state),
     answersInMessages: yield* answersInMessages(state),
+    channelChanges: yield* channelChanges(state),
     pushedAlert: yield* pushedAlert(state),
   };
 }
@@ -57,6 +59,18 @@ function* answersInMessages({ audit }: State): Interruptible<SetupSigns['answers
     yield;
   }
   return Array.from(newest, ([author, index]) => ({ author, index }));
+}
+
+function* channelChanges({ audit }: State): Interruptible<SetupSigns['channelChanges']> {
+  const newest = new Map<string | null, number>();
+  for (const [, { action, detail, index, subject }] of rowsOf(audit)) {
+    yield;
+    if (detail === SAME_CHANNELS) continue;
+    if (action === 'applyConfig') newest.set(null, index);
+    else if (action.endsWith('Definition') && subject.startsWith('people/'))
+      newest.set(subject.slice('people/'.length), index);
+  }
+  return Array.from(newest, ([person, index]) => ({ person, index }));
 }
 
 /** Whether an acknowledgement came by a link, button or reply, and not through the API. */

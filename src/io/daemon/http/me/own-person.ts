@@ -14,9 +14,11 @@ import { settingsOf } from '../../../../projections/fold/state/config/settings.t
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
+import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import type { ChannelCode } from '../../../../projections/fold/state/tables/on-call/channel-codes.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import { hasScope } from '../../../base/ports/principal.ts';
 import { noPersonText } from '../../../service/actions/may-act.ts';
 import type {
   OwnChannel,
@@ -143,14 +145,29 @@ export async function getOverview(c: Context<HttpEnv>, modules: HttpModules): Pr
       };
     });
   const code = waitingCode(c, modules, own);
+  // Whoever knows a topic can acknowledge its pages, so a viewer does not get the topic.
+  const showsTopics =
+    c.req.query('topics') === 'true' &&
+    isOfAccount({ issuer: c.get('signedIn')?.user.issuer ?? '' }) &&
+    hasScope(c.get('scopes'), 'silence');
   return c.json({
     person: name,
     isOfFile: version === null,
     types: canChange ? providedTypes(providers) : [],
     ntfyServer: providers.ntfy?.url ?? null,
     integrations,
+    ...(showsTopics && { topics: version === null ? [] : model.integrations.flatMap(topicOf) }),
     pending: typeof code === 'string' ? null : pendingJson(code),
   } satisfies OwnOverview);
+}
+
+/** Returns the topic of an ntfy channel, and its server without credentials. A topic in a file or a template is left out. */
+function topicOf(integration: Integration): NonNullable<OwnOverview['topics']> {
+  if (integration.type !== 'ntfy') return [];
+  const { api_url: url, topic } = settingsOf(integration);
+  const server = typeof url === 'string' ? URL.parse(url) : null;
+  if (server === null || typeof topic !== 'string' || !/^[\w-]+$/.test(topic)) return [];
+  return [{ server: server.origin, name: topic }];
 }
 
 function titleOf(integration: Integration): string {

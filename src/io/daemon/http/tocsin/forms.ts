@@ -7,10 +7,15 @@ import { rosterOf } from '../../../../projections/fold/alerting/on-call/schedule
 import { hasRule, type FoldRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { FormField, FormKind } from '../../../base/ports/forms.ts';
 import type { policyKeys } from '../../../replay/file-keys.ts';
-import { FORM_KINDS, schedulePreviewSchema } from '../../../service/api/forms.ts';
+import {
+  FORM_KINDS,
+  schedulePreviewSchema,
+  type SetupProgress,
+} from '../../../service/api/forms.ts';
 import { API } from '../../../service/api/operations.ts';
 import { shiftJson, shiftsBetween } from '../../../service/queries/on-call/schedules.ts';
 import { setupSigns } from '../../../service/queries/setup-signs.ts';
@@ -20,6 +25,7 @@ import { badRequest, jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
+import { personWithLogin } from '../sign-in/users.ts';
 import { validatedDraft } from './definition-changes.ts';
 import { postOnCallPreview } from './on-call-preview.ts';
 import { readInstant } from './posted-override.ts';
@@ -72,6 +78,16 @@ function withOpenLogin(form: FormField): FormField {
   return { ...form, ...(fields && { fields }) };
 }
 
+function* fileUsers(
+  state: State,
+  { users }: WebSettings,
+): Interruptible<SetupProgress['fileUsers']> {
+  const found: SetupProgress['fileUsers'] = [];
+  for (const name of users.keys())
+    yield void found.push({ name, person: personWithLogin(state, name) });
+  return found;
+}
+
 export function formRoutes(
   serve: Serve,
   modules: HttpModules,
@@ -92,13 +108,15 @@ export function formRoutes(
     const { state } = modules.node.view();
     if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
     const work = c.get('work');
+    const isAdmin = c.get('scopes').includes('admin');
     return c.json({
       ...(await work.steps(setupOf(state, state.config))),
       ...(await work.steps(setupSigns(state))),
       providers: await modules.definitions.providers(),
       omittedKeys: omittedKeys(state),
       reach: modules.reach?.(state.config.command.externalUrl ?? modules.externalUrl()),
-      started: c.get('scopes').includes('admin') ? modules.started : undefined,
+      fileUsers: isAdmin ? await work.steps(fileUsers(state, webSettings())) : undefined,
+      started: isAdmin ? modules.started : undefined,
     });
   });
 }

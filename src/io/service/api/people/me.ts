@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { OWN_CHANNEL_TYPES } from '../../../../commands/on-call/channel-codes.ts';
-import { json, type Operations } from '../operation.ts';
+import { inQuery, json, type Operations } from '../operation.ts';
 import { receiverTestedSchema } from '../receivers.ts';
 
 /** The most channels in one request. The wanted channels wait in the state until their code is verified. */
@@ -81,6 +81,13 @@ export const ownOverviewSchema = z.object({
     )
     .readonly()
     .describe('All channels of the person, in the order in which a page uses them.'),
+  topics: z
+    .array(z.object({ server: z.string(), name: z.string() }))
+    .readonly()
+    .optional()
+    .describe(
+      'The secret ntfy topics of a person of the API. Present only with `topics=true`, for an account that has the scope `silence`.',
+    ),
   pending: pendingSchema.nullable().describe('The code that waits to be verified, or null.'),
 });
 
@@ -92,6 +99,13 @@ export const ME_OPERATIONS = {
     path: '/me/overview',
     scope: 'read',
     summary: "All channels of the client's person, and which of them the person can change.",
+    parameters: [
+      inQuery(
+        'topics',
+        'With `true`, the answer has the ntfy topics, so that a phone can subscribe.',
+        z.boolean(),
+      ),
+    ],
     answer: json(ownOverviewSchema),
   },
   channels: {

@@ -280,3 +280,23 @@ test('the setup knows of paging, of a pushed alert, and of a page that was answe
     pushedAlert: 'Down',
   });
 });
+
+test.each(['the API', 'the file'])(
+  'only a changed channel voids the test of a person of %s',
+  async (owner) => {
+    const { define, harness, setup } = await open();
+    const changesAfter = async (person: object): Promise<unknown> => {
+      const read = readConfig(`${EMPTY}people: ${JSON.stringify([{ name: 'ann', ...person }])}`, {
+        file: 'tocsin.yml',
+      });
+      if (owner === 'the API') await define('people/ann', person);
+      else if (read.ok) harness.node.fold([{ kind: 'config', ...read.command }]);
+      return ((await setup()) as { readonly channelChanges: unknown }).channelChanges;
+    };
+    const first = await changesAfter(HOOK);
+    expect(await changesAfter({ login: 'a.silva', ...HOOK })).toEqual(first);
+    expect(await changesAfter({ webhook_configs: [{ url: 'http://127.0.0.1:2/' }] })).not.toEqual(
+      first,
+    );
+  },
+);
