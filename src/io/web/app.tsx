@@ -75,7 +75,8 @@ export function App() {
   // Each key that is typed into a search changes the route, but not the header.
   const header = useMemo(() => <Header current={tab} />, [tab]);
   if (view === undefined) return null;
-  if (credentials.value !== 'good' && !hasAnswered.value) return <SignedOutPage />;
+  if (name === 'invitation' || (credentials.value !== 'good' && !hasAnswered.value))
+    return <SignedOutPage />;
   return (
     <>
       {header}

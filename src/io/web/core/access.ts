@@ -9,6 +9,9 @@ import { read } from './request.ts';
 
 type Scope = AccessAnswer['scopes'][number];
 
+/** The lowest role that has a scope, unless that role is `admin`. */
+const LOWEST_ROLES: Partial<Record<Scope, string>> = { silence: 'responder', define: 'editor' };
+
 /** The user's identity and scopes, according to the server. Null until the first answer. */
 export const access = signal<AccessAnswer | null>(null);
 
@@ -33,6 +36,7 @@ export async function loadAccess(): Promise<void> {
 export function missingScopeMessage(scope: Scope | undefined): string | null {
   const { value } = access;
   if (scope === undefined || value === null || value.scopes.includes(scope)) return null;
+  if (value.role) return `This needs the role ${LOWEST_ROLES[scope] ?? 'admin'}.`;
   const { kind, name } = value.actor;
   return `This needs the scope ${scope}, which ${kind} ${name} does not have.`;
 }

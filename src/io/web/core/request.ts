@@ -142,7 +142,7 @@ export async function fetchResponse(
  * Returns the message of an error response, which Tocsin sends as a JSON string. Returns null for any other body, such as
  * the HTML page of a proxy.
  */
-function ownMessageIn(text: string): string | null {
+export function ownMessageIn(text: string): string | null {
   try {
     const value: unknown = JSON.parse(text);
     return typeof value === 'string' ? sentence(value) : null;

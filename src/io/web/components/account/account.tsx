@@ -1,4 +1,4 @@
-/** The button in the header that shows who is signed in. It opens a dialog in which the user can sign out. */
+/** The button in the header that shows who is signed in. It opens a dialog in which the user can sign out, or change the password. */
 
 import { useState } from 'preact/hooks';
 import { access } from '../../core/access.ts';
@@ -8,7 +8,9 @@ import { fetchResponse } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
 import { Button } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
+import { showMessage } from '../messages.tsx';
 import { Problem } from '../notices.tsx';
+import { accountRequest, PasswordField, PasswordForm } from './password-form.tsx';
 
 /** How long a sign-out waits for the server. */
 const TIMEOUT_MS = 15_000;
@@ -20,9 +22,10 @@ const HOW_TO_SIGN_OUT = {
 
 export function Account() {
   const [isOpen, setOpen] = useState(false);
+  const [isChanging, setChanging] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
   if (access.value?.signedIn === undefined || credentials.value !== 'good') return null;
-  const { actor, scopes, signedIn } = access.value;
+  const { actor, role, scopes, signedIn } = access.value;
   const name = signedIn.person ?? actor.name;
   // This does not use `send`, which refuses all changes while the page shows the past.
   const endSession = (): void => {
@@ -43,11 +46,31 @@ export function Account() {
           <bdi>{name}</bdi>
         </Button>
       </span>
-      {isOpen && (
+      {isChanging && (
+        <Dialog title="Change your password" onClose={() => setChanging(false)}>
+          <PasswordForm
+            person={name}
+            does="Save the password"
+            onSubmit={async ({ oldPassword, password }) => {
+              await accountRequest('PUT', 'me/password', { oldPassword, password });
+              // The old session has ended, and a request with its cookie may have signed this page out.
+              credentials.value = 'good';
+              showMessage('Your password is changed, and your other devices are signed out.');
+              setChanging(false);
+              setOpen(false);
+            }}
+          >
+            <PasswordField label="Old password" name="oldPassword" />
+            <PasswordField isNew label="New password" />
+          </PasswordForm>
+        </Dialog>
+      )}
+      {isOpen && !isChanging && (
         <Dialog title="Your account" onClose={() => setOpen(false)}>
           <div class="token-form">
             <p>
-              You are signed in as <bdi>{actor.name}</bdi>, with the scopes {scopes.join(', ')}.
+              You are signed in as <bdi>{actor.name}</bdi>, with{' '}
+              {role === undefined ? `the scopes ${scopes.join(', ')}` : `the role ${role}`}.
             </p>
             {signedIn.person === null ? (
               <p>
@@ -56,9 +79,11 @@ export function Account() {
                 address as <code>email</code> in your person, under On call.
               </p>
             ) : (
-              <p>
-                In schedules and acknowledgements, you are <bdi>{signedIn.person}</bdi>.
-              </p>
+              role === undefined && (
+                <p>
+                  In schedules and acknowledgements, you are <bdi>{signedIn.person}</bdi>.
+                </p>
+              )
             )}
             {signedIn.person !== null && (
               <a
@@ -70,10 +95,13 @@ export function Account() {
               </a>
             )}
             <Problem message={problem} />
-            {signedIn.by !== 'oidc' ? (
+            {signedIn.by === 'proxy' || signedIn.by === 'password' ? (
               <p class="soft small">{HOW_TO_SIGN_OUT[signedIn.by]}</p>
             ) : (
               <div class="actions">
+                {role !== undefined && (
+                  <Button onClick={() => setChanging(true)}>Change password</Button>
+                )}
                 <Button onClick={endSession}>Sign out</Button>
               </div>
             )}

@@ -1,6 +1,6 @@
 /**
- * Offers the ways to sign in: with the provider, with a token or with a password. They fill the page if no data has been
- * shown yet, and are otherwise in a dialog above the data.
+ * Offers the ways to sign in: with an account, the provider, a token or a password of the file. They fill the page if no
+ * data has been shown yet, and are otherwise in a dialog above the data.
  */
 
 import { useEffect, useState } from 'preact/hooks';
@@ -8,11 +8,13 @@ import type { SignInMethods } from '../../../service/api/administration.ts';
 import { access } from '../../core/access.ts';
 import { serverUrl, withQuery } from '../../core/address.ts';
 import { credentials, refusal, signIn } from '../../core/credentials.ts';
-import { hash } from '../../core/router.ts';
+import { hash, route } from '../../core/router.ts';
 import { Button, ButtonLink } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { Icon } from '../icon.tsx';
 import { submitWith } from '../submit.ts';
+import { AccountSignIn } from './account-sign-in.tsx';
+import { Invitation } from './invitation.tsx';
 
 const WORDS = {
   missing: 'This server asks who you are.',
@@ -23,12 +25,19 @@ const WORDS = {
 const WITHOUT_PROVIDER: SignInMethods = { oidc: false, password: true, token: true };
 
 export function SignInPage() {
+  const [view, secret = ''] = route.value.path;
   return (
     <main class="sign-in card">
       <h1>
         <Icon name="alerts" /> Tocsin
       </h1>
-      <Methods />
+      {view === 'invitation' ? (
+        <div class="token-form">
+          <Invitation key={secret} secret={secret} />
+        </div>
+      ) : (
+        <Methods />
+      )}
     </main>
   );
 }
@@ -63,7 +72,7 @@ function Methods() {
   }, []);
   const { value } = credentials;
   if (value === 'good' || value === 'ended' || methods === null) return null;
-  const { oidc, password, proxy, token } = methods;
+  const { accounts, oidc, password, proxy, token } = methods;
   const hadSession = value === 'missing' && access.value?.signedIn !== undefined;
   const words = hadSession ? 'Your session has ended.' : WORDS[value];
   const next = `${location.search}${hash.value}`;
@@ -83,11 +92,23 @@ function Methods() {
           Sign in with single sign-on
         </ButtonLink>
       )}
-      {token && <TokenForm isPrimary={!oidc} />}
-      {password && oidc && (
-        <a href={serverUrl(`?password${hash.value}`)}>Sign in with a name and a password</a>
+      {accounts && <AccountSignIn {...accounts} />}
+      {accounts ? (
+        <details open={value === 'refused'}>
+          <summary>Use a token</summary>
+          <TokenForm label="Token" isPrimary={false} />
+        </details>
+      ) : (
+        token && <TokenForm label={oidc ? 'Or use a token' : 'Token'} isPrimary={!oidc} />
       )}
-      {password && !oidc && (
+      {password && (oidc || accounts) && (
+        <a href={serverUrl(`?password${hash.value}`)}>
+          {accounts
+            ? 'Sign in with a password of the web configuration'
+            : 'Sign in with a name and a password'}
+        </a>
+      )}
+      {password && !oidc && !accounts && (
         <p class="soft small">
           If you have a name and a password, reload the page: the browser asks for them.
         </p>
@@ -102,7 +123,7 @@ function Methods() {
   );
 }
 
-function TokenForm({ isPrimary }: { readonly isPrimary: boolean }) {
+function TokenForm({ isPrimary, label }: { readonly isPrimary: boolean; readonly label: string }) {
   const [token, setToken] = useState('');
   const [isKept, setKept] = useState(false);
   return (
@@ -111,12 +132,12 @@ function TokenForm({ isPrimary }: { readonly isPrimary: boolean }) {
       onSubmit={submitWith(() => token.trim() !== '' && signIn(token.trim(), isKept))}
     >
       <label class="field">
-        <span>{isPrimary ? 'Token' : 'Or use a token'}</span>
+        <span>{label}</span>
         <input
           class="input"
           type="password"
           name="token"
-          autocomplete="current-password"
+          autocomplete={isPrimary ? 'current-password' : 'off'}
           required
           pattern="\s*[!-~]+\s*"
           title="A token is one word of letters, digits and signs."

@@ -10,7 +10,7 @@ import { lazy } from '../lazy.tsx';
 const SignInAgain = lazy(async () => (await import('./sign-in.tsx')).SignInAgain);
 const SignInPage = lazy(async () => (await import('./sign-in.tsx')).SignInPage);
 
-/** Fills a page that has shown no data yet. */
+/** Fills a page that has shown no data yet, or whose address is an invitation. */
 export function SignedOutPage() {
   if (credentials.value !== 'ended') return <SignInPage />;
   return (

@@ -1,0 +1,115 @@
+/** The parts of every form that takes the password of an account. Password managers can fill and save such a form. */
+
+import type { ComponentChildren } from 'preact';
+import { useId, useState } from 'preact/hooks';
+import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
+import { serverUrl } from '../../core/address.ts';
+import { messageOf } from '../../core/data.ts';
+import { ownMessageIn, RequestError } from '../../core/request.ts';
+import { Button } from '../button.tsx';
+import { Problem } from '../notices.tsx';
+
+const TIMEOUT_MS = 30_000;
+
+/** Sends a request without the page's token. Unlike `send`, it works while the page is signed out or shows the past. */
+export async function accountRequest<T>(method: string, path: string, body?: object): Promise<T> {
+  const response = await fetch(serverUrl(`tocsin/v1/${path}`), {
+    method,
+    headers: { 'Content-Type': 'application/json', 'X-Requested-With': 'tocsin' },
+    ...(body && { body: JSON.stringify(body) }),
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+  }).catch(() => {
+    throw new RequestError(0, 'The server does not answer.');
+  });
+  const { ok, status } = response;
+  if (ok) return (await response.json()) as T;
+  const message = ownMessageIn(await response.text());
+  throw new RequestError(status, message ?? `The server answered with status ${status}.`);
+}
+
+interface PasswordFormProps {
+  /** The name of the account. Without it, the user types the name. */
+  readonly person?: string;
+  /** The text of the button. */
+  readonly does: string;
+  /** Gets the values of the fields by their names. If it rejects, the form shows the error. */
+  readonly onSubmit: (fields: Readonly<Record<string, unknown>>) => Promise<void>;
+  readonly children: ComponentChildren;
+}
+
+export function PasswordForm({ children, does, onSubmit, person }: PasswordFormProps) {
+  const [isBusy, setBusy] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  return (
+    <form
+      class="token-form"
+      method="post"
+      onSubmit={(event) => {
+        event.preventDefault();
+        setBusy(true);
+        setProblem(null);
+        // A password manager may fill a field without an input event, so the values are read from the form.
+        void onSubmit(Object.fromEntries(new FormData(event.currentTarget)))
+          .catch((error: unknown) => setProblem(messageOf(error)))
+          .finally(() => setBusy(false));
+      }}
+    >
+      <label class="field">
+        <span>{person === undefined ? 'Name or e-mail address' : 'Name'}</span>
+        <input
+          class="input"
+          name="username"
+          autocomplete="username"
+          autocapitalize="none"
+          spellcheck={false}
+          required
+          {...(person !== undefined && { readOnly: true, value: person })}
+        />
+      </label>
+      {children}
+      <Problem message={problem} />
+      <Button kind="primary" type="submit" disabled={isBusy}>
+        {does}
+      </Button>
+    </form>
+  );
+}
+
+interface PasswordFieldProps {
+  readonly label: string;
+  readonly name?: string;
+  readonly isNew?: boolean;
+}
+
+export function PasswordField({ isNew = false, label, name = 'password' }: PasswordFieldProps) {
+  const [isShown, setShown] = useState(false);
+  const rule = useId();
+  // Preact's types accept only a literal as the type of an input.
+  const kind: object = { type: isShown ? 'text' : 'password' };
+  return (
+    <>
+      <label class="field">
+        <span>{label}</span>
+        <input
+          class="input"
+          {...kind}
+          name={name}
+          autocomplete={isNew ? 'new-password' : 'current-password'}
+          autocapitalize="none"
+          spellcheck={false}
+          required
+          {...(isNew && { minLength: PASSWORD_CHARACTERS_MIN, 'aria-describedby': rule })}
+        />
+      </label>
+      {isNew && (
+        <p id={rule} class="soft small">
+          At least {PASSWORD_CHARACTERS_MIN} characters. A few words work well.
+        </p>
+      )}
+      <label class="check">
+        <input type="checkbox" checked={isShown} onChange={() => setShown(!isShown)} />
+        Show {label.toLowerCase()}
+      </label>
+    </>
+  );
+}
