@@ -18,7 +18,7 @@ import {
 } from '../../system/blackbox/program.ts';
 import { CHROMIUM, openBrowser, openPage } from './browser.ts';
 import { textOf } from './expectations.ts';
-import { pressAcknowledge, userOf, type Push } from './setup/user.ts';
+import { pagesOf, pressAcknowledge, userOf } from './setup/user.ts';
 import { setUpSignIn, signIn } from './sign-in.ts';
 
 async function startFromInit(folder: string, flags: readonly string[] = []): Promise<Daemon> {
@@ -36,12 +36,6 @@ async function browse(url: string, ntfy: string) {
   const pasted = (text: string): Promise<string> =>
     page.locator('pre', { hasText: text }).innerText();
   return { complaints, page, pasted, ...userOf(page, ntfy) };
-}
-
-/** Returns the messages of a topic that have a button, oldest first. */
-async function pagesOf(ntfy: string, topic: string): Promise<readonly Push[]> {
-  const lines = (await (await fetch(`${ntfy}/${topic}/json?poll=1`)).text()).split('\n');
-  return lines.filter((line) => line.includes('"actions"')).map((line) => JSON.parse(line) as Push);
 }
 
 it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(

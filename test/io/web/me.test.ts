@@ -157,5 +157,17 @@ it.skipIf(CHROMIUM === '')(
     await visit(page, daemon.url('/#/on-call'));
     await link('Me').click();
     await textOf(page.locator('.my-channels')).toContain('ntfy');
+
+    await visit(page, daemon.url('/#/setup/team'));
+    await button('Add a colleague').click();
+    await field('Name').fill('Ben');
+    expect([await login.inputValue(), await field('ntfy server').inputValue()]).toEqual([
+      'ben',
+      new URL(ntfy.url).origin,
+    ]);
+    await button('Add').click();
+    await button('Done').click();
+    await visit(page, daemon.url('/#/setup/done'));
+    await page.getByText('Everybody has a way to sign in').waitFor();
   },
 );

@@ -4,6 +4,7 @@
  */
 
 import { computed } from '@preact/signals';
+import type { DefinitionItem } from '../../service/api/definitions.ts';
 import type { ReceiverTestAnswer } from '../../service/api/receivers.ts';
 import { persistedSignal } from './settings.ts';
 
@@ -36,6 +37,19 @@ export function lastTestOf(name: string, version: number | undefined): LastTest 
 export function rememberTest(test: LastTest): void {
   const others = all.peek().filter(({ name }) => name !== test.name);
   stored.value = JSON.stringify([test, ...others].slice(0, KEPT_MAX));
+}
+
+/** Call this after `draft` has replaced `before` as `version`. If no channel has changed, the last test stays on display. */
+export function keepTestOfSameChannels(
+  before: DefinitionItem,
+  draft: object,
+  version: number,
+): void {
+  const channels = (definition: object): string =>
+    JSON.stringify(Object.entries(definition).filter(([key]) => key.endsWith('_configs')));
+  const test = lastTestOf(before.name, before.version);
+  if (test !== undefined && channels(before.definition) === channels(draft))
+    rememberTest({ ...test, version });
 }
 
 /** The last test of a draft, with the draft as JSON. It is only in memory, because a draft may have secrets. */

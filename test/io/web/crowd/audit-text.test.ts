@@ -11,6 +11,9 @@ it.each([
     'no power',
     '{alertname="Down"}, with the comment "no power"',
   ],
+  ['invite', 'ben', 'editor', 'ben, with the role editor'],
+  ['changeRole', 'ben', 'admin', 'ben to admin'],
+  ['createToken', 'ci', 'push', 'ci, which may push'],
   ['page', 'ben', 'Call me', 'ben, with the text "Call me"'],
   ['closePage', 'ben', '2ce10c860f6ccedb', 'ben'],
 ] as const)(

@@ -6,6 +6,7 @@ import { DEMO_COMMAND, startCommand } from '../../../../src/io/daemon/app/proces
 import type { Reach } from '../../../../src/io/service/api/forms.ts';
 import { likelyUrl } from '../../../../src/io/web/views/definitions/node-url.ts';
 import {
+  localCommandText,
   openingFlags,
   prometheusLines,
   restartText,
@@ -81,7 +82,7 @@ test('other programs get an address in the network only if the node listens ther
 });
 
 test('the lines for Prometheus have the scheme, the prefix and the credentials', () => {
-  expect(parse(prometheusLines('https://pager.example/ops', true)).alerting.alertmanagers).toEqual([
+  expect(parse(prometheusLines('https://pager.example/ops', null)).alerting.alertmanagers).toEqual([
     {
       static_configs: [{ targets: ['pager.example:443'] }],
       scheme: 'https',
@@ -139,6 +140,26 @@ test.each([
     };
     expect(restartText(startCommand(own), openingFlags(LOCAL))).toBe(`cd '/my ops' && ${command}`);
     expect(restartText(startCommand({ ...own, pid: 1 }), openingFlags(LOCAL))).toMatch(/^--/);
+  },
+);
+
+test.each([
+  ['shell', 'tocsin start', 'tocsin'],
+  ['shell', 'npx tocsin demo', "cd '/my ops' && npx tocsin"],
+  ['shell', 'npm start -- --name start', "cd '/my ops' && node dist/io/bundle/main.js"],
+  ['systemd', '/usr/bin/tocsin start', 'sudo -u tocsin tocsin'],
+  ['container', 'tocsin start', 'docker exec tocsin tocsin'],
+] as const)(
+  'a node of a %s, started by "%s", gets --accounts and an admin',
+  (by, line, program) => {
+    const started = { by, directory: '/my ops', words: line.split(' '), variables: [] };
+    expect(restartText(started, openingFlags(LOCAL), true)).toContain(`${FLAGS} --accounts`);
+    expect(
+      localCommandText({ reach: LOCAL, started }, 'https://proxy.example/ops/', [
+        'invite',
+        'Ana $L',
+      ]),
+    ).toBe(`${program} invite 'Ana $L' --url http://127.0.0.1:9093/ops`);
   },
 );
 

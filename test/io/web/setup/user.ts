@@ -20,6 +20,12 @@ export interface Push {
   }[];
 }
 
+/** Returns the messages of a topic that have a button, oldest first. */
+export async function pagesOf(ntfy: string, topic: string): Promise<readonly Push[]> {
+  const lines = (await (await fetch(`${ntfy}/${topic}/json?poll=1`)).text()).split('\n');
+  return lines.filter((line) => line.includes('"actions"')).map((line) => JSON.parse(line) as Push);
+}
+
 /** Does what the ntfy app does when its button Acknowledge is pressed. */
 export async function pressAcknowledge(push: Push | undefined): Promise<void> {
   const { method, url = '' } = push?.actions?.find(({ label }) => label === 'Acknowledge') ?? {};

@@ -9,6 +9,11 @@ export function objectText({ action, detail, subject }: Event): string {
   switch (action) {
     case 'acknowledge':
       return detail === '' ? subject : `${subject}, with the comment "${detail}"`;
+    case 'invite':
+      return `${subject}, with the role ${detail}`;
+    case 'createToken':
+      return `${subject}, which may ${detail}`;
+    case 'changeRole':
     case 'reassign':
       return `${subject} to ${detail}`;
     case 'note':
@@ -16,6 +21,7 @@ export function objectText({ action, detail, subject }: Event): string {
       return `${subject}, with the text "${detail}"`;
     case 'withdrawNote':
       return `${subject}, ${detail}`;
+    case 'applyConfig':
     case 'escalate':
     case 'closePage':
       return subject;

@@ -39,6 +39,13 @@ const WORDS: Readonly<Record<string, string>> = {
   backup: 'took a backup',
   finalizeUpgrade: 'finalized an upgrade',
   endSessions: 'ended the sessions of',
+  invite: 'invited',
+  redeemInvitation: 'used the invitation for',
+  changePassword: 'changed the password of',
+  changeRole: 'changed the role of',
+  endAccount: 'ended the account of',
+  createToken: 'made the token',
+  revokeToken: 'revoked the token',
   forceNewCluster: 'began a new cluster out of a copy',
   mergeCluster: 'merged into this cluster from',
 };

@@ -6,6 +6,7 @@ import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { PageList } from '../../../service/api/pages.ts';
 import { Button } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
+import { lazy } from '../../components/lazy.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { LastTestMark, TestPanel } from '../../components/notifications/test-panel.tsx';
 import { Time } from '../../components/time/time.tsx';
@@ -14,6 +15,7 @@ import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { useKeys } from '../../core/keys.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
+import { managesAccounts } from '../definitions/accounts/logins.ts';
 import { useDependents, UserList } from '../definitions/dependents.tsx';
 import { editLink } from '../definitions/kinds.ts';
 import { ChannelList, useDeliveries } from '../definitions/list/channels.tsx';
@@ -29,6 +31,10 @@ import { Absences } from './people/absences.tsx';
 import { AwayDialog, LeaveDialog } from './people/dialogs.ts';
 import { RecentPages } from './recent-pages.tsx';
 import { useShowMore } from './show-more.tsx';
+
+const AccountPanel = lazy(
+  async () => (await import('../definitions/accounts/account-panel.tsx')).AccountPanel,
+);
 
 export function PersonPage({ name }: { readonly name: string }) {
   const people = useData<readonly DefinitionItem[]>('tocsin/v1/definitions/people', ['config']);
@@ -134,6 +140,12 @@ function Person({ item }: { readonly item: DefinitionItem }) {
           <Uses person={name} />
         </div>
         <div class="parts">
+          {managesAccounts() && (
+            <section class="card parts">
+              <h2>Account</h2>
+              <AccountPanel person={name} />
+            </section>
+          )}
           <Held person={name} />
           <RecentPages item={item} />
         </div>

@@ -84,6 +84,12 @@ const CHANGES: readonly Entry[] = [
     does: linkTo(['on-call'], { override: 'swap' }),
   },
   {
+    title: 'Manage accounts and tokens',
+    icon: 'person',
+    keywords: 'invite invitation role password revoke',
+    does: linkTo(['on-call'], { show: 'people' }),
+  },
+  {
     title: 'Change your name',
     icon: 'person',
     keywords: 'my profile who am i author',

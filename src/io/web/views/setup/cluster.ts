@@ -119,10 +119,25 @@ export function onCallText({ onCall }: Cluster, schedule: string | undefined): s
   return people && namesText(people);
 }
 
-/** Whether the last answered page still says something, because its person has not changed since. */
-export function isTestCurrent({ me, people, progress: { answeredPage } }: Cluster): boolean {
+/** Returns a log index after which the channels of a person have not changed. */
+function channelsVersion(
+  { channelChanges }: SetupProgress,
+  { name, owner }: DefinitionItem,
+): number {
+  const key = owner === 'api' ? name : null;
+  // A change that has left the audit is older than every acknowledgement in the audit.
+  return channelChanges.find(({ person }) => person === key)?.index ?? 0;
+}
+
+/** Whether the last answered page still says something, because its person's channels have not changed since. */
+export function isTestCurrent({ me, people, progress }: Cluster): boolean {
+  const { answeredPage } = progress;
   const person = named(people, answeredPage?.author) ?? me;
-  return answeredPage !== null && person !== undefined && person.version < answeredPage.index;
+  return (
+    answeredPage !== null &&
+    person !== undefined &&
+    channelsVersion(progress, person) < answeredPage.index
+  );
 }
 
 /** Whether the first run of the setup finds policies, but none that it has made or could take as its own. */
@@ -130,9 +145,15 @@ export function hasOnlyOtherPolicies({ policies, policy, run }: Cluster): boolea
   return policy === undefined && run === 'first' && policies.length > 0;
 }
 
-/** Whether the person has acknowledged a page from its message, and has not changed since. */
-export function isPhoneTested({ progress }: Cluster, { name, version }: DefinitionItem): boolean {
-  return progress.answersInMessages.some(({ author, index }) => author === name && index > version);
+/** Whether the person has acknowledged a page from its message, and has the same channels as then. */
+export function isPhoneTested(
+  { progress }: Pick<Cluster, 'progress'>,
+  person: DefinitionItem,
+): boolean {
+  const version = channelsVersion(progress, person);
+  return progress.answersInMessages.some(
+    ({ author, index }) => author === person.name && index > version,
+  );
 }
 
 /** Returns a sentence that names the people among `names` whose phone is not tested, or null if there are none. */
@@ -142,7 +163,7 @@ export function untestedText(cluster: Cluster, names: readonly string[]): string
     .map(({ name }) => name);
   if (untested.length === 0) return null;
   const whose = `${untested.length === 1 ? 'phone' : 'phones'} of ${namesText(untested)}`;
-  return `No acknowledgement from the ${whose} is on record since their settings last changed, so a page may not arrive there.`;
+  return `No acknowledgement from the ${whose} is on record since their channels last changed, so a page may not arrive there.`;
 }
 
 interface Channel {
@@ -157,6 +178,11 @@ export function channelsOf({ definition }: DefinitionItem): readonly Channel[] {
       ? (list as Channel['settings'][]).map((settings) => ({ type: key.slice(0, -8), settings }))
       : [],
   );
+}
+
+/** A person whom `tocsin invite` has created has no channels, and no schedule may name such a person. */
+export function hasChannels(person: DefinitionItem | undefined): boolean {
+  return person !== undefined && channelsOf(person).length > 0;
 }
 
 /** Returns the kinds of channels that a person has, such as `ntfy`, `SMS` and `call`. */

@@ -5,6 +5,7 @@ import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
 import { Help } from '../../components/help.tsx';
 import { Note } from '../../components/signs.tsx';
+import { missingScopeMessage } from '../../core/access.ts';
 import { isSample } from '../../core/setup.ts';
 import { openingFlags } from './addresses.ts';
 import { channelsOf } from './cluster.ts';
@@ -23,7 +24,8 @@ interface LinkProblemProps {
   readonly person: DefinitionItem;
 }
 
-export function LinkProblem({ person, progress: { reach, started } }: LinkProblemProps) {
+export function LinkProblem({ person, progress }: LinkProblemProps) {
+  const { reach, started } = progress;
   const [machine, setMachine] = useState<string>();
   if (reach === undefined || !needsAddress(person)) return null;
   const url = <code>{reach.externalUrl}</code>;
@@ -46,7 +48,14 @@ export function LinkProblem({ person, progress: { reach, started } }: LinkProble
       )}
     </p>
   );
-  const restart = <Restart flags={openingFlags(reach, machine)} started={started} />;
+  if (missingScopeMessage('admin') !== null)
+    return (
+      <Note tone="warn">
+        {problem}
+        <p>Tell an administrator.</p>
+      </Note>
+    );
+  const restart = <Restart flags={openingFlags(reach, machine)} progress={progress} />;
   if (isSample(started)) {
     return (
       <Note tone="warn">
@@ -68,13 +77,9 @@ export function LinkProblem({ person, progress: { reach, started } }: LinkProble
       )}
       {restart}
       <p>
-        That works while the phone can open this address, as in the same network or VPN. It also
-        opens Tocsin to everybody who can reach this machine, so{' '}
-        <Help page="security" section="users-and-tokens">
-          add a login
-        </Help>
-        . From anywhere else, the phone needs a proxy that passes on <code>/ack/</code>, with its
-        URL as <code>--external-url</code>.
+        That works while the phone can open this address, as in the same network or VPN. From
+        anywhere else, the phone needs a proxy that passes on <code>/ack/</code>, with its URL as{' '}
+        <code>--external-url</code>.
       </p>
       <p>
         Slack, Telegram, SMS and Pushover can <Help page="answers">take answers</Help> without any

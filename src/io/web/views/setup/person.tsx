@@ -3,7 +3,6 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { SignInMethods } from '../../../service/api/administration.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
@@ -11,7 +10,7 @@ import { Confirm } from '../../components/confirm.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Note } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
-import { useData } from '../../core/data.ts';
+import { access } from '../../core/access.ts';
 import { isLocalUrl } from '../definitions/node-url.ts';
 import type { Cluster } from './cluster.ts';
 import { named } from './names.ts';
@@ -49,6 +48,18 @@ function checkedServer(typed: string, providers: Providers): string {
   return server;
 }
 
+/** Returns the user of the file that fits a new person. Without such a user and without accounts, returns the person's name. */
+function proposedLogin(
+  name: string,
+  email: string,
+  users: NonNullable<Cluster['progress']['fileUsers']>,
+): string {
+  const typed = [name, email].map((text) => text.trim().toLowerCase());
+  const user = users.find((each) => typed.includes(each.name.toLowerCase()));
+  if (user !== undefined) return user.person === null ? user.name : '';
+  return access.value?.hasAccounts === true ? '' : name.trim();
+}
+
 interface PersonFormProps {
   readonly cluster: Cluster;
   readonly step: StepName;
@@ -60,27 +71,45 @@ interface PersonFormProps {
     readonly email?: string;
     readonly login?: string | undefined;
   };
+  /** A stored person without channels, who gets the channels in place of a new person. */
+  readonly existing?: DefinitionItem;
   readonly onAdded: (name: string) => void;
   /** Further buttons. */
   readonly children?: ComponentChildren;
 }
 
-export function PersonForm({ children, cluster, known, onAdded, step, words }: PersonFormProps) {
+export function PersonForm({
+  children,
+  cluster,
+  existing,
+  known,
+  onAdded,
+  step,
+  words,
+}: PersonFormProps) {
   const [typedName, setName] = useState(known?.name ?? '');
   const [email, setEmail] = useState(known?.email ?? '');
-  const [login = known?.login ?? '', setLogin] = useState<string>();
   const [typedNumber, setNumber] = useState('');
-  const { omittedKeys, providers } = cluster.progress;
-  const hasPasswords = useData<SignInMethods>('login/methods').value?.password === true;
+  const { fileUsers = [], omittedKeys, providers } = cluster.progress;
+  const asksForLogin =
+    fileUsers.length > 0 && !omittedKeys.includes('login') && existing === undefined;
+  const [login = known?.login ?? proposedLogin(typedName, email, fileUsers), setLogin] =
+    useState<string>();
+  const isUnknownLogin =
+    login.trim() !== '' && !fileUsers.some(({ name }) => name === login.trim());
   const provided = providedServer(providers);
   const [typedServer, setServer] = useState(
-    provided ?? ntfyServerOf(cluster.me?.definition, providers) ?? PUBLIC_SERVER,
+    provided ??
+      [cluster.me, ...cluster.people]
+        .map((each) => ntfyServerOf(each?.definition, providers))
+        .find(Boolean) ??
+      PUBLIC_SERVER,
   );
   const { isBusy, problem, run } = useAction();
   const isPublic = serverOf(typedServer) === PUBLIC_SERVER;
   const asksForToken = !isPublic && typedServer !== provided;
   const add = async (): Promise<void> => {
-    const name = checkedName(typedName, cluster);
+    const name = existing?.name ?? checkedName(typedName, cluster);
     const phone = {
       server: checkedServer(typedServer, providers),
       topic: randomTopic(),
@@ -88,33 +117,46 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
     };
     const fields = {
       email: email.trim(),
-      login: login.trim(),
+      login: asksForLogin ? login.trim() : '',
       number: checkedNumber(typedNumber),
       phone,
     };
-    await savePerson(name, newPerson(fields, cluster.progress), phone.topic, null);
+    await savePerson(
+      name,
+      { ...existing?.definition, ...newPerson(fields, cluster.progress) },
+      phone.topic,
+      existing ?? null,
+    );
     cluster.refresh();
     onAdded(name);
   };
   return (
     <form class="flow" onSubmit={submitWith(() => run(add))}>
       <div class="abreast">
-        <TextField label={words.name} value={typedName} onInput={setName} />
-        <TextField
-          isOptional
-          type="email"
-          label="E-mail address"
-          value={email}
-          onInput={setEmail}
-          help="Whoever uses single sign-on with this address is this person. Nothing is sent to it."
-        />
-        {hasPasswords && !omittedKeys.includes('login') && (
+        {existing === undefined && (
+          <>
+            <TextField label={words.name} value={typedName} onInput={setName} />
+            <TextField
+              isOptional
+              type="email"
+              label="E-mail address"
+              value={email}
+              onInput={setEmail}
+              help="Optional. Whoever signs in with this address is this person. Nothing is sent to it."
+            />
+          </>
+        )}
+        {asksForLogin && (
           <TextField
             isOptional
             label="User name of a password"
             value={login}
             onInput={setLogin}
-            help="Whoever gives this user's password is this person. Leave it empty if the password is shared."
+            help={
+              isUnknownLogin
+                ? 'The web configuration has no such user yet. Add the user to basic_auth_users and basic_auth_scopes.'
+                : "Whoever gives this user's password is this person. Leave it empty if the password is shared."
+            }
           />
         )}
         {offersNumber(providers) && (
@@ -148,7 +190,9 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
           </>
         )}
         Would you prefer Slack, Telegram, Pushover or e-mail?{' '}
-        <a href={formLink('people', step)}>Choose another channel</a>
+        <a href={formLink('people', step, existing && { name: existing.name })}>
+          Choose another channel
+        </a>
       </p>
       <Problem message={problem} />
       <div class="onward">
@@ -204,7 +248,13 @@ export function PersonPhone({
           lost, make a new code.
         </p>
       )}
-      {topic && <PhoneCode topic={topic} name={person.name} isForColleague={isForColleague} />}
+      {topic && (
+        <PhoneCode
+          topic={topic}
+          name={person.name}
+          reader={isForColleague ? 'colleague' : 'owner'}
+        />
+      )}
       <div class="bar">
         <Button onClick={() => setDoing('correcting')}>Change name, server or topic</Button>
         <Button icon="refresh" onClick={() => setDoing('asking')}>
@@ -235,10 +285,11 @@ interface PhoneCodeProps {
   readonly topic: Topic;
   /** The name of the person. */
   readonly name: string;
-  readonly isForColleague: boolean;
+  /** Who reads the code: the phone's owner or a colleague in the setup, or the owner's account, which can show it again. */
+  readonly reader: 'owner' | 'colleague' | 'account';
 }
 
-function PhoneCode({ isForColleague, name, topic }: PhoneCodeProps) {
+export function PhoneCode({ name, reader, topic }: PhoneCodeProps) {
   const [isAndroid, setAndroid] = useState(!/iPhone|iPad|Mac/.test(navigator.userAgent));
   const link = isAndroid ? androidLink(topic) : webLink(topic);
   const isPublic = topic.server === PUBLIC_SERVER;
@@ -273,14 +324,19 @@ function PhoneCode({ isForColleague, name, topic }: PhoneCodeProps) {
               </li>
             )}
           </ol>
+          {isAndroid && navigator.userAgent.includes('Android') && (
+            <a class="button primary" href={link}>
+              Subscribe on this phone
+            </a>
+          )}
           <Command name="the topic" text={topic.name} />
           <p class="soft small">
-            Keep the topic secret: whoever knows it can read and acknowledge the pages. It is shown
-            only until you reload this page.
+            Keep the topic secret: whoever knows it can read and acknowledge the pages.
+            {reader !== 'account' && ' It is shown only until you reload this page.'}
           </p>
         </div>
       </div>
-      {isForColleague && (
+      {reader === 'colleague' && (
         <>
           <p>
             If <bdi>{name}</bdi> is not next to you, send this in a private message:

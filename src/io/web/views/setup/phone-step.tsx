@@ -9,7 +9,7 @@ import { access } from '../../core/access.ts';
 import { author } from '../../core/settings.ts';
 import { ownLogin } from '../definitions/forms/own-login.ts';
 import { namesText } from '../definitions/sentences.ts';
-import { channelKindsOf, type Cluster } from './cluster.ts';
+import { channelKindsOf, hasChannels, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
 import { formLink, Onward, SelectField, stepLink } from './parts.tsx';
 import { hasPhoneCode, PersonForm, PersonPhone } from './person.tsx';
@@ -76,13 +76,26 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
           />
         </div>
       )}
-      <Sign state={types.length === 0 ? 'failing' : 'done'}>
+      <Sign state={types.length === 0 ? 'waiting' : 'done'}>
         Pages for <bdi>{me.name}</bdi>{' '}
-        {types.length === 0 ? 'go nowhere' : `go to ${namesText(types)}`}.{' '}
+        {types.length === 0 ? 'go nowhere yet' : `go to ${namesText(types)}`}.{' '}
         {me.owner === 'api' && (
           <a href={formLink('people', 'phone', { name: me.name })}>Change the channels</a>
         )}
       </Sign>
+      {me.owner === 'api' && !hasChannels(me) && (
+        <PersonForm
+          key={me.name}
+          cluster={cluster}
+          step="phone"
+          existing={me}
+          words={{
+            name: 'Name',
+            save: me === cluster.me ? 'Connect my phone' : 'Connect the phone',
+          }}
+          onAdded={choose}
+        />
+      )}
       {hasPhoneCode(me) && (
         <PersonPhone
           key={me.name}
@@ -94,8 +107,8 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
           }}
         />
       )}
-      <Onward isDone to="test">
-        {chosen === null && (
+      <Onward isDone={hasChannels(me)} to="test">
+        {chosen === null && access.value?.role === undefined && (
           <Button kind="quiet" onClick={() => setAdding(true)}>
             I am somebody else
           </Button>

@@ -1,12 +1,22 @@
-/** Says how to start the node again with further flags. */
+/** Says how to start the node again with further flags. A restart that opens the HTTP port also makes it ask for a login. */
 
-import type { StartCommand } from '../../../service/api/forms.ts';
+import { useEffect } from 'preact/hooks';
+import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { SetupProgress } from '../../../service/api/forms.ts';
+import { knownAuthor } from '../../components/account/author.tsx';
+import { interruptedSetup } from '../../components/account/interrupted-setup.ts';
 import { Command } from '../../components/command.tsx';
+import { NameList } from '../../components/signs.tsx';
+import { serverUrl } from '../../core/address.ts';
+import { watchedLink } from '../../core/attention.ts';
+import { useData } from '../../core/data.ts';
+import { hash, linkTo } from '../../core/router.ts';
 import { isSample } from '../../core/setup.ts';
-import { restartText, type Flags } from './addresses.ts';
+import { isPortOpen } from '../definitions/accounts/logins.ts';
+import { localCommandText, openingFlags, restartText, type Flags } from './addresses.ts';
 
 interface RestartProps {
-  readonly started: StartCommand | undefined;
+  readonly progress: SetupProgress;
   readonly flags: Flags;
 }
 
@@ -18,7 +28,8 @@ const INSTRUCTIONS = {
     'Start the container again with these flags, and publish the port. A URL must have the address of the host, not of the container.',
 };
 
-export function Restart({ flags, started }: RestartProps) {
+export function Restart({ flags, progress }: RestartProps) {
+  const { started } = progress;
   if (isSample(started)) {
     return (
       <p>
@@ -28,16 +39,118 @@ export function Restart({ flags, started }: RestartProps) {
     );
   }
   const isShell = started?.by === 'shell';
-  return (
+  // The carbon port has no login, and opening it leaves the HTTP port as it is.
+  const addsAccounts = isPortOpen() && !('--carbon' in flags);
+  const restart = (
     <>
       <p>
         {started === undefined ? 'Start Tocsin again with these flags.' : INSTRUCTIONS[started.by]}{' '}
         {isShell &&
           started.variables.length > 0 &&
           `Set ${started.variables.join(', ')} as before. `}
+        {addsAccounts && 'Tocsin then asks everybody to sign in. '}
         Nothing is lost, and this page continues by itself.
       </p>
-      <Command name={isShell ? 'the command' : 'the flags'} text={restartText(started, flags)} />
+      <Command
+        name={isShell ? 'the command' : 'the flags'}
+        text={restartText(started, flags, addsAccounts)}
+      />
+    </>
+  );
+  if (!addsAccounts) return restart;
+  return (
+    <ol class="numbered restart">
+      <FirstAdmin progress={progress} />
+      <Senders progress={progress} />
+      <li>{restart}</li>
+    </ol>
+  );
+}
+
+type ProgressProps = Pick<RestartProps, 'progress'>;
+
+/** Offers the restart after which colleagues can reach the node, and must sign in. */
+export function RequireLogin({ progress, title }: ProgressProps & { readonly title: string }) {
+  const { reach } = progress;
+  return (
+    <details>
+      <summary>{title}</summary>
+      <Restart progress={progress} flags={reach?.linkProblem ? openingFlags(reach) : {}} />
+    </details>
+  );
+}
+
+function FirstAdmin({ progress }: ProgressProps) {
+  const name = knownAuthor();
+  useEffect(() => {
+    interruptedSetup.value = hash.peek();
+  }, []);
+  return (
+    <li>
+      <p>
+        Make your own account. Run this in another terminal on the machine of Tocsin
+        {name === '' && ', with your name as NAME'}, and open the link that it prints.
+      </p>
+      <LocalCommand
+        name="the command for your account"
+        progress={progress}
+        words={['invite', name || 'NAME', '--role', 'admin']}
+      />
+    </li>
+  );
+}
+
+/** Names the senders that the node would refuse after the restart. */
+function Senders({ progress: { pushedAlert } }: ProgressProps) {
+  const heartbeats =
+    useData<readonly DefinitionItem[]>('tocsin/v1/definitions/heartbeats', ['config']).value ?? [];
+  const keyless = heartbeats
+    .filter(({ definition }) => !('key' in definition || 'key_file' in definition))
+    .map(({ name }) => name);
+  return (
+    <li>
+      <p>
+        {pushedAlert === null ? (
+          'If Prometheus is connected already,'
+        ) : (
+          <>
+            <strong>
+              Alerts already arrive, such as <bdi>{pushedAlert}</bdi>. After the restart, Tocsin
+              refuses a sender that has no token.
+            </strong>{' '}
+            If yours has none,
+          </>
+        )}{' '}
+        <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>give it a token</a> first. A
+        scrape of <code>/metrics</code> needs a token too, with the scope <code>read</code>.
+      </p>
+      {keyless.length > 0 && (
+        <p>
+          Give these <a href={watchedLink('heartbeats')}>heartbeats</a> a key, or Tocsin will refuse
+          their pings: <NameList names={keyless} />.
+        </p>
+      )}
+    </li>
+  );
+}
+
+interface LocalCommandProps extends ProgressProps {
+  readonly name: string;
+  /** The arguments of `tocsin`. */
+  readonly words: readonly string[];
+}
+
+/** Shows a command that makes credentials. While the port is open, only the node's own machine can make them. */
+export function LocalCommand({ name, progress, words }: LocalCommandProps) {
+  return (
+    <>
+      <Command name={name} text={localCommandText(progress, serverUrl(''), words)} />
+      {progress.started?.by === 'container' && (
+        <p class="small">
+          In Kubernetes, replace <code>docker exec tocsin</code> with{' '}
+          <code>kubectl exec tocsin-0 --</code>.
+        </p>
+      )}
     </>
   );
 }

@@ -17,7 +17,7 @@ import { pastPoint } from '../../core/past.ts';
 import { go, type Route } from '../../core/router.ts';
 import { setupTarget } from '../definitions/kinds.ts';
 import { AlertsStep, TeamAlertsStep } from './alerts-step.tsx';
-import { isPaging, isTestCurrent, useCluster, type Cluster } from './cluster.ts';
+import { hasChannels, isPaging, isTestCurrent, useCluster, type Cluster } from './cluster.ts';
 import { CatchAllStep, isCatchAllDone } from './new-team/catch-all-step.tsx';
 import { NameStep } from './new-team/name-step.tsx';
 import type { Target } from './own.ts';
@@ -42,7 +42,7 @@ const STEPS: readonly Step[] = [
     name: 'phone',
     label: 'Phone',
     title: 'Connect your phone',
-    isDone: ({ me }) => me !== undefined,
+    isDone: ({ me }) => hasChannels(me),
     Body: PhoneStep,
   },
   {

@@ -7,6 +7,7 @@ import { ownTroubles } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';
 import { pagingText } from './choices.ts';
 import {
+  hasChannels,
   hasOnlyOtherPolicies,
   isPaging,
   isTestCurrent,
@@ -19,6 +20,7 @@ import { needsAddress } from './link-problem.tsx';
 import { CatchAllSign } from './new-team/catch-all-step.tsx';
 import { stepsOf } from './own.ts';
 import { stepLink } from './parts.tsx';
+import { SignInSign } from './sign-in-sign.tsx';
 import { UnwatchedSign } from './sources/watch-prometheus.tsx';
 import { storedTeam } from './team.ts';
 
@@ -27,7 +29,8 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
   const onCall = onCallText(cluster, stepsOf(policy)[0]?.notify?.[0]);
   const hasLocalLinks = Boolean(progress.reach?.linkProblem) && people.some(needsAddress);
   const inRotation =
-    storedTeam(cluster, Date.now())?.turns.people ?? people.map(({ name }) => name);
+    storedTeam(cluster, Date.now())?.turns.people ??
+    people.filter(hasChannels).map(({ name }) => name);
   // For a single person, the sign about the test page says the same.
   const untested = people.length > 1 ? untestedText(cluster, inRotation) : null;
   const isFirstRun = cluster.target.team === undefined;
@@ -76,7 +79,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
         ) : (
           <Sign state="waiting">
             {progress.answeredPage?.isInMessage === true
-              ? 'A person has changed since the last test.'
+              ? 'A channel has changed since the last test.'
               : 'Nobody has acknowledged a page from a phone yet.'}{' '}
             <a href={stepLink('test')}>Send a test page</a>
           </Sign>
@@ -99,6 +102,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
           </Sign>
         )}
         {isFirstRun && progress.pushedAlert !== null && <UnwatchedSign />}
+        <SignInSign cluster={cluster} />
       </div>
       <p class="soft">
         Everything that you have made survives a restart. You can change it under On call, or come

@@ -3,21 +3,29 @@
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
-import { Dialog } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
-import { Loading, Problem } from '../../components/notices.tsx';
+import { Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { go, linkTo } from '../../core/router.ts';
+import { AddedPersonDialog } from '../definitions/accounts/account-panel.tsx';
+import { isPortOpen, managesAccounts } from '../definitions/accounts/logins.ts';
 import { namesText } from '../definitions/sentences.ts';
-import { hasOnlyOtherPolicies, onCallText, untestedText, type Cluster } from './cluster.ts';
+import {
+  hasChannels,
+  hasOnlyOtherPolicies,
+  onCallText,
+  untestedText,
+  type Cluster,
+} from './cluster.ts';
+import { ColleagueDialog } from './colleague-dialog.tsx';
 import { ComingShifts } from './coming-shifts.tsx';
 import { named } from './names.ts';
 import { useAbsenceWarnings, useComingShifts } from './on-call-now.ts';
 import { stepsOf } from './own.ts';
 import { formLink, SelectField, ServerWarnings, stepLink, TextField, useAction } from './parts.tsx';
-import { PersonForm, PersonPhone } from './person.tsx';
+import { RequireLogin } from './restart.tsx';
 import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
 import { Outcome, peopleOf, waitText } from './team-outcome.tsx';
 import {
@@ -30,7 +38,6 @@ import {
   type StoredTeam,
   type Team,
 } from './team.ts';
-import { PhoneTest } from './test-step.tsx';
 
 const SHIFTS = [
   ['1d', 'A day'],
@@ -142,7 +149,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   const [shift = first.turns.shift, setShift] = useState<string>();
   const [handOver = handOverOf(first.turns.start), setHandOver] = useState<HandOver>();
   const [wait = first.wait, setWait] = useState<string>();
-  const people = listed.filter((name) => named(cluster.people, name) !== undefined);
+  const people = listed.filter((name) => hasChannels(named(cluster.people, name)));
   const [dialog, setDialog] = useState<{ readonly codeOf: string | null } | null>(null);
   const { isBusy, problem, run } = useAction();
   const { location } = first.turns;
@@ -167,7 +174,9 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   };
   const append = (name: string): void =>
     setPeople([...listed.filter((each) => each !== name), name]);
-  const others = cluster.people.filter(({ name }) => !people.includes(name));
+  const others = cluster.people.filter(
+    (each) => !people.includes(each.name) && (cluster.isAdmin || hasChannels(each)),
+  );
   const untested = untestedText(cluster, people);
   return (
     <>
@@ -199,15 +208,30 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
       />
       {untested !== null && cluster.isAdmin && (
         <Note tone="warn">
-          <bdi>{untested}</bdi> Press Phone next to a name to send a test page.
+          <bdi>{untested}</bdi>{' '}
+          {managesAccounts()
+            ? 'An invitation leads to a test page. Press Phone next to a name for a new link.'
+            : 'Press Phone next to a name to send a test page.'}
         </Note>
       )}
       <div class="bar">
         <Button icon="plus" needs="admin" onClick={() => setDialog({ codeOf: null })}>
           Add a colleague
         </Button>
-        <OtherPeople names={others.map(({ name }) => name)} onAdd={append} />
+        <OtherPeople
+          names={others.map(({ name }) => name)}
+          onAdd={(name) =>
+            hasChannels(named(others, name)) ? append(name) : setDialog({ codeOf: name })
+          }
+        />
       </div>
+      {isPortOpen() && (
+        <RequireLogin
+          progress={cluster.progress}
+          title="Let colleagues sign in, and connect their own phones"
+        />
+      )}
+      <AddedPersonDialog />
       {!cluster.isAdmin && (
         <p class="soft">
           Only an admin can add a new colleague to Tocsin. You can give turns to anybody whom an
@@ -399,46 +423,5 @@ function TurnList({ isSaved, onCall, onChange, onCode, team: { turns } }: TurnLi
         );
       })}
     </ol>
-  );
-}
-
-interface ColleagueDialogProps {
-  readonly cluster: Cluster;
-  /** The person whose code is shown, or null for the form of a new person. */
-  readonly name: string | null;
-  readonly onAdded: (name: string) => void;
-  readonly onRenamed: (name: string) => void;
-  readonly onClose: () => void;
-}
-
-function ColleagueDialog({ cluster, name, onAdded, onClose, onRenamed }: ColleagueDialogProps) {
-  const person = named(cluster.people, name);
-  return (
-    <Dialog title={name === null ? 'Add a colleague' : `The phone of ${name}`} onClose={onClose}>
-      {name === null ? (
-        <PersonForm
-          cluster={cluster}
-          step="team"
-          words={{ name: 'Name', save: 'Add' }}
-          onAdded={onAdded}
-        />
-      ) : (
-        <>
-          {person === undefined ? (
-            <Loading />
-          ) : (
-            <>
-              <PersonPhone isForColleague cluster={cluster} person={person} onRenamed={onRenamed} />
-              <PhoneTest cluster={cluster} person={person} />
-            </>
-          )}
-          <div class="actions">
-            <Button kind="primary" onClick={onClose}>
-              Done
-            </Button>
-          </div>
-        </>
-      )}
-    </Dialog>
   );
 }

@@ -9,11 +9,12 @@ import { knownAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
+import { missingScopeMessage, signedInName } from '../../core/access.ts';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
 import { RequestError, send } from '../../core/request.ts';
-import { isPhoneTested, isTestCurrent, type Cluster } from './cluster.ts';
+import { hasChannels, isPhoneTested, isTestCurrent, type Cluster } from './cluster.ts';
 import { LinkProblem } from './link-problem.tsx';
 import { named } from './names.ts';
 import { Onward, SelectField, stepLink, useAction } from './parts.tsx';
@@ -21,6 +22,11 @@ import { Ringing } from './ringing.tsx';
 
 /** The text of the test page. The step recognizes its page by it, also after a reload. */
 const SUMMARY = 'Test page from the setup. Acknowledge it.';
+
+/** Leaving a step closes its test page. So a step must not follow the page with which a colleague tests their own phone. */
+function isOwnTest({ author, summary }: PageList['pages'][number]): boolean {
+  return summary === SUMMARY && author === (signedInName() ?? author);
+}
 
 async function closePage(fingerprint: string): Promise<void> {
   await send('DELETE', `tocsin/v1/pages/${fingerprint}`).catch((error: unknown) => {
@@ -36,20 +42,19 @@ async function sendTestPage(to: string): Promise<string | null> {
   return opened?.warnings?.[0] ?? null;
 }
 
-/** The test of a colleague's phone, for the step Team. */
-export function PhoneTest({
-  cluster,
-  person,
-}: {
-  readonly cluster: Cluster;
+interface PhoneTestProps {
+  readonly cluster: Pick<Cluster, 'progress' | 'refresh'>;
   readonly person: DefinitionItem;
-}) {
+  /** Whether the person is the user. */
+  readonly isOwn?: boolean;
+}
+
+/** The test of one phone, for the step Team and for the tab Me. */
+export function PhoneTest({ cluster, isOwn = false, person }: PhoneTestProps) {
   const [warning, setWarning] = useState<string | null>(null);
   const pages = useData<PageList>('tocsin/v1/pages', ['alerts']);
   const { isBusy, problem, run } = useAction();
-  const open = pages.value?.pages.find(
-    ({ summary, to }) => summary === SUMMARY && to === person.name,
-  );
+  const open = pages.value?.pages.find((each) => isOwnTest(each) && each.to === person.name);
   const page = async (): Promise<void> => {
     setWarning(await sendTestPage(person.name));
     pages.refresh();
@@ -80,11 +85,16 @@ export function PhoneTest({
         </Sign>
       ) : (
         <Sign state="waiting">
-          This phone is not tested yet. The test page is as loud as a page at night, so tell{' '}
-          <bdi>{person.name}</bdi> first.
+          This phone is not tested yet. The test page is as loud as a page at night
+          {!isOwn && (
+            <>
+              , so tell <bdi>{person.name}</bdi> first
+            </>
+          )}
+          .
         </Sign>
       )}
-      <Ringing person={person} />
+      {!isPhoneTested(cluster, person) && <Ringing person={person} />}
       <Problem message={problem ?? pages.problem} />
       <div class="bar">
         <Button icon="notifications" disabled={isBusy} onClick={() => run(page)}>
@@ -96,14 +106,15 @@ export function PhoneTest({
 }
 
 export function TestStep({ cluster }: { readonly cluster: Cluster }) {
-  const { me, people, progress } = cluster;
+  const { me, progress } = cluster;
+  const people = cluster.people.filter(hasChannels);
   const [chosen, choose] = useState<string | null>(null);
   // The answer to an earlier page must not pass for the answer to a page that the user has cancelled.
   const [isCancelled, setCancelled] = useState(false);
   const [warning, setWarning] = useState<string | null>(null);
   const pages = useData<PageList>('tocsin/v1/pages', ['alerts']);
   const { isBusy, problem, run } = useAction();
-  const person = named(people, chosen) ?? me;
+  const person = named(people, chosen ?? me?.name) ?? people[0];
   if (person === undefined) {
     return (
       <>
@@ -116,7 +127,7 @@ export function TestStep({ cluster }: { readonly cluster: Cluster }) {
   }
   if (pages.value === null)
     return pages.problem === null ? <Loading /> : <Problem message={pages.problem} />;
-  const open = pages.value.pages.find(({ summary }) => summary === SUMMARY);
+  const open = pages.value.pages.find(isOwnTest);
   const answered = isCancelled || !isTestCurrent(cluster) ? null : progress.answeredPage;
   const page = async (): Promise<void> => {
     setWarning(await sendTestPage(person.name));
@@ -148,7 +159,7 @@ export function TestStep({ cluster }: { readonly cluster: Cluster }) {
           it on the phone.
           {progress.answeredPage !== null &&
             !isTestCurrent(cluster) &&
-            ' The last test does not count, because its person has changed since.'}
+            ' The last test does not count, because a channel has changed since.'}
         </p>
       ) : (
         <Sign state="done">
@@ -261,7 +272,7 @@ function Delivery({ integration, lastResult, status }: NotificationAnswer) {
     <Sign state="failing">
       Not delivered to {channel}: <bdi>{answerText(lastResult)}</bdi>.{' '}
       {status !== 'rejected' && 'Tocsin tries again. '}
-      <a href={stepLink('phone')}>Check the channel</a>
+      {missingScopeMessage('admin') === null && <a href={stepLink('phone')}>Check the channel</a>}
     </Sign>
   );
 }

@@ -9,7 +9,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
 import { showMessage } from '../../../components/messages.tsx';
 import { messageOf } from '../../../core/data.ts';
-import { keepDraftTest } from '../../../core/last-tests.ts';
+import { keepDraftTest, keepTestOfSameChannels } from '../../../core/last-tests.ts';
 import { onChange } from '../../../core/live.ts';
 import { go, leaving } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
@@ -124,6 +124,8 @@ export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Sub
     const prepared = next !== null && prepare !== undefined ? await prepare(next) : next;
     const saved = await writeItem(kind, as, prepared, over);
     if (next !== null) onStored?.(newName ?? as, next);
+    if (saved.version !== undefined && next !== null && over !== null)
+      keepTestOfSameChannels(over, next, saved.version);
     if (saved.version !== undefined) keepDraftTest(next, as, saved.version);
     showWarnings(saved.warnings ?? [], next !== null);
   };

@@ -16,6 +16,7 @@ import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { route } from '../../../core/router.ts';
 import { proposedRoutes, setup } from '../../../core/setup.ts';
+import { addedPerson, managesAccounts } from '../accounts/logins.ts';
 import { fieldText, routesOf } from '../editor/draft.ts';
 import { useEditing, type Editing } from '../editor/editing.ts';
 import { Frame, TextPanel } from '../editor/frame.tsx';
@@ -26,7 +27,7 @@ import { splitQuietRoute } from '../intakes/severities.ts';
 import { mayNeedMapping, type Tool } from '../intakes/tools.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { PingCommand } from '../ping-command.tsx';
-import { textsOf } from '../sentences.ts';
+import { channelsOf, textsOf } from '../sentences.ts';
 import type { Definition } from '../words.ts';
 import { DraftContext, type Draft } from './draft-context.ts';
 import { faultOf } from './faults.ts';
@@ -93,6 +94,8 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     isCopy: copy !== undefined,
     prepare: (edited) => shift.prepare(edited),
     onStored: (name, { key }) => {
+      if (kind === 'people' && item === null && !isOwnPerson && managesAccounts())
+        addedPerson.value = name;
       if (kind !== 'intakes' || key === undefined || isMask(key)) return;
       rememberKey(name, { key: fieldText(key), tool, before: status });
     },
@@ -113,7 +116,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     faults: (problems.length > 0 ? problems : body.problems).map((each) =>
       faultOf(form, definition, each),
     ),
-    names: useNames(form),
+    names: useNames(form, kind),
     isReadOnly,
   };
   return (
@@ -228,11 +231,12 @@ function referredKinds({ fields = [], item, refersTo = [] }: FormField): readonl
 }
 
 /** Loads the names of the kinds that `form` refers to, and keeps them up to date. */
-function useNames(form: FormField): Draft['names'] {
+function useNames(form: FormField, kind: FormKind): Draft['names'] {
   const wanted = referredKinds(form);
   const byKind: Record<ReferredKind, Draft['names']> = {
     receivers: useNamesOf('receivers', wanted),
-    people: useNamesOf('people', wanted),
+    // Only a team may name a person without channels.
+    people: useNamesOf('people', wanted, kind !== 'teams'),
     schedules: useNamesOf('schedules', wanted),
     escalations: useNamesOf('escalations', wanted),
     time_intervals: useNamesOf('time_intervals', wanted),
@@ -241,7 +245,11 @@ function useNames(form: FormField): Draft['names'] {
   return Object.assign({}, ...Object.values(byKind)) as Draft['names'];
 }
 
-function useNamesOf(kind: DefinitionKind, wanted: readonly DefinitionKind[]): Draft['names'] {
+function useNamesOf(
+  kind: DefinitionKind,
+  wanted: readonly DefinitionKind[],
+  needsChannel = false,
+): Draft['names'] {
   const path = wanted.includes(kind) ? `tocsin/v1/definitions/${kind}` : null;
   const { value } = useData<readonly DefinitionItem[]>(path, ['config']);
   const needsTeams = path !== null && kind === 'people' && access.value?.teams !== undefined;
@@ -260,7 +268,9 @@ function useNamesOf(kind: DefinitionKind, wanted: readonly DefinitionKind[]): Dr
           textsOf(definition['people']).map((person) => [person, name]),
         ),
     );
-    const owned = value.map(({ name, team }) => ({ name, team: team ?? teamOfPerson.get(name) }));
+    const owned = value
+      .filter(({ definition }) => !needsChannel || channelsOf(definition).length > 0)
+      .map(({ name, team }) => ({ name, team: team ?? teamOfPerson.get(name) }));
     return { [kind]: owned.sort((a, b) => (a.name < b.name ? -1 : 1)) };
   }, [value, teams]);
 }

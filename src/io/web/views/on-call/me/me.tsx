@@ -4,11 +4,13 @@ import { useState } from 'preact/hooks';
 import type { ScheduleDetails } from '../../../../service/api/schedules.ts';
 import { knownAuthor, waitingForAuthor } from '../../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../../components/button.tsx';
+import { lazy } from '../../../components/lazy.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { access } from '../../../core/access.ts';
 import { watchedLink } from '../../../core/attention.ts';
 import { pastPoint } from '../../../core/past.ts';
+import { route } from '../../../core/router.ts';
 import { editLink } from '../../definitions/kinds.ts';
 import { OnlyNow, SectionHead } from '../../definitions/section.tsx';
 import { useOnCall } from '../data.ts';
@@ -19,6 +21,8 @@ import { SubscribeDialog } from '../subscribe.tsx';
 import './me.css';
 import { MyChannels } from './my-channels.tsx';
 
+const MyPhone = lazy(async () => (await import('./my-phone.tsx')).MyPhone);
+
 export function Me() {
   const { problem, value: onCall } = useOnCall();
   const [isAway, setAway] = useState(false);
@@ -26,6 +30,8 @@ export function Me() {
   // Shifts and overrides need no proof of who the user is, so the name that this browser remembers is enough for them.
   const person = verified ?? onCall?.people.find((each) => each === knownAuthor()) ?? null;
   const schedules = onCall?.schedules.filter((each) => hasShifts(each, person, onCall.now)) ?? [];
+  const invited = route.value.query.get('welcome');
+  const hasPhoneCard = (access.value?.role ?? 'viewer') !== 'viewer';
   const isLoading = access.value === null || (onCall === null && problem === null);
   return (
     <div class="page on-call me">
@@ -42,13 +48,26 @@ export function Me() {
         )}
       </SectionHead>
       <Problem message={problem} />
+      {invited !== null && !isLoading && invited !== verified && (
+        <Note tone="warn">
+          This browser is not signed in as <bdi>{invited}</bdi>. Open Tocsin in a private window,
+          and sign in there.
+        </Note>
+      )}
       {pastPoint !== null ? (
         <OnlyNow />
       ) : isLoading ? (
         <Loading />
       ) : (
         <div class="halves">
-          {verified === null ? <NoPerson named={person} /> : <MyChannels key={verified} />}
+          {verified === null ? (
+            <NoPerson named={person} />
+          ) : (
+            <div key={verified} class="parts">
+              {hasPhoneCard && <MyPhone name={verified} isWelcome={invited === verified} />}
+              <MyChannels />
+            </div>
+          )}
           {person !== null && onCall !== null && (
             <div class="parts">
               <MyShifts title="My shifts" person={person} schedules={schedules} now={onCall.now} />

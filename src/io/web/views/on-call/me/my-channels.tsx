@@ -17,6 +17,7 @@ import { submitWith } from '../../../components/submit.ts';
 import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
+import { linkTo } from '../../../core/router.ts';
 import { now } from '../../../core/time.ts';
 import { request } from '../../definitions/editor/requests.ts';
 import { editLink } from '../../definitions/kinds.ts';
@@ -54,6 +55,9 @@ export function MyChannels() {
           {text}
         </Note>
       ))}
+      {integrations.length === 0 && (
+        <Note tone="info">You have no channel, so Tocsin cannot page you.</Note>
+      )}
       <ol class="my-channels">
         {integrations.map((row) => (
           <ChannelRow key={JSON.stringify(row)} row={row} onEdit={() => setEdited(row)} />
@@ -170,6 +174,16 @@ function WhoCanChange({ integrations, isOfFile, person, types }: OwnOverview) {
       </p>
     );
   }
+  if (integrations.length === 0 && isAdmin)
+    return (
+      <div class="bar">
+        <ButtonLink kind="primary" href={linkTo(['setup', 'phone'])}>
+          Connect my phone
+        </ButtonLink>
+      </div>
+    );
+  if (integrations.length + types.length === 0)
+    return <p class="soft small">If you will be on call, ask an administrator to add a channel.</p>;
   const fixed = [...new Set(integrations.flatMap(({ channel, title }) => (channel ? [] : title)))];
   if (fixed.length === 0) return null;
   if (isAdmin) {

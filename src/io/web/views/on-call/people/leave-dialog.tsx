@@ -118,6 +118,7 @@ function effectsOf(
       (text) => `${text} again.`,
     ),
     ...sentence(`${person} loses`, [
+      ...(ended.accounts ? ['their account'] : []),
       ...counted(ended.sessions, 'session'),
       ...counted(ended.calendarLinks, 'calendar link'),
     ]),

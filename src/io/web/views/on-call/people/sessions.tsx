@@ -13,7 +13,7 @@ import { PeopleLinks } from '../names.tsx';
 import { useShowMore } from '../show-more.tsx';
 import { warningText } from './preview.tsx';
 
-/** Shows nothing while nobody is signed in, as in an installation without single sign-on. Only an admin may load it. */
+/** Shows nothing while nobody is signed in, as in an installation without logins. Only an admin may load it. */
 export function Sessions() {
   const { refresh, value } = useData<readonly SignedInUser[]>('tocsin/v1/sessions', ['config']);
   // A sign-in causes no event.
@@ -42,7 +42,7 @@ export function Sessions() {
               <strong>
                 <bdi>{user}</bdi>
               </strong>{' '}
-              {person !== null && <PeopleLinks people={[person]} />}
+              {person !== null && person !== user && <PeopleLinks people={[person]} />}
               <br />
               <span class="soft small">
                 {sessions} {sessions === 1 ? 'session' : 'sessions'}, last sign-in{' '}
@@ -63,7 +63,7 @@ export function Sessions() {
         >
           <p>
             The user is signed out on every device and every member. They can sign in again, unless
-            you also disable their account at the provider.
+            you also end their account, or disable it at the provider of single sign-on.
           </p>
         </Confirm>
       )}

@@ -12,7 +12,6 @@ import { Help } from '../../../components/help.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note, Sign } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
-import { access } from '../../../core/access.ts';
 import { serverUrl } from '../../../core/address.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData, usePolling } from '../../../core/data.ts';
@@ -20,11 +19,12 @@ import { linkTo } from '../../../core/router.ts';
 import { writeItem } from '../../definitions/editor/requests.ts';
 import { randomKey } from '../../definitions/forms/values.ts';
 import { isLocalUrl, likelyUrl, shellWord } from '../../definitions/node-url.ts';
-import { openingFlags, prometheusLines, TOKEN_FILE, type Flags } from '../addresses.ts';
+import { openingFlags, type Flags } from '../addresses.ts';
 import type { Cluster } from '../cluster.ts';
 import { named } from '../names.ts';
 import { formLink, InputError, SelectField, TextField, useAction } from '../parts.tsx';
 import { Restart } from '../restart.tsx';
+import { PrometheusLines } from './prometheus-lines.tsx';
 import { MAIN_TOOLS, OtherToolSource, ToolSource } from './tool-source.tsx';
 import { WatchPrometheus } from './watch-prometheus.tsx';
 
@@ -51,11 +51,6 @@ export const SOURCES: readonly Source[] = [
   { name: 'other', title: 'Other tools', Panel: OtherToolSource },
 ];
 
-/** A client without credentials is known only by its address. So any other kind of actor means that the node asks. */
-function needsCredentials(): boolean {
-  return access.value !== null && access.value.actor.kind !== 'address';
-}
-
 interface OnlyThisMachineProps extends SourceProps {
   readonly sender: string;
   readonly flags: Flags;
@@ -67,11 +62,13 @@ function OnlyThisMachine({ flags, progress, sender }: OnlyThisMachineProps) {
       <p>Only {sender} on the same machine, and outside a container, can reach this address.</p>
       <details>
         <summary>Open it to other machines</summary>
-        <Restart started={progress.started} flags={flags} />
-        <p>
-          Everybody who can reach this machine can then use the port.{' '}
-          <Help page="security">Protect it</Help>
-        </p>
+        <Restart progress={progress} flags={flags} />
+        {'--carbon' in flags && (
+          <p>
+            Carbon has no login, so everybody who can reach this machine can then send readings.{' '}
+            <Help page="security">Protect the port</Help>
+          </p>
+        )}
       </details>
     </Note>
   );
@@ -101,27 +98,10 @@ function Prometheus({ progress }: SourceProps) {
       {reach?.isHttpLocal === true && isLocalUrl(url) && (
         <OnlyThisMachine sender="a Prometheus" progress={progress} flags={openingFlags(reach)} />
       )}
-      <p>
-        Add this to <code>prometheus.yml</code>, and reload Prometheus. If the file already lists{' '}
-        <code>alertmanagers</code>, add this item to the list.
-      </p>
       {isValid ? (
-        <Command name="the lines for Prometheus" text={prometheusLines(url, needsCredentials())} />
+        <PrometheusLines progress={progress} url={url} />
       ) : (
         <Problem message="Type an address such as http://tocsin.example.com:9093." />
-      )}
-      {needsCredentials() && (
-        <>
-          <p>
-            This node asks for credentials. Write a random word of 16 characters or more into{' '}
-            <code>{TOKEN_FILE}</code>. Put a copy of that file next to the node's{' '}
-            <Help page="web-configuration">web configuration</Help>, and add there:
-          </p>
-          <Command
-            name="the lines for the web configuration"
-            text={'tokens:\n  - {name: prometheus, scopes: [push], token_file: tocsin.token}'}
-          />
-        </>
       )}
       {pushedAlert === null ? (
         <Sign state="waiting">
@@ -229,10 +209,11 @@ function CronJob({ progress }: SourceProps) {
       throw new InputError('Name of the job: use only letters, digits, - and _.');
     if (named(all, name) !== undefined)
       throw new InputError(`The heartbeat ${name} exists already.`);
-    const key = needsCredentials() ? { key: randomKey() } : undefined;
-    const heartbeat = { interval, grace: rhythm.grace, severity: 'critical', ...key };
+    // With a key, the pings still arrive once the port asks for a login.
+    const key = randomKey();
+    const heartbeat = { interval, grace: rhythm.grace, severity: 'critical', key };
     await writeItem('heartbeats', name, heartbeat, null);
-    if (key !== undefined) setKeys(new Map(keys).set(name, key.key));
+    setKeys(new Map(keys).set(name, key));
     setTyped('');
     heartbeats.refresh();
   };

@@ -59,7 +59,7 @@ export function ToolSource({ cluster, tool }: { readonly cluster: Cluster; reado
     saved ??
     intakes.find(({ name, status }) => likelyTool(name, status.lastEvent?.format) === tool);
   if (intake !== undefined) {
-    const { reach, started } = progress;
+    const { reach } = progress;
     const { definition, name } = intake;
     return (
       <>
@@ -75,7 +75,7 @@ export function ToolSource({ cluster, tool }: { readonly cluster: Cluster; reado
             reach?.isHttpLocal === true && (
               <details>
                 <summary>Open it to other machines</summary>
-                <Restart started={started} flags={openingFlags(reach)} />
+                <Restart progress={progress} flags={openingFlags(reach)} />
               </details>
             )
           }

@@ -1,0 +1,178 @@
+/** Lets an admin invite a person, change the role, and end the account. People and the guided setup both show it. */
+
+import { useEffect, useState } from 'preact/hooks';
+import type { AccountRow, InvitationAnswer } from '../../../../service/api/people/accounts.ts';
+import { Button } from '../../../components/button.tsx';
+import { Command } from '../../../components/command.tsx';
+import { Confirm } from '../../../components/confirm.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { Loading, Problem } from '../../../components/notices.tsx';
+import { Note } from '../../../components/signs.tsx';
+import { signedInName } from '../../../core/access.ts';
+import { momentText } from '../../../core/days.ts';
+import { SelectField, ServerWarnings, useAction } from '../../setup/parts.tsx';
+import { request } from '../editor/requests.ts';
+import { isLocalUrl } from '../node-url.ts';
+import { addedPerson, useAccounts } from './logins.ts';
+
+type Role = AccountRow['role'];
+
+const ROLES: readonly (readonly [Role, string])[] = [
+  ['viewer', 'Viewer: only reads'],
+  ['responder', 'Responder: answers and silences'],
+  ['editor', 'Editor: also edits checks and schedules'],
+  ['admin', 'Admin: does everything'],
+];
+
+const STATUS_TEXTS = {
+  none: 'has no account.',
+  invited: 'is invited, and has no password yet. A new link replaces the earlier link.',
+  expired: 'did not use the invitation in time, and needs a new link.',
+  active: 'has a password. If it is forgotten, make a new link.',
+} as const;
+
+interface AccountPanelProps {
+  readonly person: string;
+  /** If true, the person was just added, and is invited at once. */
+  readonly isNew?: boolean;
+}
+
+export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
+  const accounts = useAccounts();
+  const account = accounts.value?.find((each) => each.person === person);
+  const [chosen, choose] = useState<Role>();
+  const [invitation, setInvitation] = useState<InvitationAnswer | null>(null);
+  const [warnings, setWarnings] = useState<readonly string[]>([]);
+  const [isEnding, setEnding] = useState(false);
+  const { isBusy, problem, run } = useAction();
+  const role = chosen ?? account?.role ?? 'responder';
+  const isOwn = signedInName() === person;
+  const change = async <T extends Pick<InvitationAnswer, 'warnings'>>(
+    method: string,
+    part: string,
+    body?: object,
+  ): Promise<T> => {
+    const answer = await request<T>(
+      method,
+      `tocsin/v1/people/${encodeURIComponent(person)}/${part}`,
+      { body },
+    );
+    // An admin who gives up their own role no longer sees this panel.
+    if (isOwn)
+      for (const text of answer.warnings)
+        showMessage(`Warning: ${text}`, { isProblem: true, isLasting: true });
+    else setWarnings(answer.warnings);
+    accounts.refresh();
+    return answer;
+  };
+  const invite = async (): Promise<void> =>
+    setInvitation(await change<InvitationAnswer>('POST', 'invitation', { role: chosen }));
+  const saveRole = async (): Promise<void> => {
+    await change('PUT', 'account', { role });
+    showMessage(`${person} now has the role ${role}.`);
+  };
+  const end = async (): Promise<void> => {
+    await change('DELETE', 'account');
+    setInvitation(null);
+  };
+  useEffect(() => {
+    if (isNew) run(invite);
+  }, []);
+  if (accounts.value === null)
+    return accounts.problem === null ? <Loading /> : <Problem message={accounts.problem} />;
+  const isRoleChanged = account !== undefined && account.role !== role;
+  return (
+    <div class="travel">
+      {invitation === null ? (
+        <p>
+          <bdi>{person}</bdi> {STATUS_TEXTS[account?.status ?? 'none']}
+        </p>
+      ) : (
+        <InvitationLink person={person} {...invitation} />
+      )}
+      <SelectField label="Role" value={role} options={ROLES} onInput={choose} />
+      {isOwn && isRoleChanged && role !== 'admin' && (
+        <Note tone="warn">This is your own account. Only an admin can change the role back.</Note>
+      )}
+      <ServerWarnings warnings={warnings} />
+      <Problem message={problem} />
+      <div class="bar">
+        {isRoleChanged ? (
+          <Button kind="primary" disabled={isBusy} onClick={() => run(saveRole)}>
+            Change the role
+          </Button>
+        ) : (
+          <Button icon="link" disabled={isBusy} onClick={() => run(invite)}>
+            {account === undefined ? 'Invite' : 'Make a new link'}
+          </Button>
+        )}
+        {account !== undefined && !isNew && (
+          <Button kind="quiet" onClick={() => setEnding(true)}>
+            End the account
+          </Button>
+        )}
+      </div>
+      {isEnding && (
+        <Confirm
+          title={isOwn ? 'End your own account?' : `End the account of ${person}?`}
+          does="End account"
+          onConfirm={() => run(end)}
+          onClose={() => setEnding(false)}
+        >
+          <p>
+            Its password, invitation and sessions stop working at once. <bdi>{person}</bdi> is still
+            paged.
+          </p>
+        </Confirm>
+      )}
+    </div>
+  );
+}
+
+function InvitationLink({
+  expiresAt,
+  externalUrl,
+  person,
+  url,
+}: InvitationAnswer & { readonly person: string }) {
+  // An admin may browse on the node's own machine, where a colleague is not.
+  const link = isLocalUrl(url) ? (externalUrl ?? url) : url;
+  return (
+    <>
+      <p>
+        Send this link to <bdi>{person}</bdi> in a private message.{' '}
+        <strong>Copy it now: it is not shown again.</strong>
+      </p>
+      <Command name="the link" text={link} />
+      <p class="soft small">
+        It works once, until {momentText(expiresAt)}.
+        {link !== url &&
+          ' If your colleagues open Tocsin at another address, put that address before the #.'}
+      </p>
+      {isLocalUrl(link) && (
+        <Note tone="warn">
+          This link opens only on this machine. Before the #, put an address of Tocsin that your
+          colleague can reach.
+        </Note>
+      )}
+    </>
+  );
+}
+
+/** Invites the person whom the editor has just added. Shows nothing at other times. */
+export function AddedPersonDialog() {
+  const [person, setPerson] = useState(addedPerson.peek());
+  useEffect(() => {
+    addedPerson.value = null;
+  }, []);
+  if (person === null) return null;
+  return (
+    <Dialog title={`Invite ${person}`} onClose={() => setPerson(null)}>
+      <AccountPanel isNew person={person} />
+      <div class="actions">
+        <Button onClick={() => setPerson(null)}>Done</Button>
+      </div>
+    </Dialog>
+  );
+}

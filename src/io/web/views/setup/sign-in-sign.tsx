@@ -1,0 +1,30 @@
+/** The line of the setup's summary that says whether Tocsin asks for a login, and who has no login yet. */
+
+import { NameList, Sign } from '../../components/signs.tsx';
+import { watchedLink } from '../../core/attention.ts';
+import { isPortOpen, useLogins } from '../definitions/accounts/logins.ts';
+import type { Cluster } from './cluster.ts';
+import { RequireLogin } from './restart.tsx';
+
+export function SignInSign({ cluster: { people, progress } }: { readonly cluster: Cluster }) {
+  const loginOf = useLogins(progress);
+  if (isPortOpen()) {
+    return (
+      <>
+        <Sign state={progress.reach?.isHttpLocal === false ? 'failing' : 'waiting'}>
+          Nobody has to sign in, so whoever reaches Tocsin can change everything.
+        </Sign>
+        <RequireLogin progress={progress} title="Require a login" />
+      </>
+    );
+  }
+  if (loginOf === null || people.length === 0) return null;
+  const names = people.filter((each) => loginOf(each).obstacle !== null).map(({ name }) => name);
+  if (names.length === 0) return <Sign state="done">Everybody has a way to sign in.</Sign>;
+  return (
+    <Sign state="waiting">
+      Signing in is not set up yet for <NameList names={names} />.{' '}
+      <a href={watchedLink('people')}>Show the people</a>
+    </Sign>
+  );
+}
