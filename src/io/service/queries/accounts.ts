@@ -152,3 +152,10 @@ export function* tokensMadeBy(
     ],
   };
 }
+
+export function lastAdminWarnings(before: State, after: State): readonly string[] {
+  if (!hasAdminAccount(before) || hasAdminAccount(after)) return [];
+  return [
+    'no admin can sign in with an account now (hint: run `tocsin invite NAME --role admin` on the machine of a member)',
+  ];
+}

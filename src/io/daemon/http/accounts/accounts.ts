@@ -5,7 +5,6 @@ import { ACCOUNTS_MAX } from '../../../../commands/cluster/accounts.ts';
 import type { Role } from '../../../../commands/cluster/roles.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
@@ -16,7 +15,7 @@ import {
   type ChangedAccount,
   type InvitationAnswer,
 } from '../../../service/api/people/accounts.ts';
-import { hasAdminAccount, tokensMadeBy } from '../../../service/queries/accounts.ts';
+import { lastAdminWarnings, tokensMadeBy } from '../../../service/queries/accounts.ts';
 import { unknownName } from '../../../service/queries/on-call/schedules.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
@@ -126,11 +125,4 @@ async function setRole(
       : []),
   ];
   return c.json({ person, role, warnings } satisfies ChangedAccount);
-}
-
-function lastAdminWarnings(before: State, after: State): readonly string[] {
-  if (!hasAdminAccount(before) || hasAdminAccount(after)) return [];
-  return [
-    'no admin can sign in with an account now (hint: run `tocsin invite NAME --role admin` on the machine of a member)',
-  ];
 }
