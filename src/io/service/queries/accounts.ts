@@ -1,5 +1,6 @@
 /** Looks up accounts and tokens, and lists them without their hashes. */
 
+import { hasPerson } from '../../../projections/fold/alerting/on-call/directory.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
 import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import {
@@ -16,8 +17,10 @@ import type { AccountRow, TokenRow } from '../api/people/accounts.ts';
 type Accounts = Pick<State, 'accounts'>;
 type Tokens = Pick<State, 'tokens'>;
 
-/** The most tokens that a warning names. */
+/** The most tokens or people that a warning names. */
 const NAMED_MAX = 10;
+const NEW_ADMIN_HINT =
+  '(hint: to get a new admin, run `tocsin invite NAME --role admin` on the machine of a member)';
 
 /** Returns a function that computes its result once for each table. Requests without a credential call such functions. */
 function cached<Rows extends object, Result>(
@@ -155,7 +158,51 @@ export function* tokensMadeBy(
 
 export function lastAdminWarnings(before: State, after: State): readonly string[] {
   if (!hasAdminAccount(before) || hasAdminAccount(after)) return [];
-  return [
-    'no admin can sign in with an account now (hint: run `tocsin invite NAME --role admin` on the machine of a member)',
-  ];
+  return [`no admin can sign in with an account now ${NEW_ADMIN_HINT}`];
+}
+
+/** Returns a warning if removing the person leaves no admin. It needs no later state, so it also serves a dry run. */
+export function* onlyAdminWarnings(
+  state: Accounts,
+  person: string,
+): Interruptible<readonly string[]> {
+  for (const [name, { password, role }] of entries(state.accounts)) {
+    yield;
+    if (name !== person && role === 'admin' && password !== undefined) return [];
+  }
+  return hasAdminAccount(state)
+    ? [
+        `${JSON.stringify(person)} is the last admin who can sign in with an account ${NEW_ADMIN_HINT}`,
+      ]
+    : [];
+}
+
+/** Returns the warnings about the accounts and tokens of the people whom a reload or a deletion has removed. */
+export function* removedPeopleWarnings(
+  before: State,
+  after: State,
+  now: number,
+): Interruptible<readonly string[]> {
+  const ended = (yield* accountRows(before, now))
+    .filter(({ person }) => !hasPerson(after, person))
+    .map(({ person }) => JSON.stringify(person));
+  const warnings: string[] = [];
+  if (ended.length > 0) {
+    const named = listText(ended.slice(0, NAMED_MAX), ended.length);
+    const what =
+      ended.length === 1
+        ? `the account of ${named} has ended, because the person was removed`
+        : `the accounts of ${named} have ended, because these people were removed`;
+    const hint =
+      'only a rename through the API keeps an account; whoever returns, under any name, needs a new invitation';
+    warnings.push(`${what} (hint: ${hint})`, ...lastAdminWarnings(before, after));
+  }
+  const makers = new Set<string>();
+  for (const [, { maker }] of entries(before.tokens)) {
+    yield;
+    if (maker !== null && !hasPerson(after, maker)) makers.add(maker);
+  }
+  for (const maker of [...makers].sort(compareStrings).slice(0, NAMED_MAX))
+    warnings.push(...(yield* tokensMadeBy(before, maker, now)).warnings);
+  return warnings;
 }

@@ -40,6 +40,7 @@ import { counted } from '../../base/lib/text/counted.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Dependents } from '../api/definitions.ts';
+import { onlyAdminWarnings } from './accounts.ts';
 import { ReachFinder } from './alerts/reach.ts';
 
 /** The most users that an answer lists. Its count covers all users. */
@@ -140,7 +141,14 @@ function* consequencesOf(
           `${absentPerson(each)} will stay on call while away, because ${name} is their cover`,
       );
     const acknowledged = `${alerts} will stay acknowledged by ${name}, and page nobody`;
-    return [...(count === 0 ? [] : [acknowledged]), ...new Set(covered)];
+    const account =
+      get(state.accounts, name) === undefined ? [] : [`the account of ${name} will end`];
+    return [
+      ...(count === 0 ? [] : [acknowledged]),
+      ...new Set(covered),
+      ...account,
+      ...(yield* onlyAdminWarnings(state, name)),
+    ];
   }
   if (kind === 'intakes') {
     count = get(state.intakes, name)?.open ?? 0;

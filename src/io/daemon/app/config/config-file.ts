@@ -22,6 +22,7 @@ import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../../base/schema/globa
 import { jsonOf } from '../../../config/files/json.ts';
 import { missingRuleWarnings, ruleFilePaths } from '../../../config/rule-files/rule-files.ts';
 import { isOtherServerWarning } from '../../../config/warnings/other-servers.ts';
+import { removedPeopleWarnings } from '../../../service/queries/accounts.ts';
 import {
   lostCoverWarnings,
   shiftWhileAwayWarnings,
@@ -51,6 +52,7 @@ import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
 import { movedTopicWarnings } from './moved-topics.ts';
 import { otherServerWarningsOfApi } from './other-servers.ts';
 import { strandedOverrideWarnings } from './stranded-overrides.ts';
+import { storedTokenTeamWarnings } from './token-teams.ts';
 import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
 
 export interface ConfigFileModules {
@@ -272,7 +274,7 @@ export class ConfigFile implements NodeConfiguration {
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
   }
 
-  /** Logs and returns the warnings about alerts that no longer wake anybody, and about shifts and topics that have moved. */
+  /** Logs and returns the warnings about alerts that no longer wake anybody, moved shifts and topics, and ended accounts. */
   async #warnOfOnCallChanges(
     before: State | undefined,
     after: State,
@@ -304,7 +306,16 @@ export class ConfigFile implements NodeConfiguration {
         : await this.globalOf(source).catch(() => null);
     const topics =
       global === null ? [] : await runInTurns(clock, movedTopicWarnings(before, after, global));
+    // A change through the API may be a rename, which ends no account. Its own answer has these warnings.
+    const credentials =
+      after.config.index === before.config.index
+        ? []
+        : [
+            ...(await runInTurns(clock, removedPeopleWarnings(before, after, now))),
+            ...(await runInTurns(clock, storedTokenTeamWarnings(before, after, now))),
+          ];
     const warnings = [
+      ...credentials,
       ...lost,
       ...unrouted,
       ...absent,

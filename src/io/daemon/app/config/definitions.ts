@@ -69,6 +69,7 @@ import { providersIn } from '../../../config/providers.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../../config/sections/templates.ts';
 import { yieldWarnings } from '../../../config/warnings/yielding.ts';
 import { mayAct } from '../../../service/actions/may-act.ts';
+import { removedPeopleWarnings } from '../../../service/queries/accounts.ts';
 import { countTakenOverAlerts } from '../../../service/queries/notifications/taken-over-alerts.ts';
 import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
 import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
@@ -80,7 +81,7 @@ import {
   refusalOfOverrides,
   scheduleWarnings,
 } from './on-call-definitions.ts';
-import { tokenTeamWarnings } from './token-teams.ts';
+import { storedTokenTeamWarnings, tokenTeamWarnings } from './token-teams.ts';
 import { definitionRefusal } from './versioned-settings.ts';
 
 /**
@@ -253,8 +254,14 @@ export class DefinitionChanges implements Definitions {
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
-    const ofTokens = tokenTeamWarnings(changes, this.#modules.webSettings());
-    const consequences = [...lost, ...unrouted, ...moved, ...ofTokens];
+    const ofTokens = [
+      ...tokenTeamWarnings(changes, this.#modules.webSettings()),
+      ...(await runInTurns(clock, storedTokenTeamWarnings(before, state, now))),
+    ];
+    const ofAccounts = changes.some(isPlainDeletionOfPerson)
+      ? await runInTurns(clock, removedPeopleWarnings(before, state, now))
+      : [];
+    const consequences = [...lost, ...unrouted, ...moved, ...ofTokens, ...ofAccounts];
     return {
       ...done,
       consequences,
@@ -318,6 +325,16 @@ export class DefinitionChanges implements Definitions {
     const warnings = [...read.warnings, ...own.map((each) => warningSentenceOf('receivers', each))];
     return { ...read, warnings };
   }
+}
+
+/** A renamed person keeps their account, and the answer about a leaver has its own warnings. */
+function isPlainDeletionOfPerson({
+  definition,
+  kind,
+  renamedTo,
+  successor,
+}: DefinitionChange): boolean {
+  return kind === 'people' && definition === null && (renamedTo ?? successor) === undefined;
 }
 
 function needsGlobal({ kind, value }: WantedChange): boolean {

@@ -1,8 +1,11 @@
-/** Warns of the tokens that lose a team, because a rename cannot rewrite the web configuration file. */
+/** Warns of the tokens that lose a team. A rename through the API updates stored tokens, but not the web configuration file. */
 
 import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
 import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
+import { tokenRows } from '../../../service/queries/accounts.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 
 /** The most tokens that one warning names. */
@@ -16,11 +19,46 @@ export function tokenTeamWarnings(
   const gone = changes.filter(({ definition, kind }) => kind === 'teams' && definition === null);
   return gone.flatMap(({ name }) => {
     const members = [...tokens.values()].filter(({ teams }) => teams?.includes(name));
-    if (members.length === 0) return [];
-    const named = members.slice(0, NAMED_MAX).map((token) => JSON.stringify(token.name));
-    return (
-      `${titleOf('teams', name)} no longer exists, but these tokens still list it: ${listText(named, members.length)} ` +
-      '(hint: change their teams in the file of --web-config, on every member)'
+    return warningsOf(
+      name,
+      members,
+      'change their teams in the file of --web-config, on every member',
     );
   });
+}
+
+/** Returns a warning for each team that a reload or the API has removed, and that a valid stored token still lists. */
+export function* storedTokenTeamWarnings(
+  before: State,
+  after: State,
+  now: number,
+): Interruptible<readonly string[]> {
+  const [former = [], present = []] = [before, after].map(
+    ({ config }) => config?.command.config.teams,
+  );
+  const kept = new Set(present.map(({ name }) => name));
+  const gone = former.filter(({ name }) => !kept.has(name));
+  if (gone.length === 0) return [];
+  const tokens = (yield* tokenRows(after, now)).filter(({ isExpired }) => !isExpired);
+  const hint =
+    'replace or revoke these tokens, because they would be members of a new team with this name';
+  const warnings: string[] = [];
+  for (const { name } of gone) {
+    yield;
+    const members = tokens.filter(({ teams }) => teams.includes(name));
+    warnings.push(...warningsOf(name, members, hint));
+  }
+  return warnings;
+}
+
+function warningsOf(
+  team: string,
+  tokens: readonly { readonly name: string }[],
+  hint: string,
+): readonly string[] {
+  if (tokens.length === 0) return [];
+  const named = tokens.slice(0, NAMED_MAX).map(({ name }) => JSON.stringify(name));
+  return [
+    `${titleOf('teams', team)} no longer exists, but these tokens still list it: ${listText(named, tokens.length)} (hint: ${hint})`,
+  ];
 }

@@ -30,7 +30,7 @@ import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';
 import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
-import { tokensMadeBy } from '../../../../service/queries/accounts.ts';
+import { onlyAdminWarnings, tokensMadeBy } from '../../../../service/queries/accounts.ts';
 import { referrersOf } from '../../../../service/queries/dependents.ts';
 import {
   comingAbsences,
@@ -198,7 +198,14 @@ function* answerOf(
   const calendars = yield* calendarsOf(change, [...schedules].sort(), modules);
   const silences = yield* silenceWarnings(before, leaver, now);
   const tokens = yield* tokensMadeBy(before, leaver, clientTime(modules.node));
-  const warnings = [...calendars.warnings, ...silences, ...waysIn, ...tokens.warnings];
+  const lastAdmin = yield* onlyAdminWarnings(before, leaver);
+  const warnings = [
+    ...lastAdmin,
+    ...calendars.warnings,
+    ...silences,
+    ...waysIn,
+    ...tokens.warnings,
+  ];
   return {
     changed,
     handedOver,
