@@ -10,6 +10,11 @@ export interface Principal {
   readonly author: string;
   /** The person of the configuration whom the principal is known to be, or null. A name in a request proves nothing. */
   readonly person: string | null;
+  /**
+   * For a user of `basic_auth_users` who is nobody's `login`: the person with the user's name or address. The user may manage
+   * that person's channels. The user gains no team, and still names the author, because a script may share the password.
+   */
+  readonly matchedPerson?: string | undefined;
   readonly scopes: readonly Scope[];
   /** The groups of a user who has signed in with the provider or through a proxy. */
   readonly groups?: readonly string[] | undefined;

@@ -94,13 +94,16 @@ export function isAuthorOf({ actor, author, person }: Principal, note: WrittenNo
 }
 
 function whyNot(principal: Principal, action: Action, { answered, note }: Target): string | null {
-  const { actor, person, scopes } = principal;
+  const { actor, matchedPerson, person, scopes } = principal;
   const scope = SCOPE_OF_ACTION[action];
   if (!hasScope(scopes, scope))
     return `${actorText(actor ?? null)} is not authorized: scope ${scope} is required`;
   if (action === 'createCalendarLink' && !hasScope(scopes, 'read'))
     return 'not authorized: a link reads a calendar, so scope read is required too';
-  if ((action === 'changeOwnChannels' || action === 'testOwnChannels') && person === null)
+  if (
+    (action === 'changeOwnChannels' || action === 'testOwnChannels') &&
+    (matchedPerson ?? person) === null
+  )
     return noPersonText(actor);
   if (note !== undefined && !isAuthorOf(principal, note) && !hasScope(scopes, 'admin'))
     return `${note.author} wrote this note, and only its author or an administrator can withdraw it`;

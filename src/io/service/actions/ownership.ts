@@ -61,7 +61,12 @@ export function whyNotOwner(
   const refuse = (reason: string): string => {
     const named = own.slice(0, TEAMS_NAMED_MAX).map((team) => JSON.stringify(team));
     const teams = own.length === 0 ? 'no team' : listText(named, own.length);
-    return `${reason}; ${actorText(principal.actor ?? null)} is a member of ${teams}`;
+    const { matchedPerson } = principal;
+    const hint =
+      matchedPerson === undefined
+        ? ''
+        : ` (hint: to get the teams of ${titleOf('people', matchedPerson)}, ask an admin to enter your user name as that person's login)`;
+    return `${reason}; ${actorText(principal.actor ?? null)} is a member of ${teams}${hint}`;
   };
   // Check all stored teams first. A rename is a creation and a deletion, and its refusal should be about the old name.
   const checked = changes.filter(({ followsRename, kind }) => !followsRename && isOwnable(kind));

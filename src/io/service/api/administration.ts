@@ -71,6 +71,12 @@ export const accessSchema = z.object({
     .describe(
       "Present if the client has signed in with `oidc` or `proxy_auth`, or with an account. `password` means basic authentication with an account, or with a person's `login`.",
     ),
+  matchedPerson: z
+    .string()
+    .optional()
+    .describe(
+      "For a user of `basic_auth_users` who is nobody's `login`: the person with the user's name or e-mail address. The routes below `/me` serve that person.",
+    ),
 });
 
 export type AccessAnswer = z.infer<typeof accessSchema>;

@@ -55,10 +55,10 @@ export async function ownPerson(
 ): Promise<OwnPerson | Response> {
   const providers = await modules.definitions.providers();
   const { state } = modules.node.view();
-  const { actor, person: name } = principalOf(c, modules);
+  const { actor, matchedPerson, person } = principalOf(c, modules);
   const { config, externalUrl } = state.config?.command ?? {};
   const people = config?.receivers.filter(({ isPerson }) => isPerson === true) ?? [];
-  const model = people.find((each) => each.name === name);
+  const model = people.find((each) => each.name === (person ?? matchedPerson));
   if (model === undefined) return problem(c, 403, noPersonText(actor));
   const row = get(state.definitions, definitionKey('people', model.name));
   return {

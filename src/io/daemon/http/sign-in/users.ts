@@ -2,6 +2,7 @@
 
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import { SCOPES, type Grant, type OidcSettings, type Scope } from '../../../base/ports/sign-in.ts';
 
@@ -38,6 +39,19 @@ export function personOf({ config }: State, { email, issuer = '', name }: User):
 /** Returns the name of the person whose `login` is this user of `basic_auth_users`, or null if there is no such person. */
 export function personWithLogin({ config }: State, login: string): string | null {
   return config?.command.config.receivers.find((each) => each.login === login)?.name ?? null;
+}
+
+/**
+ * Returns the only person whose name or e-mail address equals this user name of `basic_auth_users`, or null. A person who
+ * has a `login`, or the password of an account, is known to sign in otherwise, and so matches no user.
+ */
+export function personMatchingUser({ accounts, config }: State, user: string): string | null {
+  const address = lowerAscii(user);
+  const [person, rival] = (config?.command.config.receivers ?? []).filter(
+    ({ email, isPerson, name }) => isPerson === true && (name === user || email === address),
+  );
+  if (person === undefined || rival !== undefined) return null;
+  return (person.login ?? get(accounts, person.name)?.password) === undefined ? person.name : null;
 }
 
 /** Returns the groups that have a grant. */

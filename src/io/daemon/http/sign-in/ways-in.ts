@@ -1,5 +1,6 @@
 /** Words the warnings about the grants and passwords that still let somebody in after their sessions have ended. */
 
+import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
 import type { Grant } from '../../../base/ports/sign-in.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { grantedScopes, type User } from './users.ts';
@@ -18,16 +19,16 @@ interface Somebody {
 }
 
 export function waysInWarnings(settings: WebSettings, somebody: Somebody): readonly string[] {
-  const { login, name } = somebody;
-  const password =
-    login !== undefined && settings.users.has(login)
-      ? [
-          `the password of the user ${JSON.stringify(login)} still lets ${JSON.stringify(name)} in ` +
-            '(hint: remove that user from basic_auth_users and basic_auth_scopes, in the file of --web-config on every member)',
-        ]
-      : [];
+  const { email, login, name } = somebody;
+  const password = [...settings.users.keys()]
+    .filter((user) => user === login || lowerAscii(user) === email)
+    .map(
+      (user) =>
+        `the password of the user ${JSON.stringify(user)} still lets ${JSON.stringify(name)} in ` +
+        '(hint: remove that user from basic_auth_users and basic_auth_scopes, in the file of --web-config on every member)',
+    );
   const hasSingleSignOn = (settings.oidc ?? settings.proxyAuth) !== null;
-  if (hasSingleSignOn && somebody.email === null && somebody.groups === null) {
+  if (hasSingleSignOn && email === null && somebody.groups === null) {
     return [
       ...password,
       `${JSON.stringify(name)} has no email, so Tocsin cannot end their sessions, or tell which grants let them in ` +

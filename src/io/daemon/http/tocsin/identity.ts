@@ -15,13 +15,13 @@ import { refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
-import { personOf, personWithLogin } from '../sign-in/users.ts';
+import { personMatchingUser, personOf, personWithLogin } from '../sign-in/users.ts';
 
 type Modules = Pick<HttpModules, 'node'>;
 
 export function identityRoutes(serve: Serve, modules: Modules, settings: () => WebSettings): void {
   serve(API.administration.me, (c) => {
-    const person = signedInPerson(c, modules);
+    const person = signedInPerson(c, modules) ?? matchedPerson(c, modules) ?? null;
     return c.json({
       name: c.get('actor').name,
       scopes: scopesOf(c),
@@ -43,6 +43,7 @@ export function identityRoutes(serve: Serve, modules: Modules, settings: () => W
         ? get(modules.node.view().state.accounts, name)?.role
         : undefined,
       signedIn,
+      matchedPerson: matchedPerson(c, modules),
     };
     return c.json(answer);
   });
@@ -59,6 +60,7 @@ export function principalOf(c: Context<HttpEnv>, modules: Modules, author = ''):
     actor: c.get('actor'),
     author: signedInName ?? author,
     person,
+    matchedPerson: matchedPerson(c, modules),
     scopes: c.get('scopes'),
     groups: c.get('signedIn')?.user.groups,
     tokenTeams: c.get('tokenTeams'),
@@ -90,6 +92,12 @@ function signedInPerson(c: Context<HttpEnv>, { node }: Modules): string | null {
   const [user, login] = [c.get('signedIn')?.user, c.get('login')];
   if (user !== undefined) return personOf(node.view().state, user);
   return login === undefined ? null : personWithLogin(node.view().state, login);
+}
+
+function matchedPerson(c: Context<HttpEnv>, modules: Modules): string | undefined {
+  const login = c.get('login');
+  if (login === undefined || signedInPerson(c, modules) !== null) return undefined;
+  return personMatchingUser(modules.node.view().state, login) ?? undefined;
 }
 
 /** Returns the client's teams, or undefined if the cluster has no teams. */

@@ -25,7 +25,9 @@ async function open(reducers?: number) {
   const scopes = ['read', 'silence'] as const;
   const users = new Map([
     ['root', { hash: HASH, scopes: ['admin'] as const, hasDefaultScopes: true }],
-    ...['a.silva', 'shared'].map((name) => [name, { hash: HASH, scopes }] as const),
+    ...['a.silva', 'shared', 'Gus@example.com'].map(
+      (name) => [name, { hash: HASH, scopes }] as const,
+    ),
   ] as const);
   const digest = createHash('sha256').update('token').digest('hex');
   const tokens = new Map([[digest, { name: 'a.silva', scopes }]]);
@@ -94,6 +96,39 @@ it.each([
     );
   },
 );
+
+it.each([
+  ['shared', { shared: {} }, 'shared'],
+  ['Gus@example.com', { gus: { email: 'gus@example.com' } }, 'gus'],
+  ['shared', { shared: {}, ana: { login: 'shared' } }, 'ana'],
+  ['shared', { shared: { login: 'a.silva' } }, null],
+  ['Gus@example.com', { 'Gus@example.com': {}, gus: { email: 'gus@example.com' } }, null],
+])('the user %s among the people %j has the channels of %s', async (user, people, person) => {
+  const { send } = await open();
+  for (const [name, keys] of Object.entries(people))
+    await send(passwordOf('root'), 'PUT', `/definitions/people/${name}`, { ...CHANNEL, ...keys });
+
+  expect((await send(passwordOf(user), 'GET', '/me')).json()).toMatchObject({ person });
+  expect((await send(passwordOf(user), 'POST', '/me/channels/test', {})).status).toBe(
+    person === null ? 403 : 200,
+  );
+});
+
+it('a user who only has the name of a person gains no team, and keeps the author that a script sends', async () => {
+  const { send } = await open();
+  await send(passwordOf('root'), 'PUT', '/definitions/people/a.silva', CHANNEL);
+  await send(passwordOf('root'), 'PUT', '/definitions/teams/db', { people: ['a.silva'] });
+  const own = passwordOf('a.silva');
+
+  await send(own, 'POST', '/pages', { to: 'cy', summary: 'help', author: 'mona' });
+
+  expect((await send(own, 'GET', '/pages')).text).toContain('"author":"mona"');
+  expect((await send(own, 'GET', '/access')).json()).toMatchObject({
+    matchedPerson: 'a.silva',
+    teams: [],
+  });
+  expect((await send('Bearer token', 'GET', '/me')).json()).toMatchObject({ person: null });
+});
 
 it('refuses a login that another person has', async () => {
   const { putPerson } = await open();
