@@ -290,6 +290,18 @@ export function readWebFile(source: string, file: string): ReadWebFile {
     else if (isOpen) reader.problem(path, message, 'add the user to basic_auth_users');
     else warnings.push({ ...at(path), message, hint: leftoverHint(unlisted) });
   }
+  // Alertmanager's file has no scopes, and its users are meant to be admins.
+  if ('basic_auth_scopes' in read) {
+    const alternative = responderHint(
+      Array.from(scopesOf, ([user, given]) => ({ scopes: users.has(user) ? given : [] })),
+    );
+    for (const user of unlisted)
+      warnings.push({
+        ...at(['basic_auth_users', user]),
+        message: `the user ${JSON.stringify(user)} is an admin, because basic_auth_scopes does not list that user`,
+        hint: `list the user there with [admin]${alternative}; if the user has left, remove the user from basic_auth_users`,
+      });
+  }
   for (const key of ['oidc', 'proxy_auth'] as const) {
     // A key whose lines are not indented has no value. Ignoring it would leave the port open.
     if (read[key] === undefined && key in read) {
@@ -347,6 +359,14 @@ export function readWebFile(source: string, file: string): ReadWebFile {
       rateLimit: interval === 0 ? null : { intervalMs: interval, burst },
     },
   };
+}
+
+/** Continues a hint that offers `[admin]`. It offers fewer scopes only if another user is sure to stay an admin. */
+export function responderHint(users: Iterable<Omit<PasswordUser, 'hash'>>): string {
+  const hasListedAdmin = [...users].some(
+    (user) => user.hasDefaultScopes !== true && user.scopes.includes('admin'),
+  );
+  return hasListedAdmin ? ', or [read, silence] for a responder' : '';
 }
 
 /** `unlisted` has the users without an entry in `basic_auth_scopes`. The leftover entry may have been meant for one. */

@@ -7,6 +7,7 @@ import type { Config, Receiver } from '../../../../commands/config/config.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { whyGroupNeverArrives } from '../../../config/web-sign-in.ts';
+import { responderHint } from '../../../config/web.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 
 const CHECK_EVERY_MS = 1_000;
@@ -23,7 +24,8 @@ export function loginWarnings(
     if (user === undefined)
       return `${place}: basic_auth_users of this node has no user ${name} (hint: add the user to the file of --web-config, or correct the login)`;
     if (user.hasDefaultScopes !== true) return [];
-    return `${place}: the user ${name} is an admin, because basic_auth_scopes does not list that user (hint: add ${name}: [read, silence] to basic_auth_scopes)`;
+    const alternative = responderHint(users.values());
+    return `${place}: the user ${name} is an admin, because basic_auth_scopes does not list that user (hint: add ${name}: [admin] to basic_auth_scopes${alternative})`;
   });
 }
 

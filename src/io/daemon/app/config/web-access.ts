@@ -142,15 +142,16 @@ export class WebAccess {
       });
       return { ok: false, message };
     }
+    const ofFile = [...read.warnings, ...newAdminWarnings(this.#settings, read.settings)];
     this.#failedReload = null;
     this.#settings = read.settings;
     this.#files = read.files;
     this.#tried = read.stamp;
     this.#secretFiles = read.secretFiles;
     if (!this.#isClosed) this.#use(read.settings);
-    await this.#warn(read.warnings);
+    await this.#warn(ofFile);
     this.#modules.logger.info('web configuration applied', { file: this.#file });
-    const warnings = [...read.warnings, ...this.#grantWarnings()];
+    const warnings = [...ofFile, ...this.#grantWarnings()];
     return { ok: true, ...(warnings.length > 0 && { warnings }) };
   }
 
@@ -199,6 +200,17 @@ export class WebAccess {
   async #stamp(): Promise<string> {
     return (await Promise.all(this.#files.map(fileStamp))).join(',');
   }
+}
+
+/** Warns if a reload has removed all of `basic_auth_scopes`. The new file alone looks like a plain file of Alertmanager. */
+function newAdminWarnings(before: WebSettings, { users }: WebSettings): readonly string[] {
+  if ([...users.values()].some(({ hasDefaultScopes }) => hasDefaultScopes !== true)) return [];
+  return [...users.keys()]
+    .filter((user) => before.users.get(user)?.scopes.includes('admin') === false)
+    .map(
+      (user) =>
+        `the user ${JSON.stringify(user)} has become an admin, because basic_auth_scopes no longer lists any user (hint: restore the user's scopes, or remove the user from basic_auth_users)`,
+    );
 }
 
 async function readWebSettings(file: string, hasAccounts: boolean): Promise<Read> {
