@@ -120,12 +120,45 @@ basic_auth_scopes: {noa: [read], noah: [read]}`,
   await write('root', 'noah');
   expect(await running.reload()).toEqual({
     ok: true,
-    warnings: [expect.stringContaining('there is no user "noa"')],
+    warnings: [
+      expect.stringContaining('there is no user "noa"'),
+      expect.stringContaining('"root" is an admin'),
+    ],
   });
   const restarted = await open();
 
   for (const { settings } of [running, restarted])
     expect([...settings.users.keys()]).toEqual(['root', 'noah']);
   const warning = expect.stringMatching(/there is no user "noa".*have all scopes: root\)/);
-  expect(warnings).toEqual([{ warning }, { warning }]);
+  expect(warnings.filter((each) => JSON.stringify(each).includes('no user'))).toEqual([
+    { warning },
+    { warning },
+  ]);
 });
+
+it.each([
+  [
+    'basic_auth_scopes: {root: [admin]}',
+    /"noa" is an admin.*\[admin\], or \[read, silence\]/,
+    true,
+  ],
+  ['basic_auth_scopes: {noa: [read]}', /"root" is an admin.*with \[admin\];/, true],
+  ['', /"noa" has become an admin/, false],
+])(
+  'a reload to %j warns of the user who is an admin by default',
+  async (scopes, text, isRepeated) => {
+    const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
+    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    const file = path.join(folder, 'web.yml');
+    const hash = '$2y$10$X0h1gDsPszWURQaxFh.zoubFi6DXncSjhoQNJgRrnGs7EsimhC7zG';
+    const users = `basic_auth_users: {root: ${hash}, noa: ${hash}}\n`;
+    await writeFile(file, `${users}basic_auth_scopes: {root: [admin], noa: [read]}`);
+    const access = await WebAccess.open(file, { clock: new HandClock(0), logger: SILENT });
+
+    await writeFile(file, users + scopes);
+
+    const warned = { ok: true, warnings: [expect.stringMatching(text)] };
+    expect(await access.reload()).toEqual(warned);
+    expect(await access.reload()).toEqual(isRepeated ? warned : { ok: true });
+  },
+);
