@@ -6,7 +6,7 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import { integrationKey, type Config } from '../../../commands/config/config.ts';
+import { integrationKey, lacksChannels, type Config } from '../../../commands/config/config.ts';
 import { outputsOf } from '../../../commands/input/heartbeats.ts';
 import {
   ABSENCE_ITEMS_MAX,
@@ -15,6 +15,10 @@ import {
 } from '../../../commands/on-call/overrides.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { encodeBatch } from '../../../log/codec.ts';
+import {
+  NO_CHANNEL_HINT,
+  noChannelText,
+} from '../../../projections/fold/alerting/on-call/without-channels.ts';
 import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
 import { routingOf } from '../../../projections/fold/state/match/routing.ts';
 import { MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
@@ -309,7 +313,12 @@ class TestReader {
       schedule: (this.#config.schedules ?? []).map(({ name }) => name),
       person: this.#config.receivers.filter(({ isPerson }) => isPerson).map(({ name }) => name),
     };
+    const unpageable = new Set(
+      this.#config.receivers.filter(lacksChannels).map(({ name }) => name),
+    );
     const requireKnown = (kind: keyof typeof known, name: string, path: Path): void => {
+      if (kind === 'person' && unpageable.has(name))
+        this.#problem(path, noChannelText(name), NO_CHANNEL_HINT);
       if (known[kind].includes(name)) return;
       const { hint, message } = missingName(kind, name, known[kind]);
       this.#problem(path, message, hint);
