@@ -8,12 +8,15 @@
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { Command } from 'commander';
+import type { State } from '../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import type { StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { unlessMissing } from '../../base/lib/missing-files.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import { createRestoredCluster } from '../../daemon/app/data/restored-cluster.ts';
 import { restoreJournal } from '../../daemon/app/journal/backups.ts';
+import { accountRows, tokenRows } from '../../service/queries/accounts.ts';
 import {
   BackupDamaged,
   readBackup,
@@ -22,7 +25,10 @@ import {
 } from '../../storage/disk/backup-format.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
+import { tableLines } from '../shared/render-table.ts';
+import { withLocalTimes, zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
+import { ACCOUNT_COLUMNS } from './people/account.ts';
+import { TOKEN_COLUMNS } from './people/token.ts';
 
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')
@@ -39,6 +45,7 @@ const HELP = `
 The node that starts on the restored directory continues the backed-up cluster under a new epoch.
 All other members must join it with empty data directories. Notifications that were delivered before
 the backup are not sent again. Everything that happened after the backup is lost.
+Accounts and tokens that have ended since the backup work again, so the command lists them all.
 If only the journal in the backup is damaged, the command warns, and restores everything else.
 
 Exit codes:
@@ -65,7 +72,7 @@ const AFTER_A_RESTORE = [
 async function restore(
   file: string,
   directory: string,
-  { tz }: ZoneFlag,
+  flags: ZoneFlag,
   { stderr }: Terminals,
 ): Promise<ExitCode> {
   const output = new Output(stderr);
@@ -85,15 +92,20 @@ async function restore(
     const source = file === '-' ? process.stdin : createReadStream(file);
     const parts = readBackup(source, 'warn');
     const { head, pages } = await readState(parts);
-    const { clusterId, index } = await createRestoredCluster(directory, head, pages, (folder) =>
-      restoreJournal(folder, head.clusterId, parts, (text) => output.lines([`warning: ${text}`])),
+    const { clusterId, index, state } = await createRestoredCluster(
+      directory,
+      head,
+      pages,
+      (folder) =>
+        restoreJournal(folder, head.clusterId, parts, (text) => output.lines([`warning: ${text}`])),
     );
     // After severe damage, the rest of the journal stays unread.
     source.destroy();
-    const time = timeTextIn(head.at, tz ?? null);
+    const time = timeTextIn(head.at, flags.tz ?? null);
     await output.lines([
       `${directory}: cluster ${clusterId} continues from entry ${index} (${time}) of ${head.clusterId}`,
       ...AFTER_A_RESTORE,
+      ...credentialLines(state, flags),
     ]);
     return EXIT.ok;
   } catch (error) {
@@ -104,6 +116,19 @@ async function restore(
     if (code === undefined) throw error;
     return output.fail(code === 'ENOSPC' || code === 'EIO' ? EXIT.disk : EXIT.refused, message);
   }
+}
+
+function credentialLines(state: State, zone: ZoneFlag): readonly string[] {
+  const accounts = withLocalTimes(runToCompletion(accountRows(state, Date.now())), zone);
+  const tokens = withLocalTimes(runToCompletion(tokenRows(state, Date.now())), zone);
+  if (accounts.length + tokens.length === 0) return [];
+  return [
+    '  5. The accounts and tokens below work again, with the roles, passwords and links that they had in the backup.',
+    '     Repeat each later revocation with `tocsin account end` or `tocsin token revoke`. Tokens that were made',
+    '     after the backup are gone: give their senders new tokens.',
+    ...(accounts.length === 0 ? [] : ['', ...tableLines(ACCOUNT_COLUMNS, accounts)]),
+    ...(tokens.length === 0 ? [] : ['', ...tableLines(TOKEN_COLUMNS, tokens)]),
+  ];
 }
 
 /** Reads `parts` up to the journal, and leaves the rest unread. */

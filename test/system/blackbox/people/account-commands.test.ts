@@ -100,6 +100,12 @@ it('leads from an open port to accounts and tokens', { timeout: 120_000 }, async
   expect((await run('token', 'revoke', 'ci/cd')).code).toBe(0);
   expect((await run('account', 'end', 'ben')).code).toBe(0);
   expect((await run('account', 'ls', '-ojsonl')).stdout).toBe('');
+
+  const { stderr } = await inProcess('restore', `${folder}/backup`, `${folder}/restored`);
+  expect(stderr).toMatch(
+    /\nana +admin +active.*\nben +viewer +invited[^]*\nci\/cd .*\nprometheus +push/,
+  );
+  expect(stderr).not.toMatch(/[0-9a-f]{40}|\$2[aby]\$/);
 });
 
 it('another server on loopback never gets the key of a node', { timeout: 60_000 }, async () => {

@@ -11,6 +11,7 @@ import path from 'node:path';
 import { nextEpoch } from '../../../../log/epoch.ts';
 import { openLog } from '../../../../log/open-log.ts';
 import { createSegment } from '../../../../log/segment-file.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   stateFrom,
   type StatePage,
@@ -30,6 +31,7 @@ export interface RestoredCluster {
   readonly clusterId: string;
   readonly nodeId: string;
   readonly index: number;
+  readonly state: State;
 }
 
 /**
@@ -72,7 +74,8 @@ async function fill(
   const chain = nodeDigest.sha256(new TextEncoder().encode(`${clusterId} ${nodeId} ${index}`));
   const store = await openSnapshotStore({ folder: path.join(folder, 'snapshots') });
   if (!store.ok) throw new Error(store.message);
-  await store.store.save(stateOf(pages), {
+  const state = stateOf(pages);
+  await store.store.save(state, {
     reducerVersion,
     clusterId,
     index,
@@ -125,10 +128,10 @@ async function fill(
     { nodeId, starts: Date.now() },
   );
   await file.change({ clusterId });
-  return { clusterId, nodeId, index };
+  return { clusterId, nodeId, index, state };
 }
 
-function stateOf(pages: readonly StatePage[]): ReturnType<typeof stateFrom> {
+function stateOf(pages: readonly StatePage[]): State {
   try {
     return stateFrom(pages);
   } catch (error) {
