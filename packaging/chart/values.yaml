@@ -12,7 +12,7 @@ sharding:
   standby: 0
   # Names of checks that must stay on the notifying cluster. Tocsin finds most of them itself: see `tocsin check shards`.
   keepChecks: []
-  # The http_config with which shards forward, for a web configuration with TLS, users or tokens:
+  # The http_config with which shards forward, for accounts or a web configuration with TLS, users or tokens:
   #   {authorization: {credentials_file: /etc/secrets/shards/token}}
   httpConfig: {}
   # Values in which all shards differ from the notifying cluster, such as resources or persistence.
@@ -63,6 +63,10 @@ existingConfig:
   secret: ""
   configMap: ""
   key: tocsin.yml
+
+# Require a login on the HTTP port, with invitations and tokens that the cluster stores. Prometheus, the
+# ServiceMonitor and shards then need tokens: see "Accounts" in docs/guides/kubernetes.md.
+accounts: false
 
 # TLS, users and tokens of the HTTP port, as a map or as text. A change needs no restart.
 webConfig:
@@ -198,7 +202,7 @@ serviceMonitor:
   additionalLabels: {}
   interval: ""
   scrapeTimeout: ""
-  # For a web configuration with TLS, users or tokens.
+  # For accounts, or a web configuration with TLS, users or tokens.
   tlsConfig: {}
   basicAuth: {}
   authorization: {}

@@ -22,6 +22,10 @@
 {{- if .Values.pickle.enabled -}}
   {{- fail "shards: carbon-c-relay does not take pickle. Unset pickle.enabled, and set DESTINATION_PROTOCOL = line in carbon-relay" -}}
 {{- end -}}
+{{- $http := .Values.sharding.httpConfig | default dict -}}
+{{- if and .Values.accounts (not (or $http.authorization $http.basic_auth $http.bearer_token $http.bearer_token_file)) -}}
+  {{- fail "shards: with accounts, they need a token to forward alerts. Set sharding.httpConfig, with a token that has the scope push" -}}
+{{- end -}}
 {{- $web := include "tocsin.file" (.Values.webConfig | default dict) | fromYaml -}}
 {{- if and (or .Values.existingWebConfig.secret $web.tls_server_config $web.basic_auth_users $web.tokens) (not .Values.sharding.httpConfig) -}}
   {{- fail "shards: they must pass the web configuration to forward alerts. Set sharding.httpConfig, with tls_config for TLS and a credential that has the scope push" -}}

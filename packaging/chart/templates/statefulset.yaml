@@ -64,6 +64,9 @@ spec:
             - --sharding-config=/etc/tocsin/sharding/sharding.yml
             {{- end }}
             - --config-auto-reload
+            {{- if .Values.accounts }}
+            - --accounts
+            {{- end }}
             {{- if $hasWebConfig }}
             - --web-config=/etc/tocsin/web/{{ if .Values.webConfig }}web.yml{{ else }}{{ .Values.existingWebConfig.key }}{{ end }}
             {{- end }}

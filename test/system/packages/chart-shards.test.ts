@@ -232,6 +232,7 @@ describe('chart: shards', () => {
     [{ pickle: { enabled: true } }, 'does not take pickle'],
     [{ carbon: { enabled: false } }, 'Set carbon.enabled'],
     [{ existingWebConfig: { secret: 'a' } }, 'Set sharding.httpConfig'],
+    [{ accounts: true }, 'they need a token to forward alerts'],
     [{ shards: 65 }, '/shards'],
   ])('are not rendered for %j', async (values, problem) => {
     const { code, stderr } = await kubernetes.helm('dry', { ...SHARDED, ...values }, 'template');

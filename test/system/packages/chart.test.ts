@@ -44,6 +44,7 @@ const EVERYTHING = {
   config: { route: { receiver: 'team' }, receivers: [{ name: 'team' }] },
   templates: { 'a.tmpl': '{{ define "a" }}a{{ end }}' },
   webConfig: 'tls_server_config: {cert_file: /tls/tls.crt, key_file: /tls/tls.key}',
+  accounts: true,
   baseURL: 'https://alerts.example.com/tocsin',
   routePrefix: '/tocsin',
   allowedHosts: ['*'],
@@ -177,6 +178,15 @@ describe('chart: manifests', () => {
       await writeFile(file, await stored(config));
       succeeded(await tocsin('check', 'config', file));
     }
+  });
+
+  it('switch accounts on, with notes that name the command for the first admin', async () => {
+    const values = { accounts: true, firstOrdinal: 2, serviceMonitor: { enabled: true } };
+    const printed = succeeded(await kubernetes.helm('dry', values, 'install', '--dry-run=client'));
+    expect(printed).toContain('- --accounts\n');
+    expect(printed).toContain(`exec ${NAME}-2 -- tocsin invite NAME --role admin`);
+    expect(printed).toContain('WARNING: scrapes are refused');
+    expect(await rendered({})).not.toContain('--accounts');
   });
 
   it('hold rules that pass the tests of the shipped ones, for the job of the release', async () => {

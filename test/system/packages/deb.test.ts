@@ -52,19 +52,29 @@ it('installs, serves as its unit says, reloads, upgrades, and keeps the data whe
   const [user, state] = [setting('User'), `/var/lib/${setting('StateDirectory')}`];
   await asRoot(`install -d -m ${setting('StateDirectoryMode')} -o ${user} -g ${user} ${state}`);
   await asRoot(`sed -i 's/^ARGS=""/ARGS="--name from-default"/' /etc/default/tocsin`);
-  const node = await startIn(
-    ['--ro-bind', root, '/', '--bind', root + state, state, '--cap-add', 'ALL'],
-    ...`setpriv --reuid=${user} --regid=${user} --clear-groups --bounding-set=-all sh -aec`.split(
-      ' ',
-    ),
-    `. ${setting('EnvironmentFile')}; cd ${setting('WorkingDirectory')}; exec ${setting('ExecStart')}`,
-  );
+  const startService = () =>
+    startIn(
+      ['--ro-bind', root, '/', '--bind', root + state, state, '--cap-add', 'ALL'],
+      ...`setpriv --reuid=${user} --regid=${user} --clear-groups --bounding-set=-all sh -aec`.split(
+        ' ',
+      ),
+      `. ${setting('EnvironmentFile')}; cd ${setting('WorkingDirectory')}; exec ${setting('ExecStart')}`,
+    );
+  const node = await startService();
   expect(node.log.join('\n')).toContain('from-default');
   await writeFile(`${root}/etc/tocsin/tocsin.yml`, CONFIG);
   await output('env', `MAINPID=${node.pid}`, 'sh', '-c', setting('ExecReload'));
   await expect.poll(() => node.log.join('\n')).toContain('configuration applied');
   await expectMainJob(node.pid, 'carbon');
   expect(await node.stop('SIGTERM')).toBe(0);
+
+  await asRoot(`sed -i 's/^#TOCSIN_ACCOUNTS/TOCSIN_ACCOUNTS/' /etc/default/tocsin`);
+  const closed = await startService();
+  const probe = `fetch('http://127.0.0.1:9093/metrics').then(({ statusText }) => console.log(statusText))`;
+  expect(
+    await output('nsenter', '--net', `--target=${closed.pid}`, process.execPath, '-e', probe),
+  ).toBe('Unauthorized\n');
+  expect(await closed.stop('SIGTERM')).toBe(0);
 
   const sums = `find ${state} -type f | sort | xargs sha256sum`;
   const data = await asRoot(sums);
