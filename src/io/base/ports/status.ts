@@ -94,6 +94,8 @@ export interface MemberStatus {
   readonly clockOffsetMs: number | null;
   /** The member's latest report of its fitness to lead. Null if there is none. */
   readonly fitness: FitnessReport | null;
+  /** Present if the member runs with `--accounts`. That is unknown while `fitness` is null. */
+  readonly hasAccounts?: true;
 }
 
 /** How well a member could work as the leader, by its own measurements. */

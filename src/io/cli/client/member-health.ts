@@ -1,5 +1,6 @@
 /** Derives the health of members, and warnings about them, for `tocsin status` and `tocsin members list`. */
 
+import { mixedAccountsWarnings } from '../../base/lib/text/mixed-accounts.ts';
 import type { NodeStatusAnswer } from '../../service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 
@@ -45,4 +46,33 @@ export function peerWarnings(
   const differ = new Set(labelled.map(({ clusterLabel }) => clusterLabel)).size > 1;
   const mixed = `warning: the members differ in --cluster.label (${labels.join(', ')}): restart all with the same label`;
   return [...refusals, ...(differ ? [mixed] : [])].map((line) => cellText(line));
+}
+
+interface AccountsStatus extends Pick<NodeStatusAnswer, 'nodeId' | 'warnings'> {
+  readonly members: readonly Pick<
+    NodeStatusAnswer['members'][number],
+    'hasAccounts' | 'name' | 'nodeId'
+  >[];
+}
+
+/**
+ * Warns if only some members run with `--accounts`. What `node` knows of the other members is a few seconds old, so their
+ * own `answers` are preferred if all members have answered.
+ */
+export function accountsWarnings(
+  node: AccountsStatus,
+  answers: readonly AccountsStatus[],
+): readonly string[] {
+  const own = answers.flatMap(({ members, nodeId }) =>
+    members.filter((each) => each.nodeId === nodeId),
+  );
+  const reported = own.length < node.members.length ? node.warnings : undefined;
+  return (reported ?? mixedAccountsWarnings(own)).map((text) => cellText(`warning: ${text}`));
+}
+
+/** Returns the note about the members that have answered with 401. */
+export function loginNotes(members: readonly Reported[]): readonly string[] {
+  const names = cellText(members.map(({ name }) => name).join(', '));
+  const note = `note: to see the status and the troubles of ${names}, put a password or token in the file of --web-client-config`;
+  return members.length === 0 ? [] : [note];
 }

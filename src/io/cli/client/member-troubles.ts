@@ -45,7 +45,7 @@ export function removalOf({ troubles }: Pick<Status, 'troubles'>): TroubleAnswer
  */
 export function leaderlessLines(
   node: Status,
-  answers: readonly Status[],
+  answers: readonly (Pick<Status, 'name' | 'nodeId'> & Partial<Pick<Status, 'role'>>)[],
   printsTroubles: boolean,
 ): readonly string[] {
   const error = `error: ${node.name} knows no leader`;

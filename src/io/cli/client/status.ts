@@ -27,7 +27,7 @@ import {
   type Column,
 } from '../shared/render-table.ts';
 import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
-import { downWarnings, peerWarnings } from './member-health.ts';
+import { accountsWarnings, downWarnings, loginNotes, peerWarnings } from './member-health.ts';
 import {
   historyLines,
   holeWarnings,
@@ -102,12 +102,15 @@ export async function status(
     })),
   );
   const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.value] : []))];
+  const closed = asked.flatMap(({ member: { name, nodeId }, answer: its }) =>
+    !its.ok && its.isUnauthorized ? [{ name, nodeId }] : [],
+  );
   const seen = answers.find(({ role }) => role === 'leader') ?? node;
   const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   // What needs attention comes first, and the worst of it at the top: notifications that cannot be sent outrank a
   // warning about a check.
   if (node.leader === null)
-    await diagnostics.lines(leaderlessLines(node, answers, format === 'table'));
+    await diagnostics.lines(leaderlessLines(node, [...answers, ...closed], format === 'table'));
   if (format === 'table') {
     await out.lines([...troubleLines(answers.toSorted(byName)), ...attentionLines(seen, answers)]);
     if ((node.active?.alerts ?? 0) > 0) await out.lines(await urgentAlertLines(flags));
@@ -116,6 +119,7 @@ export async function status(
     // A removed member hears from nobody, so it takes all members for down.
     ...(removalOf(seen) === undefined ? downWarnings(seen.members) : []),
     ...peerWarnings(answers.toSorted(byName)),
+    ...accountsWarnings(node, answers.toSorted(byName)),
     ...holeWarnings(answers.toSorted(byName)),
     ...logWarnings(answers.toSorted(byName)),
     ...sizeWarnings(answers.toSorted(byName)),
@@ -123,6 +127,7 @@ export async function status(
     ...attentionWarnings(seen),
     ...answers.toSorted(byName).flatMap(unknownKeyWarnings),
     ...replacedWarnings(seen),
+    ...loginNotes(closed),
   ]);
   if (format === 'json') {
     const cluster = asked.map(({ member, answer: its }) => ({
@@ -137,10 +142,12 @@ export async function status(
     };
     await out.lines([JSON.stringify(json, null, 2)]);
   } else {
-    const silent = asked.flatMap(({ member, answer: its }) => (its.ok ? [] : [member]));
+    const silent = asked.flatMap(({ member, answer: its }) =>
+      its.ok ? [] : [{ ...member, why: its.isUnauthorized ? 'needs login' : 'no answer' }],
+    );
     const rows = [
       ...answers.map((each): Row => ({ name: each.name, node: each, seen })),
-      ...silent.map(({ name, nodeId }): Row => ({ name, node: null, nodeId, seen })),
+      ...silent.map(({ name, nodeId, why }): Row => ({ name, node: null, nodeId, seen, why })),
     ];
     await out.lines([
       ...tableLines(COLUMNS, rows.toSorted(byName)),
@@ -212,6 +219,7 @@ const nodeSchema = nodeStatusSchema
     failedAnnouncements: true,
     clusterLabel: true,
     refusedPeers: true,
+    warnings: true,
   })
   .partial({
     active: true,
@@ -235,6 +243,7 @@ const nodeSchema = nodeStatusSchema
             clockOffsetMs: true,
             silentMs: true,
             health: true,
+            hasAccounts: true,
           })
           .partial({ health: true, role: true, silentMs: true }),
       )
@@ -248,6 +257,8 @@ interface Row {
   /** The member's own status, or null if it did not answer. */
   readonly node: NodeAnswer | null;
   readonly nodeId?: string;
+  /** Why the status is missing. */
+  readonly why?: string;
   /**
    * The status that supplies the lag and clock offset of all members. It comes from the leader if the leader answered.
    */
@@ -426,7 +437,7 @@ const of = (text: (node: NodeAnswer) => string | number) => (row: Row) =>
 
 const COLUMNS: readonly Column<Row>[] = [
   { title: 'NAME', text: ({ name }) => name },
-  { title: 'ROLE', text: ({ node }) => (node === null ? 'no answer' : roleText(node)) },
+  { title: 'ROLE', text: ({ node, why = '' }) => (node === null ? why : roleText(node)) },
   { title: 'LEADER', text: of((node) => node.leader ?? '') },
   { title: 'READY', text: of((node) => (node.ready ? 'yes' : 'no')) },
   { title: 'TERM', text: of((node) => node.term) },

@@ -89,6 +89,7 @@ export async function createNode(
     {
       name,
       startDelayMs,
+      hasAccounts: options.accounts,
       finalizeInMs: waitMs,
       sendConcurrency,
       sendsMax: Math.min(connectionShares(options).sends, memory.sends),

@@ -4,6 +4,7 @@ import type { DeliveryView } from '../../../projections/fold/alerting/notificati
 import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
 import { FINALIZE_COMMAND } from '../../../projections/fold/state/fold-rules.ts';
 import { failureTolerance } from '../../base/lib/text/failure-tolerance.ts';
+import { mixedAccountsWarnings } from '../../base/lib/text/mixed-accounts.ts';
 import { lastingOffsetMs } from '../../base/lib/time/clock-records.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
 import type { MonitorReport } from '../../base/ports/status.ts';
@@ -23,11 +24,13 @@ export function statusJson(
     failingSince: timeOrNull(since),
     lastResult: detail,
   }));
+  const warnings = mixedAccountsWarnings(status.members.filter(({ fitness }) => fitness !== null));
   const { state, at } = node.view();
   return {
     ...status,
     ready: node.ready(),
     ...troublesJson(troubles(), status.name),
+    ...(warnings.length === 0 ? {} : { warnings }),
     failureTolerance: status.leader === null ? null : failureTolerance(status.members),
     startedAt: timeOrNull(startedAt),
     appliedAt: timeOrNull(at),

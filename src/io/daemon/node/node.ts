@@ -237,6 +237,10 @@ export class Node implements NodeHandle, PeerReceiver {
         contactOf: (node) => this.#parts.health.contactOf(node),
         clockOffsetMs: (node) => this.#parts.peers.clockOffsetMs(node),
         fitness: { ...this.#parts.fitness.own(), ageMs: 0 },
+        hasAccounts: (node) =>
+          node === nodeId
+            ? this.#options.hasAccounts === true
+            : this.#parts.fitness.hasAccounts(node),
         fitnessOf: (node) => this.#parts.fitness.reportOf(node),
       }),
     };

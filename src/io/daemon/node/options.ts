@@ -44,6 +44,8 @@ export interface NodeConfiguration {
 
 export interface NodeOptions extends HousekeepingOptions, UpgradeOptions {
   readonly name: string;
+  /** Whether the node runs with `--accounts`. It reports that to the other members, for their status. */
+  readonly hasAccounts?: boolean;
   /** The number of this start of the node. It increases with every start. */
   readonly incarnation: number;
   /** The version of the program, for display. */

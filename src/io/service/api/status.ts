@@ -52,6 +52,9 @@ export const memberSchema = z.object({
   fitness: fitnessSchema
     .nullable()
     .describe('The last report of the member on its fitness to lead. Null if unknown.'),
+  hasAccounts: trueOrAbsent.describe(
+    'Present if the member has recently reported that it runs with `--accounts`.',
+  ),
 });
 
 export const membersSchema = z.array(memberSchema).readonly();
@@ -398,6 +401,11 @@ export const nodeStatusSchema = z.object({
   leader: z.string().nullable().describe("The leader's name; null when none is known."),
   ready: z.boolean(),
   troubles: troublesSchema,
+  warnings: stringList
+    .optional()
+    .describe(
+      'Present if only some members run with `--accounts`. The text names the members and the remedy.',
+    ),
   failureTolerance: z
     .number()
     .nullable()

@@ -15,7 +15,7 @@ import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { NodeObserver } from '../../../base/ports/node.ts';
 import type { Fitness, FitnessReport, TransferReason, Vitals } from '../../../base/ports/status.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
-import { FITNESS_LEVEL, type Frame } from '../consensus/wire.ts';
+import { ACCOUNTS_LEVEL, FITNESS_LEVEL, type Frame } from '../consensus/wire.ts';
 import { PROBE_MS_MAX, type ReceiverProbes } from '../delivery/receiver-probes.ts';
 import {
   isSettled,
@@ -44,6 +44,7 @@ export interface FitnessModules {
 
 export interface FitnessOptions {
   readonly incarnation: number;
+  readonly hasAccounts?: boolean;
 }
 
 /** How often members report their fitness without a request. */
@@ -75,6 +76,7 @@ type FitnessFrame = Extract<Frame, { kind: 'fitnessReport' }>;
 
 interface Report {
   readonly fitness: Fitness;
+  readonly hasAccounts: boolean;
   readonly atMs: number;
 }
 
@@ -137,6 +139,11 @@ export class FitnessWatch {
     return report === undefined || ageMs > REPORT_AGE_MS_MAX ? null : { ...report.fitness, ageMs };
   }
 
+  /** Whether a member has recently reported that it runs with `--accounts`. */
+  hasAccounts(node: NodeId): boolean {
+    return this.reportOf(node) !== null && this.#reports.get(node)?.hasAccounts === true;
+  }
+
   /** Whether this node is waiting for the answers to a fitness request. */
   get isAsking(): boolean {
     return this.#round !== null;
@@ -189,10 +196,12 @@ export class FitnessWatch {
     if (!this.#understands(to)) return;
     const { lastTransfer, ...own } = { ...fitness, lastTransfer: this.#lastTransfer };
     const agoMs = lastTransfer === null ? 0 : Math.round(this.#nowMs() - lastTransfer.atMs);
+    const readsAccounts = (this.#modules.framesLevel(to) ?? 0) >= ACCOUNTS_LEVEL;
     this.#modules.send(to, {
       kind: 'fitnessReport',
       round,
       ...own,
+      ...(readsAccounts && this.#options.hasAccounts === true && { hasAccounts: true }),
       lastTransfer:
         lastTransfer === null
           ? null
@@ -204,13 +213,11 @@ export class FitnessWatch {
     return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;
   }
 
-  #receiveReport(
-    from: NodeId,
-    { descriptorsFree, heapPercent, lastTransfer, lagMs, round, syncMs, unreachable }: FitnessFrame,
-  ) {
+  #receiveReport(from: NodeId, frame: FitnessFrame) {
+    const { descriptorsFree, heapPercent, lastTransfer, lagMs, round, syncMs, unreachable } = frame;
     const fitness = { syncMs, lagMs, descriptorsFree, unreachable, heapPercent };
     const nowMs = this.#nowMs();
-    this.#reports.set(from, { fitness, atMs: nowMs });
+    this.#reports.set(from, { fitness, hasAccounts: frame.hasAccounts === true, atMs: nowMs });
     // Ignore a transfer with a future term, which would hide every real transfer.
     const isPast = lastTransfer !== null && lastTransfer.term <= this.#modules.raft().term;
     if (isPast && isLater(lastTransfer, this.#lastTransfer)) {

@@ -19,6 +19,7 @@ export interface Self {
   /** The fitness of this node. `fitnessOf` returns the reports of the other members. */
   readonly fitness: FitnessReport;
   readonly fitnessOf: (node: NodeId) => FitnessReport | null;
+  readonly hasAccounts: (node: NodeId) => boolean;
 }
 
 /** Returns the members' statuses, sorted by name. A node that has not joined a cluster yet lists only itself. */
@@ -41,6 +42,7 @@ export function memberStatuses(
       ...self.contactOf(nodeId),
       clockOffsetMs: isSelf ? 0 : self.clockOffsetMs(nodeId),
       fitness: isSelf ? self.fitness : self.fitnessOf(nodeId),
+      ...(self.hasAccounts(nodeId) && { hasAccounts: true }),
     };
   });
   return statuses.toSorted(

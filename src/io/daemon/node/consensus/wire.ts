@@ -41,14 +41,16 @@ export const WIRE_VERSION = 1;
  * - Level 4 adds `upgrade`, `leaving`, `released` and the request `drop`.
  * - Level 5 adds `wantJournal` and `journal`.
  * - Level 6 adds `wantOlderLog` and `olderLog`.
+ * - Level 7 adds the field `hasAccounts` to `fitnessReport`.
  */
-export const FRAMES_LEVEL = 6;
+export const FRAMES_LEVEL = 7;
 export const FITNESS_LEVEL = 2;
 export const MEMBERS_LEVEL = 3;
 export const DEPARTURES_LEVEL = 4;
 export const UPGRADE_LEVEL = 4;
 export const JOURNAL_LEVEL = 5;
 export const OLDER_LOG_LEVEL = 6;
+export const ACCOUNTS_LEVEL = 7;
 
 const number = whole(0, Number.MAX_SAFE_INTEGER);
 /** The index of an entry. */
@@ -291,17 +293,20 @@ const FRAMES = {
     17,
     withLaterField(
       7,
-      record({
-        /** The number of the request that this report answers, or 0 for an unrequested report. */
-        round: number,
-        syncMs: optional(number),
-        lagMs: number,
-        descriptorsFree: optional(number),
-        unreachable: integrations,
-        /** The latest leadership transfer caused by fitness: its term, and how long ago it was. */
-        lastTransfer: optional(record({ term: number, tries: number, agoMs: number })),
-        heapPercent: optional(number),
-      }),
+      record(
+        {
+          /** The number of the request that this report answers, or 0 for an unrequested report. */
+          round: number,
+          syncMs: optional(number),
+          lagMs: number,
+          descriptorsFree: optional(number),
+          unreachable: integrations,
+          /** The latest leadership transfer caused by fitness: its term, and how long ago it was. */
+          lastTransfer: optional(record({ term: number, tries: number, agoMs: number })),
+          heapPercent: optional(number),
+        },
+        { hasAccounts: flag },
+      ),
     ),
   ],
   part: [
