@@ -1,7 +1,7 @@
-/** Words the troubles of members, and the state of the majority, for `tocsin status` and `tocsin members list`. */
+/** Words the troubles of members, the state of the majority, and a pending upgrade, for `status` and `members list`. */
 
 import { toleranceSentence, votersOf } from '../../base/lib/text/failure-tolerance.ts';
-import type { NodeStatusAnswer, TroubleAnswer } from '../../service/api/status.ts';
+import type { NodeStatusAnswer, TroubleAnswer, UpgradeAnswer } from '../../service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 import { healthOf, type Reported } from './member-health.ts';
 
@@ -83,4 +83,20 @@ export function toleranceLines({ leader, members }: Status): readonly string[] {
       ? `${cellText(leader)} works alone.`
       : `${up} of ${voters.length} voting members ${up === 1 ? 'is' : 'are'} up.`;
   return ['', `${count} ${toleranceSentence(known)}`];
+}
+
+export function upgradeLines(upgrade: UpgradeAnswer | undefined): readonly string[] {
+  if (upgrade === undefined) return [];
+  const { availableVersion, command, finalizeAt, reducerVersion, waitingFor } = upgrade;
+  const reasons = waitingFor.map(({ message }) => message).join(', ');
+  const isPossible = waitingFor.every(({ reason }) => reason === 'manual');
+  return [
+    '',
+    `upgrade not finalized: reducer version ${reducerVersion} is in force, version ${availableVersion} is available`,
+    '  members can still go back to their earlier release',
+    finalizeAt === null
+      ? `  it is not finalized automatically while ${reasons}`
+      : `  it is finalized automatically at ${finalizeAt}`,
+    `  to finalize it ${isPossible ? 'now' : 'once all members run the new release'}: ${command ?? ''}`,
+  ];
 }

@@ -14,7 +14,7 @@ import { replacementWarnings } from '../../../projections/views/replacement-warn
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { unreachedText } from '../../base/lib/text/failure-text.ts';
-import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../service/api/status.ts';
+import { memberSchema, nodeStatusSchema } from '../../service/api/status.ts';
 import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -35,7 +35,13 @@ import {
   logWarnings,
   sizeWarnings,
 } from './member-history.ts';
-import { leaderlessLines, removalOf, toleranceLines, troubleLines } from './member-troubles.ts';
+import {
+  leaderlessLines,
+  removalOf,
+  toleranceLines,
+  troubleLines,
+  upgradeLines,
+} from './member-troubles.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
 
@@ -410,22 +416,6 @@ function replacedWarnings({ replacedDefinitions }: NodeAnswer): readonly string[
   if (replacedDefinitions === undefined) return [];
   const { at, count, first } = replacedDefinitions;
   return replacementWarnings(first, count).map((text) => `warning: at ${at ?? '?'} ${text}`);
-}
-
-function upgradeLines(upgrade: UpgradeAnswer | undefined): readonly string[] {
-  if (upgrade === undefined) return [];
-  const { availableVersion, command, finalizeAt, reducerVersion, waitingFor } = upgrade;
-  const reasons = waitingFor.map(({ message }) => message).join(', ');
-  const isPossible = waitingFor.every(({ reason }) => reason === 'manual');
-  return [
-    '',
-    `upgrade not finalized: reducer version ${reducerVersion} is in force, version ${availableVersion} is available`,
-    '  members can still go back to their earlier release',
-    finalizeAt === null
-      ? `  it is not finalized automatically while ${reasons}`
-      : `  it is finalized automatically at ${finalizeAt}`,
-    `  to finalize it ${isPossible ? 'now' : 'once all members run the new release'}: ${command ?? ''}`,
-  ];
 }
 
 function roleText({ role, shadow }: NodeAnswer): string {
