@@ -7,6 +7,7 @@ import { hostname } from 'node:os';
 import path from 'node:path';
 import type { Actor } from '../../../commands/actor.ts';
 import { providerFetch } from '../../base/http-client/provider-fetch.ts';
+import { isLoopback, parseAddress } from '../../base/lib/net/addresses.ts';
 import { lateness } from '../../base/lib/time/point-time.ts';
 import type { Definitions } from '../../base/ports/definitions.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
@@ -97,11 +98,25 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
   for (const address of options.moreHttp) {
     servers.push(await listen(options, address, shared));
   }
+  if (options.accounts && !servers.some(listensOnLoopback)) {
+    modules.logger.warn(
+      'tocsin invite cannot make the first admin or reset a lost login on this node',
+      {
+        address: first.address,
+        hint: `without a login, that command needs a loopback address: listen on all addresses, with :${options.http.port}`,
+      },
+    );
+  }
   if (web === null) return;
   cleanups.add('web configuration', () => web.close());
   await web.follow((settings) => {
     for (const server of servers) server.use(settings);
   });
+}
+
+function listensOnLoopback({ address }: HttpServer): boolean {
+  const host = parseAddress(address)?.host ?? '';
+  return isLoopback(host) || host === '0.0.0.0' || host === '::';
 }
 
 type TroubleModules = Required<Pick<HttpModules, 'refusedSenders' | 'troubles'>>;

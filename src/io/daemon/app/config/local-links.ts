@@ -37,7 +37,7 @@ export function warnOfLocalLinks(
       logger.warn('links to acknowledge alerts work only on this machine, not on a phone', {
         url: externalUrl,
         receiver,
-        hint: `start with --http :${httpPort} --external-url ${url} and protect the port with --web-config, or set --external-url to the URL of your proxy`,
+        hint: `start with --accounts --http :${httpPort} --external-url ${url}, or set --external-url to the URL of your proxy. With --accounts, people and Prometheus need a login: see docs/guides/accounts.md`,
       });
     } else if (!signal.aborted) cancel = clock.after(CHECK_EVERY_MS, check);
   };
