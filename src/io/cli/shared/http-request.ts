@@ -6,7 +6,12 @@
  * the rest of most commands.
  */
 
-import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type {
+  ClientRequest,
+  IncomingHttpHeaders,
+  IncomingMessage,
+  RequestOptions,
+} from 'node:http';
 import { KEY_PROOF_HEADER } from '../../base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../service/api/backup-key.ts';
 import { DIRECT_HINT, readLocalKey } from './local-key.ts';
@@ -75,13 +80,9 @@ async function sendOnce(
     ? process.getBuiltinModule('node:https')
     : process.getBuiltinModule('node:http');
   const json = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
-  const family = address?.includes(':') === true ? 6 : 4;
   const sent = request(url, {
     ...(await connectOptions(url, web)),
-    ...(address !== undefined && {
-      family,
-      lookup: (_host, _options, found) => void setImmediate(found, null, address, family),
-    }),
+    ...(address !== undefined && resolvingTo(address)),
     method,
     signal,
     agent: false,
@@ -123,6 +124,14 @@ async function sendOnce(
     clearTimeout(connecting);
     clearTimeout(waiting);
   }
+}
+
+function resolvingTo(address: string): Pick<RequestOptions, 'family' | 'lookup'> {
+  const family = address.includes(':') ? 6 : 4;
+  return {
+    family,
+    lookup: (_host, _options, found) => void setImmediate(found, null, address, family),
+  };
 }
 
 /** Yields the parts of the body. The time that the reader takes, such as a pager, does not count as silence. */

@@ -41,7 +41,7 @@ export function tokenCommand(io: CommandIo): Command {
     .option(
       '--team <name>',
       'team whose definitions the token may change; may be repeated',
-      (team, earlier: readonly string[] = []) => [...earlier, team],
+      (team, earlier?: readonly string[]) => [...(earlier ?? []), team],
     )
     .option(
       '--expires <time>',
