@@ -101,6 +101,8 @@ it('leads from an open port to accounts and tokens', { timeout: 120_000 }, async
   expect((await run('account', 'end', 'ben')).code).toBe(0);
   expect((await run('account', 'ls', '-ojsonl')).stdout).toBe('');
 
+  expect((await run('invite', 'Zoë M')).stderr).toContain('Created the person Zoë M');
+
   const { stderr } = await inProcess('restore', `${folder}/backup`, `${folder}/restored`);
   expect(stderr).toMatch(
     /\nana +admin +active.*\nben +viewer +invited[^]*\nci\/cd .*\nprometheus +push/,
