@@ -15,6 +15,8 @@ import { openSnapshotStore } from '../../../src/io/storage/snapshots/open.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { changedPages } from '../../../src/projections/fold/state/store/paged-table.ts';
+import { emptyTable } from '../../../src/projections/fold/state/store/table.ts';
+import { HASH_MARK, token } from '../../support/accounts.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -362,6 +364,20 @@ describe('the proof', () => {
     expect(code).toBe(1);
     expect(talk).toContain('config config: recorded "<not shown>", replayed "<not shown>"');
     expect(talk).not.toContain(SECRET);
+  });
+
+  test('shows no hash of a token that differs', async () => {
+    const folder = await temporaryFolder();
+    await record(folder, {
+      batches: new Scenario().append(token('ci')).log,
+      snapshotsAt: [3],
+      disturb: (state) => ({ ...state, tokens: emptyTable() }),
+    });
+
+    const { talk } = await replayed(folder);
+
+    expect(talk).toContain('tokens ci: recorded nothing, replayed "<not shown>"');
+    expect(talk).not.toContain(HASH_MARK);
   });
 
   test('detects a snapshot folder that belongs to another log', async () => {

@@ -3,9 +3,12 @@
 import { expect, it } from 'vitest';
 import { ACCOUNTS_MAX, TOKENS_MAX } from '../../../src/commands/cluster/accounts.ts';
 import type { Command } from '../../../src/commands/command.ts';
+import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
+import { planRename } from '../../../src/io/daemon/http/tocsin/renaming.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { Projection } from '../../../src/projections/fold/projection.ts';
 import type { State } from '../../../src/projections/fold/state/state.ts';
+import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import {
   changedTable,
   emptyTable,
@@ -172,4 +175,14 @@ it('before version 12, a node proposes none of the commands', () => {
   const commands = credentials('ana', 'p1').filter(({ kind }) => kind !== 'signIn');
   expect(readableCommands({ reducers: { version: 11 } }, commands)).toEqual([]);
   expect(readableCommands({ reducers: { version: 12 } }, commands)).toEqual(commands);
+});
+
+it.each([
+  [11, undefined],
+  [12, 'anna'],
+] as const)('at version %i, a rename stores %s as the new name', (reducers, expected) => {
+  const { now, state } = new Scenario({ reducers }).append(define(put(person('ana'))));
+  const situation = { state, now, parseMatchers: (text: string) => parseMatchers(text, false) };
+  const plan = runToCompletion(planRename(situation, 'people', 'ana', 'anna'));
+  expect('changes' in plan && plan.changes.at(-1)?.renamedTo).toBe(expected);
 });

@@ -222,6 +222,8 @@ export class EscalationLaws {
       if (transition.actor?.kind === 'sms') this.#onAnswer(transition.author, index);
     } else if (transition.kind === 'pageOpened') {
       this.#count('page opened');
+    } else if (transition.kind === 'admin') {
+      this.#count(`audited: ${transition.action}`);
     } else if (transition.kind === 'unacknowledged') {
       this.#count(`acknowledgement ended: ${transition.cause}`);
       this.#acknowledged.delete(transition.fingerprint);

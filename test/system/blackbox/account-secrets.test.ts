@@ -4,8 +4,11 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { keyHashOf } from '../../../src/io/base/lib/key-hash.ts';
+import { COMMANDS } from '../../../src/io/replay/recording/fold.ts';
+import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { TOCSIN_API } from '../../../src/io/service/api/operation.ts';
 import { OPERATIONS } from '../../../src/io/service/api/operations.ts';
+import { decodeBatch } from '../../../src/log/codec.ts';
 import { journalText } from '../../support/journal-files.ts';
 import { inProcess } from './in-process.ts';
 import { configFile, isReady, scratch, start, until } from './program.ts';
@@ -24,6 +27,18 @@ async function contentOf(folder: string): Promise<string> {
     .filter((each) => each.isFile())
     .map((each) => path.join(each.parentPath, each.name));
   return (await Promise.all(files.map((file) => readFile(file, 'latin1')))).join('\n');
+}
+
+/** Returns all commands of a log as JSON, because a search in the log's files can miss a stored string. */
+async function commandsOf(directory: string): Promise<string> {
+  const opened = await openRecording(directory);
+  if (!opened.ok) throw new Error(opened.message);
+  let text = '';
+  for await (const item of opened.recording.read({ from: 1, to: Infinity }))
+    if (item.kind === 'entry' && item.entry.type === COMMANDS)
+      text += JSON.stringify(decodeBatch(item.entry.data));
+  await opened.recording.close();
+  return text;
 }
 
 it('only the log, the snapshots and backups have the hashes, and nothing has the secrets', async () => {
@@ -98,7 +113,7 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
   for (const line of ['log', 'replay --full', 'snapshot show now', 'snapshot diff config:1 now'])
     for (const format of ['wide', 'json'])
       expect(await tool(...line.split(' '), '-o', format, ...asAdmin)).toContain('privat-ci');
-  await tool('backup', at('backup'), '--data-dir', dataDir, ...asAdmin);
+  await tool('backup', at('backup'), ...asAdmin);
   await daemon.kill('SIGTERM');
 
   expect(await events).toContain('data:');
@@ -120,12 +135,13 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
   await tool('export', dataDir, '--redact', '--out', at('export'));
   await tool('verify', at('export'));
   const exported =
-    (await contentOf(at('export'))) +
+    (await commandsOf(at('export'))) +
     (await tool('snapshot', 'show', at('export'), 'now', '-o', 'json'));
   inspect('the redacted export', exported);
   expect(exported).not.toContain('privat');
 
-  const stored = await contentOf(folder);
+  const stored = (await contentOf(folder)) + (await commandsOf(dataDir));
+  expect(await readFile(at('backup'), 'latin1')).toContain(keyHashOf(token));
   expect(stored).toMatch(PASSWORD_HASH);
   expect([...secrets, ...hashes].filter((each) => stored.includes(each))).toEqual(hashes);
 }, 120_000);

@@ -40,7 +40,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'step requested in a dip',
     'acknowledgement withdrawn in a dip',
   ],
-  93: ['account with a password'],
+  93: ['audited: redeemInvitation'],
   204: [
     'alert escalated after its hold',
     'alert taken over',

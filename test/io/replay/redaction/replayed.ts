@@ -1,5 +1,6 @@
 /** Replays a data directory, and describes each entry without names, so that a redacted export can be compared with its original. */
 
+import { ADMIN_ACTIONS } from '../../../../src/commands/cluster/admin.ts';
 import { CHANNEL_TYPES } from '../../../../src/commands/config/channel-traits.ts';
 import type { Flush } from '../../../../src/commands/notifications/decisions.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
@@ -71,6 +72,7 @@ function effectOf(transition: Transition): readonly string[] {
   const { kind } = transition;
   if (kind === 'poll' || kind === 'connection') return [];
   if (kind === 'definition' && ['teams', 'monitors'].includes(transition.of)) return [];
+  if (kind === 'admin' && !ADMIN_ACTIONS.some((each) => each === transition.action)) return [];
   if (kind === 'ignored' && isLeftOut(transition.command)) return [];
   if (kind === 'intakeRefusal') return [kind];
   return [withoutNames(transition, '')];

@@ -193,7 +193,7 @@ describe('tocsin snapshot show', () => {
     ],
     ['alert', /--table alerts\n/],
     ['acknowledgements', /--table acks\n/],
-    ['people', /--table config,notes,overrides\n/],
+    ['people', /--table config,notes,overrides,accounts\n/],
     ['timers', /--table foldTimers,flushTimers,/],
     ['oncall', /who is on call, run tocsin snapshot show without --table/],
     ['nodes', /--table .*members/],

@@ -197,7 +197,7 @@ describe('the golden store v2-fold-12-accounts', () => {
       'diff -o wide',
       ...pages.map((each) => `show latest --path ${each.path}`),
     ];
-    for (const line of lines) expect(await printed(golden, line), line).not.toContain(HASH_MARK);
+    for (const line of lines) expect(await printed(golden, line)).not.toContain(HASH_MARK);
   });
 
   it('has a diff with a sentence for each change of an account or a token', async () => {

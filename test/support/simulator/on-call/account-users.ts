@@ -24,7 +24,6 @@ export function startAccountUsers(cluster: SimulatedCluster, seed: number, until
     if (secret === undefined) return [invite(person, id)];
     const change = [password(person, secret.id, id), session(id, person, id)];
     if (account?.invitation !== undefined) return change;
-    cluster.coverage.count('account with a password');
     const others = [
       invite(person, id),
       session(id, person, secret.id),
