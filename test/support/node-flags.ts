@@ -8,5 +8,8 @@ export const OPTIMIZE_LATER = process.version.startsWith('v20.')
   ? ['--interrupt-budget=1500000']
   : [];
 
-/** The long run starts each daemon without flags of Node.js, as users do. */
+/**
+ * The long run starts each daemon without flags of Node.js, as users do. This file does not import `thorough`, because
+ * every test that starts a daemon would then count as a test with a long form.
+ */
 export const DAEMON_NODE_FLAGS = process.env['TOCSIN_TEST_LONG'] === '1' ? [] : OPTIMIZE_LATER;
