@@ -11,7 +11,7 @@ const SEEDS = thorough(
   [
     ...seedsFrom(1, 40),
     ...seedsFrom(51, 3),
-    ...seedsFrom(91, 3),
+    ...seedsFrom(91, 4),
     ...seedsFrom(101, 12),
     ...seedsFrom(151, 6),
     ...seedsFrom(201, 8),

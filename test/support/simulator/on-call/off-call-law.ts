@@ -123,7 +123,8 @@ export class OffCallLaw {
     const onCallAt = this.#onCallAt.get(identityOf(configOf(state).command.config, person));
     const isOnCall =
       this.#previousAt - (onCallAt ?? -Infinity) <= HAND_OVER_MS ||
-      this.#onCall(state, at, HAND_OVER_MS).includes(person);
+      // The believed clock is rounded, so a shift can begin a millisecond before its log time.
+      [HAND_OVER_MS, -1].some((agoMs) => this.#onCall(state, at, agoMs).includes(person));
     if (isOnCall || !hasRule(state, 'promptHandOvers')) return;
     this.#count('attempt to a person who is off call');
     const alert = firing.find((each) => !known.has(each));
