@@ -191,7 +191,7 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
   },
   account: {
     group: 'operate',
-    description: 'list and end accounts, and change roles and passwords',
+    description: 'show and end accounts, and change roles and passwords',
     load: async (io) => (await import('./client/people/account.ts')).accountCommand(io),
   },
   token: {
