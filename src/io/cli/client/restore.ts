@@ -8,15 +8,15 @@
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { Command } from 'commander';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import type { StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { unlessMissing } from '../../base/lib/missing-files.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import { createRestoredCluster } from '../../daemon/app/data/restored-cluster.ts';
+import {
+  createRestoredCluster,
+  type RestoredCluster,
+} from '../../daemon/app/data/restored-cluster.ts';
 import { restoreJournal } from '../../daemon/app/journal/backups.ts';
-import { accountRows, tokenRows } from '../../service/queries/accounts.ts';
 import {
   BackupDamaged,
   readBackup,
@@ -92,20 +92,17 @@ async function restore(
     const source = file === '-' ? process.stdin : createReadStream(file);
     const parts = readBackup(source, 'warn');
     const { head, pages } = await readState(parts);
-    const { clusterId, index, state } = await createRestoredCluster(
-      directory,
-      head,
-      pages,
-      (folder) =>
-        restoreJournal(folder, head.clusterId, parts, (text) => output.lines([`warning: ${text}`])),
+    const restored = await createRestoredCluster(directory, head, pages, (folder) =>
+      restoreJournal(folder, head.clusterId, parts, (text) => output.lines([`warning: ${text}`])),
     );
     // After severe damage, the rest of the journal stays unread.
     source.destroy();
+    const { clusterId, index } = restored;
     const time = timeTextIn(head.at, flags.tz ?? null);
     await output.lines([
       `${directory}: cluster ${clusterId} continues from entry ${index} (${time}) of ${head.clusterId}`,
       ...AFTER_A_RESTORE,
-      ...credentialLines(state, flags),
+      ...credentialLines(withLocalTimes(restored, flags)),
     ]);
     return EXIT.ok;
   } catch (error) {
@@ -118,9 +115,7 @@ async function restore(
   }
 }
 
-function credentialLines(state: State, zone: ZoneFlag): readonly string[] {
-  const accounts = withLocalTimes(runToCompletion(accountRows(state, Date.now())), zone);
-  const tokens = withLocalTimes(runToCompletion(tokenRows(state, Date.now())), zone);
+function credentialLines({ accounts, tokens }: RestoredCluster): readonly string[] {
   if (accounts.length + tokens.length === 0) return [];
   return [
     '  5. The accounts and tokens below work again, with the roles, passwords and links that they had in the backup.',

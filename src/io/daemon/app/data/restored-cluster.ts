@@ -12,12 +12,15 @@ import { nextEpoch } from '../../../../log/epoch.ts';
 import { openLog } from '../../../../log/open-log.ts';
 import { createSegment } from '../../../../log/segment-file.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   stateFrom,
   type StatePage,
 } from '../../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
 import { syncDirectory } from '../../../base/lib/durable-files.ts';
+import type { AccountRow, TokenRow } from '../../../service/api/people/accounts.ts';
+import { accountRows, tokenRows } from '../../../service/queries/accounts.ts';
 import { BackupDamaged, type BackupHead } from '../../../storage/disk/backup-format.ts';
 import { brotliCompressor } from '../../../storage/disk/compressor.ts';
 import { nodeDigest } from '../../../storage/disk/digest.ts';
@@ -31,7 +34,8 @@ export interface RestoredCluster {
   readonly clusterId: string;
   readonly nodeId: string;
   readonly index: number;
-  readonly state: State;
+  readonly accounts: readonly AccountRow[];
+  readonly tokens: readonly TokenRow[];
 }
 
 /**
@@ -128,7 +132,9 @@ async function fill(
     { nodeId, starts: Date.now() },
   );
   await file.change({ clusterId });
-  return { clusterId, nodeId, index, state };
+  const accounts = runToCompletion(accountRows(state, Date.now()));
+  const tokens = runToCompletion(tokenRows(state, Date.now()));
+  return { clusterId, nodeId, index, accounts, tokens };
 }
 
 function stateOf(pages: readonly StatePage[]): State {
