@@ -124,8 +124,8 @@ const STRICTEST = {
   'templates-are-pure': ['io/base/template/', 'commands/', 'projections/'],
   'api-is-schemas': [
     'io/service/api/',
-    'io/base/ports/forms.ts',
-    'commands/(config/definitions|on-call/channel-codes).ts',
+    'io/base/(ports/forms|lib/text/password-length).ts',
+    'commands/(cluster/(accounts|roles)|config/definitions|on-call/channel-codes).ts',
   ],
   'web-runs-in-a-browser': [
     'io/web/',

@@ -12,6 +12,7 @@ import type {
   IncomingMessage,
   RequestOptions,
 } from 'node:http';
+import { fileURLToPath } from 'node:url';
 import { KEY_PROOF_HEADER } from '../../base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../service/api/backup-key.ts';
 import { DIRECT_HINT, readLocalKey } from './local-key.ts';
@@ -65,7 +66,8 @@ export async function send(url: string, request: HttpRequest): Promise<HttpAnswe
 
 function keyFileOf({ headers, status }: HttpAnswer): string | null {
   const file = headers[BACKUP_KEY_FILE_HEADER.toLowerCase()];
-  return (status === 401 || status === 403) && typeof file === 'string' ? file : null;
+  if ((status !== 401 && status !== 403) || typeof file !== 'string') return null;
+  return file.startsWith('file:') ? fileURLToPath(file) : file;
 }
 
 /** With `address`, the host name is not resolved again, because another address of that name may have another server. */

@@ -38,7 +38,6 @@ import { TrustedProxies } from './server/client-address.ts';
 import { Connections } from './server/connections.ts';
 import { Listener } from './server/listener.ts';
 import { cleanPaths, normalPrefix, pathReader } from './server/paths.ts';
-import { proveKey } from './server/prove-key.ts';
 import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
 import { nameRestorer } from './server/slashed-names.ts';
@@ -160,7 +159,6 @@ function routesOf(
   app.use(origins(options, prefix, () => access.needsCredentials()));
   app.use(cleanPaths(apiRoot));
   if (refusedSenders !== undefined) app.use(watchSenders(prefix, refusedSenders, modules.node));
-  app.use(proveKey(modules.backupKey));
   app.use(access.guard(prefix));
   app.use(requestWork(work, connections));
   app.use(catchUpBeforeChanges(prefix, modules));

@@ -9,7 +9,7 @@
 /** The request header that carries the content of the key file. */
 export const BACKUP_KEY_HEADER = 'Tocsin-Backup-Key';
 
-/** The response header that gives the path of the key file when a request is refused. */
+/** The response header that names the key file when a request is refused. A path outside of Latin-1 is a `file:` URL. */
 export const BACKUP_KEY_FILE_HEADER = 'Tocsin-Backup-Key-File';
 
 /** The name of the key file in the data directory. */

@@ -34,8 +34,8 @@ function cached<Rows extends object, Result>(
 }
 
 const tokenNamesByHash = cached(
-  // oxlint-disable-next-line walks/interruptible -- the table has at most TOKENS_MAX rows
   (tokens: State['tokens']) =>
+    // oxlint-disable-next-line walks/interruptible -- the table has at most TOKENS_MAX rows
     new Map(Array.from(entries(tokens), ([name, { hash }]) => [hash, name])),
 );
 

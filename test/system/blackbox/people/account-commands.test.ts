@@ -23,7 +23,7 @@ const [OLD, NEW] = [' a first pässword: long ', 'a second long password'];
 async function open(...flags: readonly string[]) {
   const [folder, { url }] = [await scratch(), await Receiver.listen()];
   const config = await configFile(folder, 'route: {receiver: team}\nreceivers: [{name: team}]');
-  const options = { config, dataDir: `${folder}/data` };
+  const options = { config, dataDir: `${folder}/${flags.length === 0 ? 'данные' : 'data'}` };
   const node = await start({ ...options, flags });
   await until(() => isReady(node));
   return { folder, node, options, person: { webhook_configs: [{ url }] } };

@@ -1,8 +1,10 @@
 /** Checks that a client runs on this machine, and can read the backup key in this node's data directory. */
 
 import { timingSafeEqual } from 'node:crypto';
+import { pathToFileURL } from 'node:url';
 import type { Context } from 'hono';
 import { actorOf } from '../../../../commands/actor.ts';
+import { KEY_PROOF_HEADER, keyProof } from '../../../base/lib/net/key-proof.ts';
 import {
   BACKUP_KEY_FILE,
   BACKUP_KEY_FILE_HEADER,
@@ -34,8 +36,14 @@ export function hasKey(c: Context<HttpEnv>, { value }: BackupKey): boolean {
 /** The actor of a client that has only the key. */
 export const KEY_ACTOR = actorOf('token', BACKUP_KEY_FILE);
 
-/** Tells a command on this machine where the key is, so that the command can repeat its request with the key. */
-export function offerKey(c: Context<HttpEnv>, { file }: BackupKey): void {
-  // A header cannot carry every path.
-  if (isFromHere(c) && /^[ -~\u00a0-\u00ff]*$/.test(file)) c.header(BACKUP_KEY_FILE_HEADER, file);
+/**
+ * Tells a command on this machine where the key is, and proves that this node has that key. The command then repeats its
+ * request with the key.
+ */
+export function offerKey(c: Context<HttpEnv>, { file, value }: BackupKey): void {
+  if (!isFromHere(c)) return;
+  const { localAddress, localPort } = c.env.incoming.socket;
+  const fitsHeader = /^[ -~\u00a0-\u00ff]*$/.test(file);
+  c.header(BACKUP_KEY_FILE_HEADER, fitsHeader ? file : pathToFileURL(file).href);
+  c.header(KEY_PROOF_HEADER, keyProof(value, localAddress, localPort));
 }

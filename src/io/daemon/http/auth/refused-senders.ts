@@ -22,7 +22,8 @@ const NAMED_MAX = 3;
 const CHALLENGE_MS = 5_000;
 
 const LOST = 'Nobody is notified of what a refused sender reports.';
-const PUSH_TOKEN = 'give it a token of --web-config that has the scope push';
+const PUSH_TOKEN =
+  'give it a token with the scope push, from `tocsin token add` or from --web-config';
 
 /** A sender is forgotten `quietMs` after its last refusal. Prometheus repeats its alerts, but a cron job does not. */
 const INPUTS = {
@@ -44,7 +45,7 @@ const INPUTS = {
     what: "changes through Hosted Graphite's API",
     quietMs: HOUR_MS,
     consequence: 'A refused change of an alert or a mute is not made.',
-    remedy: 'give it a token of --web-config that has the scope of its requests',
+    remedy: 'give it a token that has the scope of its requests',
   },
 } as const;
 

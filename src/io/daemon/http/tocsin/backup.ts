@@ -11,8 +11,8 @@
 import { ReadableStream } from 'node:stream/web';
 import { setImmediate } from 'node:timers/promises';
 import type { Context } from 'hono';
-import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../../service/api/backup-key.ts';
-import { hasKey, isFromHere } from '../auth/local-key.ts';
+import { BACKUP_KEY_HEADER } from '../../../service/api/backup-key.ts';
+import { hasKey, isFromHere, offerKey } from '../auth/local-key.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -30,7 +30,7 @@ export function backupRoute(modules: HttpModules): (c: Context<HttpEnv>) => Resp
     }
     const { backupKey } = modules;
     if (!hasKey(c, backupKey)) {
-      c.header(BACKUP_KEY_FILE_HEADER, backupKey.file);
+      offerKey(c, backupKey);
       const message =
         `a backup contains the secrets of the configuration: the request must have the key from ${backupKey.file} ` +
         `in the header ${BACKUP_KEY_HEADER}, as \`tocsin backup\` of this version sends it`;
