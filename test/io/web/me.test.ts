@@ -42,7 +42,6 @@ people: [{name: ben, login: ben, twilio_configs: [{to: '+15005550010'}]}]`;
       body: JSON.stringify(body),
     });
   await define('people/ana', {
-    login: 'ana',
     ntfy_configs: [{ topic: 'anas-topic' }],
     webhook_configs: [{ url: twilio.origin, after: '10m' }],
     twilio_configs: [

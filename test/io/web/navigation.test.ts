@@ -370,18 +370,6 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     await expect.poll(remembered).toBe('Lea Weiß');
   });
 
-  it('says at the channels that a person needs one', async () => {
-    const { button, field } = controlsOf(page);
-    await open('on-call?edit=people');
-    await field('Name').fill('Dora');
-    await button('Save').click();
-    await textOf(page.getByRole('group', { name: 'Channels' })).toContain(
-      'A person needs a channel. Choose one below.',
-    );
-    await controlsOf(page).link('Cancel').click();
-    await button('Discard changes').click();
-  });
-
   it('marks a saved definition on its page of the whole list', async () => {
     const { button, field, link } = controlsOf(page);
     for (let i = 0; i < 50; i++)

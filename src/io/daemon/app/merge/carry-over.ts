@@ -28,6 +28,10 @@ import {
   hasRoomFor,
   overridesOf,
 } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import {
+  peopleNamedBy,
+  refusalIfNoChannel,
+} from '../../../../projections/fold/alerting/on-call/without-channels.ts';
 import { auditEvents } from '../../../../projections/fold/state/audit.ts';
 import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
@@ -402,7 +406,10 @@ async function commit(
       const commands = await plan();
       if (commands === null) return 'too large for one entry';
       if (commands.length === 0) return null;
-      const refusal = await runInTurns(clock, refusalOfFold(node.view().state, commands));
+      const refusal = await runInTurns(
+        clock,
+        refusalOfFold(node.view().state, commands, node.time().at),
+      );
       if (refusal !== null) return refusal;
       const result: Proposed = await node.propose(commands);
       if (!result.ok && !TEMPORARY.has(result.code)) return result.message;
@@ -418,7 +425,11 @@ async function commit(
 }
 
 /** Returns why `commands` would be dropped or ignored, or null. The result of a proposal does not show that. */
-function* refusalOfFold(state: State, commands: readonly Command[]): Interruptible<string | null> {
+function* refusalOfFold(
+  state: State,
+  commands: readonly Command[],
+  now: number,
+): Interruptible<string | null> {
   // Without its field `people`, an override would put the wrong people on call.
   const losesPeople =
     !hasRule(state, 'overridePeople') &&
@@ -435,7 +446,7 @@ function* refusalOfFold(state: State, commands: readonly Command[]): Interruptib
     return `the cluster has ${ACCOUNTS_MAX} accounts`;
   for (const command of commands) {
     if (command.kind === 'define') {
-      return (yield* refusalOfDefine(definitionsIn(state), command))?.message ?? null;
+      return (yield* refusalOfDefine(definitionsIn(state, now), command))?.message ?? null;
     }
     if (command.kind === 'intake' && !intakesOf(state).has(command.intake)) {
       return `the cluster has no intake ${command.intake}`;
@@ -445,6 +456,8 @@ function* refusalOfFold(state: State, commands: readonly Command[]): Interruptib
       return `the cluster has ${CALENDAR_LINKS_MAX} calendar links`;
     }
     if (command.kind !== 'override') continue;
+    const unpageable = refusalIfNoChannel(state, peopleNamedBy(command));
+    if (unpageable !== null) return unpageable;
     const added = commands.filter((each) => each.kind === 'override');
     if (!hasRoomFor(command.schedule, overridesOf(state, command.schedule), added)) {
       if (command.schedule === ABSENCES) return 'the cluster has too many absences';

@@ -18,7 +18,11 @@ export const waitingForAuthor = signal<Action | null>(null);
  */
 export function knownAuthor(): string {
   const actor = access.value?.actor;
-  return signedInName() ?? (author.value.trim() || (actor?.kind === 'user' ? actor.name : ''));
+  return (
+    signedInName() ??
+    (author.value.trim() ||
+      (actor?.kind === 'user' ? (access.value?.matchedPerson ?? actor.name) : ''))
+  );
 }
 
 /** Calls `action` with the author's name. If no name is known yet, asks the user first. */

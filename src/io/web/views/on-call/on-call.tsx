@@ -85,7 +85,7 @@ function Now({ path, query }: Route) {
   const all = (value?.schedules ?? []).toSorted(
     (a, b) => Number(pagedFirst.has(b.name)) - Number(pagedFirst.has(a.name)),
   );
-  const me = access.value?.signedIn?.person ?? null;
+  const me = access.value?.signedIn?.person ?? access.value?.matchedPerson ?? null;
   const mine = new Set(all.filter((each) => hasShifts(each, me, value?.now ?? '')));
   const found = all
     .filter(({ name, people, peopleOnCall, team = '' }) =>

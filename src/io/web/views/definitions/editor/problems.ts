@@ -41,9 +41,7 @@ function keylessProblem(message: string): KeyProblem {
   const text = sentence(withoutBrackets(whole));
   const need = /^the person ".*" (needs a channel.*)/is.exec(text)?.[1];
   if (need !== undefined) {
-    // The form offers the types of channels as buttons, so the keys of the file would only confuse.
-    const plain = need.replace(/Add one, such as .*/, 'Choose one below.');
-    return { key: CHANNELS_KEY, text: `A person ${plain}` };
+    return { key: CHANNELS_KEY, text: `A person ${need}` };
   }
   const keyed = /^the (heartbeat|intake)s .* have the same key/is.exec(text)?.[1];
   if (keyed !== undefined)

@@ -26,7 +26,7 @@ const MyPhone = lazy(async () => (await import('./my-phone.tsx')).MyPhone);
 export function Me() {
   const { problem, value: onCall } = useOnCall();
   const [isAway, setAway] = useState(false);
-  const verified = access.value?.signedIn?.person ?? null;
+  const verified = access.value?.signedIn?.person ?? access.value?.matchedPerson ?? null;
   // Shifts and overrides need no proof of who the user is, so the name that this browser remembers is enough for them.
   const person = verified ?? onCall?.people.find((each) => each === knownAuthor()) ?? null;
   const schedules = onCall?.schedules.filter((each) => hasShifts(each, person, onCall.now)) ?? [];
