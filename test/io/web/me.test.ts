@@ -166,6 +166,12 @@ it.skipIf(CHROMIUM === '')(
     ]);
     await button('Add').click();
     await button('Done').click();
+    // This person has no `login`, but has the name of a user.
+    await page.request.put(daemon.url('/tocsin/v1/definitions/people/shared'), { data: {} });
+    const matched = await openPage(browser, daemon.url('/#/on-call?show=me'), {
+      httpCredentials: { ...httpCredentials, username: 'shared' },
+    });
+    await matched.page.getByText('You have no channel').waitFor();
     await visit(page, daemon.url('/#/setup/done'));
     await page.getByText('Everybody has a way to sign in').waitFor();
   },

@@ -22,7 +22,9 @@ export function Command({ name, text, isScrolled = false }: CommandProps) {
     } catch {
       // Browsers allow clipboard access only over HTTPS.
       if (shown.current !== null) getSelection()?.selectAllChildren(shown.current);
-      showMessage('The text is selected: copy it with Ctrl+C.');
+      // oxlint-disable-next-line typescript/no-deprecated -- only this works over plain HTTP, and a phone has no Ctrl+C
+      const isCopied = document.execCommand('copy');
+      showMessage(isCopied ? `Copied ${name}.` : 'The text is selected: copy it with Ctrl+C.');
     }
   };
   return (

@@ -25,7 +25,7 @@ import { badRequest, jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
-import { personWithLogin } from '../sign-in/users.ts';
+import { personMatchingUser, personWithLogin } from '../sign-in/users.ts';
 import { validatedDraft } from './definition-changes.ts';
 import { postOnCallPreview } from './on-call-preview.ts';
 import { readInstant } from './posted-override.ts';
@@ -84,7 +84,10 @@ function* fileUsers(
 ): Interruptible<SetupProgress['fileUsers']> {
   const found: SetupProgress['fileUsers'] = [];
   for (const name of users.keys())
-    yield void found.push({ name, person: personWithLogin(state, name) });
+    yield void found.push({
+      name,
+      person: personWithLogin(state, name) ?? personMatchingUser(state, name),
+    });
   return found;
 }
 

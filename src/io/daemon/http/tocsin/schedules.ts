@@ -141,7 +141,9 @@ async function getOnCall(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
     : [];
   const head = JSON.stringify({
     now: timeText(now),
-    people: peopleOf(state),
+    people: (state.config?.command.config.receivers ?? [])
+      .filter(({ integrations, isPerson }) => isPerson === true && integrations.length > 0)
+      .map(({ name }) => name),
     ...(config &&
       coming.length > 0 && { absences: coming.map((each) => absenceJson(config, each)) }),
     ...(pagedFirst.length > 0 && { pagedFirst }),

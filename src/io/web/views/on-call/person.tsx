@@ -4,7 +4,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../service/api/acks.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { PageList } from '../../../service/api/pages.ts';
-import { Button } from '../../components/button.tsx';
+import { Button, ButtonLink } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
@@ -21,6 +21,7 @@ import { editLink } from '../definitions/kinds.ts';
 import { ChannelList, useDeliveries } from '../definitions/list/channels.tsx';
 import { EditButton, Owner } from '../definitions/list/definition.tsx';
 import { promisesOf } from '../definitions/sentences.ts';
+import { hasChannels } from '../setup/cluster.ts';
 import { useEscalations, useOnCall } from './data.ts';
 import { EarlierPages } from './earlier-pages.tsx';
 import { Escalations } from './escalations.tsx';
@@ -107,7 +108,9 @@ function Person({ item }: { readonly item: DefinitionItem }) {
               </Button>
             </span>
           )}
-          {paging !== null && <PageButton targets={paging.targets} to={name} />}
+          {paging !== null && hasChannels(item) && (
+            <PageButton targets={paging.targets} to={name} />
+          )}
         </span>
       </div>
       <Problem message={problem} />
@@ -126,7 +129,14 @@ function Person({ item }: { readonly item: DefinitionItem }) {
             {promisesOf(definition).map((text) => (
               <p key={text}>{text}</p>
             ))}
-            <TestPanel kind="people" name={name} version={version} />
+            {hasChannels(item) && <TestPanel kind="people" name={name} version={version} />}
+            {!hasChannels(item) && item.owner === 'api' && (
+              <div>
+                <ButtonLink needs="admin" href={linkTo(['setup', 'phone'], { person: name })}>
+                  Connect a phone
+                </ButtonLink>
+              </div>
+            )}
           </section>
           {onCall !== null && (
             <MyShifts

@@ -6,6 +6,7 @@ import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading } from '../../components/notices.tsx';
 import { Sign } from '../../components/signs.tsx';
 import { access } from '../../core/access.ts';
+import { route } from '../../core/router.ts';
 import { author } from '../../core/settings.ts';
 import { ownLogin } from '../definitions/forms/own-login.ts';
 import { namesText } from '../definitions/sentences.ts';
@@ -33,7 +34,9 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
     .join();
   const choose = (name: string): void => setChosen({ name, since });
   const isAwaited = chosen?.since === since;
-  const me = named(cluster.people, chosen?.name) ?? (isAwaited ? undefined : cluster.me);
+  const me =
+    named(cluster.people, chosen?.name ?? route.value.query.get('person')) ??
+    (isAwaited ? undefined : cluster.me);
   if (isAdding || (me === undefined && !isAwaited)) {
     return (
       <>

@@ -3,13 +3,14 @@
 import { useEffect } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
+import type { AccountRow } from '../../../service/api/people/accounts.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { interruptedSetup } from '../../components/account/interrupted-setup.ts';
 import { Command } from '../../components/command.tsx';
 import { NameList } from '../../components/signs.tsx';
 import { serverUrl } from '../../core/address.ts';
 import { watchedLink } from '../../core/attention.ts';
-import { useData } from '../../core/data.ts';
+import { useData, usePolling } from '../../core/data.ts';
 import { hash, linkTo } from '../../core/router.ts';
 import { isSample } from '../../core/setup.ts';
 import { isPortOpen } from '../definitions/accounts/logins.ts';
@@ -48,6 +49,9 @@ export function Restart({ flags, progress }: RestartProps) {
         {isShell &&
           started.variables.length > 0 &&
           `Set ${started.variables.join(', ')} as before. `}
+        {addsAccounts &&
+          started?.by === 'container' &&
+          'With the Helm chart, set accounts: true in place of --accounts. '}
         {addsAccounts && 'Tocsin then asks everybody to sign in. '}
         Nothing is lost, and this page continues by itself.
       </p>
@@ -82,9 +86,21 @@ export function RequireLogin({ progress, title }: ProgressProps & { readonly tit
 
 function FirstAdmin({ progress }: ProgressProps) {
   const name = knownAuthor();
+  const accounts = useData<readonly AccountRow[]>('tocsin/v1/accounts');
+  usePolling(accounts.refresh);
+  const admin = accounts.value?.find(
+    ({ person, role, status }) =>
+      role === 'admin' && status === 'active' && person === (name || person),
+  );
   useEffect(() => {
-    interruptedSetup.value = hash.peek();
-  }, []);
+    interruptedSetup.value = admin === undefined ? hash.peek() : '';
+  }, [admin === undefined]);
+  if (admin !== undefined)
+    return (
+      <li>
+        Done: <bdi>{admin.person}</bdi> has an admin account.
+      </li>
+    );
   return (
     <li>
       <p>
@@ -149,6 +165,8 @@ export function LocalCommand({ name, progress, words }: LocalCommandProps) {
         <p class="small">
           In Kubernetes, replace <code>docker exec tocsin</code> with{' '}
           <code>kubectl exec tocsin-0 --</code>.
+          {words[0] === 'invite' &&
+            ' If the link does not open, put the address of this page before its #.'}
         </p>
       )}
     </>

@@ -137,7 +137,7 @@ function TokenDialog({ onClose, onMade }: Readonly<Record<'onClose' | 'onMade', 
   return (
     <Dialog title="New token" onClose={onClose}>
       {made === null ? (
-        <form class="travel" onSubmit={submitWith(() => run(make))}>
+        <form class="token-form" onSubmit={submitWith(() => run(make))}>
           <TextField label="Name" placeholder="e.g. prometheus" value={name} onInput={setName} />
           <Checkboxes label="Scopes" options={SCOPES} values={scopes} onInput={setScopes} />
           {asksForTeams && (

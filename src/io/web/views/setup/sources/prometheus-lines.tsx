@@ -97,6 +97,9 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
           These lines have the new token <bdi>{made.value.name}</bdi>.{' '}
           <strong>Copy them now: the token is not shown again.</strong>
         </p>
+        <div>
+          <Button onClick={() => (made.value = null)}>Hide the token</Button>
+        </div>
       </>
     );
   }
