@@ -50,7 +50,7 @@ export const inviteSchema = record({
   actor: actorField,
 });
 
-/** Creates an account if the person has no account, and replaces its invitation. A password stays until that is redeemed. */
+/** Creates a missing account, and replaces its invitation. The old password works until the new invitation is redeemed. */
 export type Invite = { readonly kind: 'invite' } & WithOptional<typeof inviteSchema, 'actor'>;
 
 export const setPasswordSchema = record({

@@ -48,7 +48,7 @@ export function peerWarnings(
   return [...refusals, ...(differ ? [mixed] : [])].map((line) => cellText(line));
 }
 
-interface AccountsStatus extends Pick<NodeStatusAnswer, 'nodeId' | 'warnings'> {
+interface AccountsStatus extends Pick<NodeStatusAnswer, 'accessWarnings' | 'nodeId' | 'warnings'> {
   readonly members: readonly Pick<
     NodeStatusAnswer['members'][number],
     'hasAccounts' | 'name' | 'nodeId'
@@ -56,8 +56,8 @@ interface AccountsStatus extends Pick<NodeStatusAnswer, 'nodeId' | 'warnings'> {
 }
 
 /**
- * Warns if only some members run with `--accounts`. What `node` knows of the other members is a few seconds old, so their
- * own `answers` are preferred if all members have answered.
+ * Returns the warnings of `node` about access, and warns if only some members run with `--accounts`. What `node` knows of
+ * the other members is a few seconds old, so their own `answers` are preferred if all members have answered.
  */
 export function accountsWarnings(
   node: AccountsStatus,
@@ -67,7 +67,9 @@ export function accountsWarnings(
     members.filter((each) => each.nodeId === nodeId),
   );
   const reported = own.length < node.members.length ? node.warnings : undefined;
-  return (reported ?? mixedAccountsWarnings(own)).map((text) => cellText(`warning: ${text}`));
+  return [...(reported ?? mixedAccountsWarnings(own)), ...(node.accessWarnings ?? [])].map((text) =>
+    cellText(`warning: ${text}`),
+  );
 }
 
 /** Returns the note about the members that have answered with 401. */

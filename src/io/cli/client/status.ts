@@ -226,6 +226,7 @@ const nodeSchema = nodeStatusSchema
     clusterLabel: true,
     refusedPeers: true,
     warnings: true,
+    accessWarnings: true,
   })
   .partial({
     active: true,

@@ -1,7 +1,7 @@
 /**
  * Reads the backup key that a server asks for. The server chooses the path, so a malicious server could ask for any file.
  * Therefore the key is sent only to a loopback address, only if the file has the name and the format of a backup key,
- * and only if the server proves that it has the key already.
+ * and only if the server proves that it has the key already. A backup from a node without `--accounts` needs no proof.
  */
 
 import { readFile, stat } from 'node:fs/promises';

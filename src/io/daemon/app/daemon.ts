@@ -165,11 +165,8 @@ class Daemon {
     const othersStamp = await filesStamp(await config.otherFiles());
     const { accounts, webConfig } = this.#options;
     if (webConfig !== null) {
-      this.#web = await WebAccess.open(
-        webConfig,
-        { clock: realClock, logger: this.#logger },
-        accounts,
-      );
+      const modules = { clock: realClock, logger: this.#logger };
+      this.#web = await WebAccess.open(webConfig, modules, accounts);
     }
     const discovery = await openDiscovery(this.#options, {
       clock: realClock,
@@ -454,7 +451,7 @@ class Daemon {
   async #bindHttp(node: NodeHandle, config: ConfigFile, stored: StoredHistory): Promise<void> {
     const web = this.#web;
     const modules = { node, clock: realClock, random: realRandom, logger: this.#logger, web };
-    const { definitions, stop } = startDefinitions(config, this.#options.classicNames, modules);
+    const { definitions, stop } = startDefinitions(config, this.#options, modules);
     this.#cleanups.add('definitions', stop);
     await bindHttp(this.#options, {
       node,

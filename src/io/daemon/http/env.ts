@@ -50,7 +50,7 @@ export interface HttpEnv {
     signedIn?: { readonly by: 'oidc' | 'proxy' | 'account' | 'password'; readonly user: User };
     /** Set only if the client has given the password of a user of `basic_auth_users`. It is that user's name. */
     login?: string;
-    /** Set only if the client has a token with teams. */
+    /** The teams of the client's token. Absent for a token of the file that lists no teams. */
     tokenTeams?: readonly string[];
     /** Set only if the client has a token that the API has made. */
     hasStoredToken?: true;

@@ -401,6 +401,11 @@ export const nodeStatusSchema = z.object({
   leader: z.string().nullable().describe("The leader's name; null when none is known."),
   ready: z.boolean(),
   troubles: troublesSchema,
+  accessWarnings: stringList
+    .optional()
+    .describe(
+      'Tokens that expire soon, and a flag `--accounts` that does not suit the state. Absent if there is no warning.',
+    ),
   warnings: stringList
     .optional()
     .describe(

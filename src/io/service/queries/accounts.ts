@@ -22,7 +22,7 @@ const NAMED_MAX = 10;
 const NEW_ADMIN_HINT =
   '(hint: to get a new admin, run `tocsin invite NAME --role admin` on the machine of a member)';
 
-/** Returns a function that computes its result once for each table. Requests without a credential call such functions. */
+/** Returns a function that computes its result once for each table, so that anonymous requests do not walk the table. */
 function cached<Rows extends object, Result>(
   compute: (rows: Rows) => Result,
 ): (rows: Rows) => Result {
@@ -33,11 +33,20 @@ function cached<Rows extends object, Result>(
   };
 }
 
-const tokenNamesByHash = cached(
-  (tokens: State['tokens']) =>
-    // oxlint-disable-next-line walks/interruptible -- the table has at most TOKENS_MAX rows
-    new Map(Array.from(entries(tokens), ([name, { hash }]) => [hash, name])),
-);
+interface Expiry {
+  readonly name: string;
+  readonly expiresAt: number;
+}
+
+const tokenIndex = cached((tokens: State['tokens']) => {
+  const index = { byHash: new Map<string, string>(), expiries: [] as Expiry[] };
+  // oxlint-disable-next-line walks/interruptible -- the table has at most TOKENS_MAX rows
+  for (const [name, { expiresAt, hash }] of entries(tokens)) {
+    index.byHash.set(hash, name);
+    if (expiresAt !== null) index.expiries.push({ name, expiresAt });
+  }
+  return index;
+});
 
 const accountIndex = cached((accounts: State['accounts']) => {
   const index = {
@@ -56,7 +65,11 @@ const accountIndex = cached((accounts: State['accounts']) => {
 });
 
 export function tokenWithHash({ tokens }: Tokens, hash: string): string | undefined {
-  return tokenNamesByHash(tokens).get(hash);
+  return tokenIndex(tokens).byHash.get(hash);
+}
+
+export function expiringTokens({ tokens }: Tokens): readonly Expiry[] {
+  return tokenIndex(tokens).expiries;
 }
 
 export function personWithInvitation({ accounts }: Accounts, hash: string): string | undefined {

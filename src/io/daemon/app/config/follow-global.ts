@@ -17,6 +17,7 @@ import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import type { GlobalSettings } from '../../../base/schema/global.ts';
 import { OPEN } from '../../http/auth/web-settings.ts';
+import type { DaemonOptions } from '../options.ts';
 import type { ConfigFile } from './config-file.ts';
 import { DefinitionChanges, type DefinitionsModules } from './definitions.ts';
 import { watchLogins } from './login-warnings.ts';
@@ -35,12 +36,13 @@ const RETRY_MS = 1_000;
 
 export function startDefinitions(
   file: Pick<ConfigFile, 'globalOf'>,
-  classicNames: boolean,
+  { accounts, classicNames }: Pick<DaemonOptions, 'accounts' | 'classicNames'>,
   modules: Modules,
 ): { readonly definitions: Definitions; readonly stop: () => void } {
   const { clock, node } = modules;
   const globalOf = (source: string) => file.globalOf(source);
-  const webSettings = () => modules.web?.settings ?? OPEN;
+  const withoutFile = { ...OPEN, hasAccounts: accounts };
+  const webSettings = () => modules.web?.settings ?? withoutFile;
   const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf, webSettings });
   const stopWatchingLogins = watchLogins(webSettings, modules);
   const seen = { parsed: 0, followed: '', isBusy: false, isStopped: false };

@@ -8,7 +8,9 @@ import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { whyGroupNeverArrives } from '../../../config/web-sign-in.ts';
 import { responderHint } from '../../../config/web.ts';
+import { accessWarnings } from '../../http/accounts/warnings.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
+import { clientTime } from '../../http/modules.ts';
 
 const CHECK_EVERY_MS = 1_000;
 
@@ -45,12 +47,12 @@ export function teamGroupWarnings(
 }
 
 interface Modules {
-  readonly node: Pick<NodeHandle, 'view'>;
+  readonly node: Pick<NodeHandle, 'ready' | 'time' | 'view'>;
   readonly clock: Pick<Clock, 'after'>;
   readonly logger: Pick<Logger, 'warn'>;
 }
 
-/** Logs each warning once, when it becomes true. Returns a function that stops the watch. */
+/** Logs each of these warnings and of {@link accessWarnings} once, when it becomes true. Returns a function that stops the watch. */
 export function watchLogins(
   webSettings: () => WebSettings,
   { clock, logger, node }: Modules,
@@ -58,6 +60,7 @@ export function watchLogins(
   let cancel = (): void => undefined;
   let checked: readonly unknown[] = [];
   let logged = new Set<string>();
+  let loggedOfAccess: readonly string[] = [];
   const check = (): void => {
     const { receivers: people, teams } = node.view().state.config?.command.config ?? {};
     const settings = webSettings();
@@ -69,6 +72,12 @@ export function watchLogins(
       for (const warning of warnings)
         if (!logged.has(warning)) logger.warn('configuration', { warning });
       [checked, logged] = [[people, settings, teams], warnings];
+    }
+    if (node.ready()) {
+      const warnings = accessWarnings(node.view().state, settings, clientTime(node));
+      for (const warning of warnings)
+        if (!loggedOfAccess.includes(warning)) logger.warn('access', { warning });
+      loggedOfAccess = warnings;
     }
     cancel = clock.after(CHECK_EVERY_MS, check);
   };

@@ -43,7 +43,7 @@ const OF_ACCOUNTS: Actions = { creation: 'invite', end: 'endAccount' };
 const SECRET_CHANGES = ['invite', 'redeemInvitation', 'changePassword'] as const;
 
 /** Revokes a token of the present cluster if the old cluster may have revoked that token. */
-export const revokedToken: CarryCredential = (name, states) => {
+export const planRevocation: CarryCredential = (name, states) => {
   const token = get(states.present.tokens, name);
   if (token === undefined || get(states.old.tokens, name)?.hash === token.hash) return 'known';
   return mayHaveEndedInOld(name, token, OF_TOKENS, states)
@@ -62,7 +62,7 @@ export const carriedToken: CarryCredential = (name, states) => {
 };
 
 /** Applies to an account of the present cluster what the old cluster has revoked or replaced. It never raises a role. */
-export const changedAccount: CarryCredential = (person, states) => {
+export const planAccountChange: CarryCredential = (person, states) => {
   const { actor } = states;
   const present = get(states.present.accounts, person);
   if (present === undefined) return 'known';
@@ -78,7 +78,11 @@ export const changedAccount: CarryCredential = (person, states) => {
   const replaced = (['password', 'invitation'] as const).filter(isNewer);
   // If both clusters have changed a secret, the old cluster's password may stem from a secret that is revoked here.
   const lastChangeAt = present.changedAt.invitation;
-  if (replaced.length > 0 && lastChangeAt > 0 && mayOldKnow(SECRET_CHANGES, lastChangeAt, states))
+  if (
+    replaced.length > 0 &&
+    lastChangeAt > 0 &&
+    oldClusterMayKnow(SECRET_CHANGES, lastChangeAt, states)
+  )
     commands.push(
       ...copySecrets(person, old, (present.password ?? present.invitation)?.id ?? '', actor),
     );
@@ -133,7 +137,7 @@ function mayHaveEndedInOld(
   { creation, end }: Actions,
   states: CredentialStates,
 ): boolean {
-  if (mayOldKnow([creation], at, states)) return true;
+  if (oldClusterMayKnow([creation], at, states)) return true;
   // A member that had not seen the end may have merged first, and carried the row over.
   const wasCarried = eventsOf(states.present, creation).some(
     (each) => each.at === at && each.actor?.kind === 'node',
@@ -142,7 +146,7 @@ function mayHaveEndedInOld(
 }
 
 /** Whether the old cluster may have folded the entry in which the present cluster took one of `actions` at the time `at`. */
-function mayOldKnow(
+function oldClusterMayKnow(
   actions: readonly CredentialAction[],
   at: number,
   { from, isRelated, old, present }: CredentialStates,

@@ -54,8 +54,8 @@ import {
 import {
   carriedAccount,
   carriedToken,
-  changedAccount,
-  revokedToken,
+  planAccountChange,
+  planRevocation,
   type CarryCredential,
   type CredentialStates,
 } from './carried-credentials.ts';
@@ -336,9 +336,9 @@ async function carryCredentials(
   // Wait until the node is ready, because a stale state could lack a row that must be revoked.
   await commit(modules, () => []);
   return {
-    revokedTokens: await carry('token', 'present', revokedToken),
+    revokedTokens: await carry('token', 'present', planRevocation),
     tokens: await carry('token', 'old', carriedToken),
-    changedAccounts: await carry('account', 'present', changedAccount),
+    changedAccounts: await carry('account', 'present', planAccountChange),
     accounts: await carry('account', 'old', carriedAccount),
   };
 }

@@ -5,6 +5,8 @@ import { ACCOUNTS_MAX } from '../../../../commands/cluster/accounts.ts';
 import type { Role } from '../../../../commands/cluster/roles.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
@@ -53,6 +55,8 @@ export async function postInvitation(
   if (isNewPerson) {
     if (posted.createPerson !== true)
       return problem(c, 404, unknownName('person', person, peopleOf(before)));
+    const mistake = mistakeInNewName(before, person);
+    if (mistake !== null) return problem(c, 409, mistake);
     const change = { kind: 'people', name: person, value: {}, expected: 0 } as const;
     const created = await modules.definitions.change(() => [change], principalOf(c, modules));
     if ('ok' in created && !created.ok) return refusedChange(c, created);
@@ -70,7 +74,7 @@ export async function postInvitation(
   const { state } = node.view();
   const account = get(state.accounts, person);
   if (account?.invitation?.id !== invitation.id)
-    return problem(c, 409, 'another change of this person came between: try again');
+    return problem(c, 409, 'somebody else changed this person at the same time: try again');
   // A browser sends the fragment to no server, so no proxy logs the secret.
   const linkBelow = (root: URL): string => `${root.origin}${root.pathname}#/invitation/${secret}`;
   const root = clientRoot(c, options, node);
@@ -81,8 +85,37 @@ export async function postInvitation(
     expiresAt: timeText(invitation.expiresAt),
     role: account.role,
     isNewPerson,
-    warnings: [...flagWarnings(access.settings), ...lastAdminWarnings(before, state)],
+    warnings: [
+      ...resetWarnings(before, person, account.role),
+      ...flagWarnings(access.settings),
+      ...lastAdminWarnings(before, state),
+    ],
   } satisfies InvitationAnswer);
+}
+
+/** People sign in by their address too, and in any case of letters. A new person must not take such a name from them. */
+function mistakeInNewName({ config }: State, typed: string): string | null {
+  const lower = lowerAscii(typed.trim());
+  const meant = config?.command.config.receivers.find(
+    ({ email, isPerson, name }) =>
+      isPerson === true && (email === lower || lowerAscii(name) === lower),
+  );
+  if (meant !== undefined)
+    return `${JSON.stringify(typed)} means the person ${JSON.stringify(meant.name)} at a sign-in: invite that name, or choose another name for a new person`;
+  return /^\s|\s$|\p{Cc}/u.test(typed)
+    ? 'the name has a control character, or a space at one end: remove it'
+    : null;
+}
+
+/** An admin who means a new colleague with the same name must not pass this link on. */
+function resetWarnings({ accounts }: State, person: string, role: Role): readonly string[] {
+  const before = get(accounts, person);
+  if (before?.password === undefined) return [];
+  const change =
+    before.role === role ? '' : `; the role has changed from ${before.role} to ${role}`;
+  return [
+    `${JSON.stringify(person)} has a password already, and whoever uses this link replaces it${change}`,
+  ];
 }
 
 export function putAccount(
@@ -113,7 +146,7 @@ async function setRole(
   if (!proposed.ok) return refusalResponse(c, proposed);
   const { state } = node.view();
   if (!hasPerson(state, person) || (get(state.accounts, person)?.role ?? null) !== role)
-    return problem(c, 409, 'another change of this person came between: try again');
+    return problem(c, 409, 'somebody else changed this person at the same time: try again');
   const tokens = await c.get('work').steps(tokensMadeBy(state, person, clientTime(node)));
   const { email = null, login = person } =
     state.config?.command.config.receivers.find(({ name }) => name === person) ?? {};

@@ -7,6 +7,7 @@ import type { Context } from 'hono';
 import { setCookie } from 'hono/cookie';
 import { actorOf, SESSION_MS } from '../../../../commands/actor.ts';
 import type { SetPassword } from '../../../../commands/cluster/accounts.ts';
+import type { Command } from '../../../../commands/command.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isOfAccount, type Account } from '../../../../projections/fold/state/tables/accounts.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
@@ -24,6 +25,8 @@ import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime } from '../modules.ts';
 import { newSession } from '../sign-in/sessions.ts';
+import { personOf } from '../sign-in/users.ts';
+import { sessionsWhere } from '../tocsin/people/sessions.ts';
 import { accountCookie } from './client-root.ts';
 import { flagWarnings, readBody, type AccountModules } from './requests.ts';
 
@@ -73,7 +76,12 @@ export async function redeemInvitation(
   return response ?? problem(c, 410, INVALID_LINK);
 }
 
-export async function putPassword(c: Context<HttpEnv>, modules: AccountModules): Promise<Response> {
+/** `changing` has the people whose change is under way. One user must not keep bcrypt busy for everybody. */
+export async function putPassword(
+  c: Context<HttpEnv>,
+  modules: AccountModules,
+  changing: Set<string>,
+): Promise<Response> {
   const { access } = modules;
   const { by, user } = c.get('signedIn') ?? {};
   if (user === undefined || !isOfAccount({ issuer: user.issuer ?? '' }))
@@ -84,21 +92,27 @@ export async function putPassword(c: Context<HttpEnv>, modules: AccountModules):
     );
   const posted = readBody(c, putPasswordSchema);
   if (posted instanceof Response) return posted;
-  // Count wrong passwords for the account, because strangers may have used up the attempts of the address.
-  const checked = await access.stored.check(
-    `account ${user.name}`,
-    user.name,
-    posted.oldPassword,
-    'proven',
-  );
-  const response = checked.ok
-    ? await setPassword(c, modules, posted.password, {
-        person: user.name,
-        replaces: checked.password.id,
-        startsSession: by === 'account',
-      })
-    : access.temporaryRefusal(c, checked.why);
-  return response ?? problem(c, 403, 'the old password is wrong');
+  if (changing.has(user.name)) return problem(c, 409, 'another request is changing your password');
+  changing.add(user.name);
+  try {
+    // Count wrong passwords for the account, because strangers may have used up the attempts of the address.
+    const checked = await access.stored.check(
+      `account ${user.name}`,
+      user.name,
+      posted.oldPassword,
+      'proven',
+    );
+    const response = checked.ok
+      ? await setPassword(c, modules, posted.password, {
+          person: user.name,
+          replaces: checked.password.id,
+          startsSession: by === 'account',
+        })
+      : access.temporaryRefusal(c, checked.why);
+    return response ?? problem(c, 403, 'the old password is wrong');
+  } finally {
+    changing.delete(user.name);
+  }
 }
 
 /** A secret is too long to guess, so attempts have no limit, and nobody can lock out the holder of a link. */
@@ -130,9 +144,15 @@ async function setPassword(
   if (refusal !== null) return problem(c, 400, refusal);
   const hash = await access.stored.hash(password);
   if (hash === null) return access.temporaryRefusal(c, 'busy');
+  // The fold ends the sessions of the old password, but not the person's sessions of single sign-on.
+  const { state } = modules.node.view();
+  const ofProvider = await c
+    .get('work')
+    .steps(sessionsWhere(state, (each) => !isOfAccount(each) && personOf(state, each) === person));
   const [id, actor] = [random.uuid(), actorOf('user', person)];
   return commit(c, modules, { person, id, startsSession }, [
     { kind: 'password', person, replaces, id, hash, actor },
+    ...Array.from(ofProvider.keys(), (each) => ({ kind: 'signOut' as const, id: each })),
   ]);
 }
 
@@ -144,7 +164,7 @@ async function commit(
   c: Context<HttpEnv>,
   { access, logger, node, options }: AccountModules,
   { id, person, startsSession }: Login,
-  changes: readonly SetPassword[] = [],
+  changes: readonly Command[] = [],
 ): Promise<Response | null> {
   const session = startsSession ? newSession(c, node, accountUser(person, { id })) : null;
   const proposed = await node.propose([...changes, ...(session?.commands ?? [])]);

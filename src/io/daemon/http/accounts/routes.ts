@@ -22,7 +22,8 @@ export function accountRoutes(serve: Serve, modules: AccountModules): void {
   const { node } = modules;
   const change = (operation: Operation, handler: Handler): void =>
     serve(operation, (c) => {
-      const denied = operation.makesCredentials === true ? whyNotMaker(c, modules) : null;
+      const denied =
+        operation.makesCredentials === true ? refusalOfNewCredentials(c, modules) : null;
       if (denied !== null) return problem(c, 403, denied);
       const tooEarly = ruleRefusal(node.view().state, 'accounts', 'an account or a token');
       return tooEarly === null ? handler(c, modules) : problem(c, 409, tooEarly);
@@ -36,7 +37,8 @@ export function accountRoutes(serve: Serve, modules: AccountModules): void {
   change(API.accounts.checkInvitation, checkInvitation);
   change(API.accounts.redeem, redeemInvitation);
   change(API.accounts.signIn, postSignIn);
-  change(API.accounts.changePassword, putPassword);
+  const changing = new Set<string>();
+  change(API.accounts.changePassword, (c) => putPassword(c, modules, changing));
   serve(API.tokens.list, async (c) =>
     jsonList(c, await c.get('work').steps(tokenRows(node.view().state, clientTime(node)))),
   );
@@ -45,7 +47,10 @@ export function accountRoutes(serve: Serve, modules: AccountModules): void {
 }
 
 /** Returns why a client with the scope `admin` may not make credentials, or null. */
-function whyNotMaker(c: Context<HttpEnv>, { access, backupKey }: AccountModules): string | null {
+function refusalOfNewCredentials(
+  c: Context<HttpEnv>,
+  { access, backupKey }: AccountModules,
+): string | null {
   // A client can delay its body until its own credentials are revoked.
   if (!c.get('mayStay')()) return 'your access has changed during this request: try again';
   if (c.get('hasStoredToken') === true)

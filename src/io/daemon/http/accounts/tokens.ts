@@ -9,15 +9,13 @@ import { good } from '../../../base/lib/parsed.ts';
 import { postedTokenSchema, type CreatedToken } from '../../../service/api/people/accounts.ts';
 import { tokenRow } from '../../../service/queries/accounts.ts';
 import { KEY_ACTOR } from '../auth/local-key.ts';
+import { TOKEN_PREFIX } from '../auth/stored-credentials.ts';
 import { badRequest, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime } from '../modules.ts';
 import { principalOf } from '../tocsin/identity.ts';
 import { readInstant } from '../tocsin/posted-override.ts';
 import { flagWarnings, newSecret, readBody, type AccountModules } from './requests.ts';
-
-/** With this prefix, people and scanners recognize a token that has leaked. */
-const TOKEN_PREFIX = 'tocsin_';
 
 /** A name is the last part of a URL and an argument of a command, so it cannot be `..` or begin with a dash. */
 const NAME = /^[\p{L}\p{N}_](?:[^\p{C}]{0,126}[^\p{C}\s])?$/u;

@@ -33,7 +33,7 @@ import { Passwords, DigestCache } from './auth-passwords.ts';
 import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
 import { hasKey, isFromHere, KEY_ACTOR, offerKey } from './local-key.ts';
 import { REFUSAL } from './origins.ts';
-import { StoredCredentials } from './stored-credentials.ts';
+import { StoredCredentials, TOKEN_PREFIX } from './stored-credentials.ts';
 import { requiresAuthentication, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
 type Modules = Pick<HttpModules, 'backupKey' | 'clock' | 'logger' | 'node' | 'webApp'>;
@@ -226,7 +226,8 @@ export class Access {
     // A proxy may pass on its own password or ID token. So only a token of this node outranks the proxy's user.
     const caller = scheme === 'bearer' ? this.#callerWithToken(keyHashOf(credentials)) : null;
     if (caller !== null) return { ok: true, caller };
-    if (proxied !== null) return proxied;
+    const mayBeStored = this.#settings.hasAccounts && credentials.startsWith(TOKEN_PREFIX);
+    if (proxied !== null && !mayBeStored) return proxied;
     if (scheme === 'bearer') return this.#byToken(address, credentials);
     if (scheme === 'basic') return this.#byPassword(address, credentials, takesKey);
     return this.#bySession(c);

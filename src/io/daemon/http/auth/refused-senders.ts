@@ -23,7 +23,7 @@ const CHALLENGE_MS = 5_000;
 
 const LOST = 'Nobody is notified of what a refused sender reports.';
 const PUSH_TOKEN =
-  'give it a token with the scope push, from `tocsin token add` or from --web-config';
+  'give it a token with the scope push, from --web-config or, with --accounts, from `tocsin token add`';
 
 /** A sender is forgotten `quietMs` after its last refusal. Prometheus repeats its alerts, but a cron job does not. */
 const INPUTS = {

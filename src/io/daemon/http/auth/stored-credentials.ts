@@ -13,6 +13,9 @@ import type { FailureLimit } from './auth-failures.ts';
 import type { Lane, Passwords } from './auth-passwords.ts';
 import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
 
+/** With this prefix, people and scanners recognize a token that has leaked. */
+export const TOKEN_PREFIX = 'tocsin_';
+
 type CheckedPassword =
   | { readonly ok: true; readonly person: string; readonly password: Credential }
   | { readonly ok: false; readonly why: WhyRefused };

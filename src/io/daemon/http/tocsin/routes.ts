@@ -26,6 +26,7 @@ import {
 } from '../../../service/queries/notifications/notification-rows.ts';
 import type { AccountModules } from '../accounts/requests.ts';
 import { accountRoutes } from '../accounts/routes.ts';
+import { accessWarnings } from '../accounts/warnings.ts';
 import { alertList, urgentList } from '../alertmanager/alert-rows.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { alertQuery, matchersOf, type Query } from '../alertmanager/query.ts';
@@ -52,7 +53,13 @@ import { intakePreviewRoutes } from '../intakes/preview.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { meRoutes } from '../me/routes.ts';
-import { localTimeOf, logTimeNow, type HttpModules, type HttpOptions } from '../modules.ts';
+import {
+  clientTime,
+  localTimeOf,
+  logTimeNow,
+  type HttpModules,
+  type HttpOptions,
+} from '../modules.ts';
 import { serveOn } from '../serve.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
@@ -118,7 +125,13 @@ export function tocsinRoutes(
       ? await c.get('work').steps(attention(modules.node.view().state, modules, unknownKeys))
       : undefined;
     const disk = await diskOf(options.dataDirectory);
-    return c.json({ ...status, ...reloads, active, attention: needs, disk });
+    const warnings = accessWarnings(
+      modules.node.view().state,
+      webSettings(),
+      clientTime(modules.node),
+    );
+    const ofAccess = access !== null && warnings.length > 0 && { accessWarnings: warnings };
+    return c.json({ ...status, ...reloads, ...ofAccess, active, attention: needs, disk });
   });
   const config = configText(modules.redactConfig);
   serve(API.administration.config, async (c) => c.json(await configJson(modules, config)));

@@ -43,7 +43,7 @@ people: [{name: ben, twilio_configs: [{to: '${BEN}'}, {to: '${BEN}', type: call,
   }
   const file = { globalOf: (source: string) => Promise.resolve(globalIn(source, null)) };
   const modules = { node: harness.node, logger, clock: realClock, random: realRandom };
-  onTestFinished(startDefinitions(file, false, modules).stop);
+  onTestFinished(startDefinitions(file, { accounts: false, classicNames: false }, modules).stop);
   const answering = (): readonly string[] => [
     ...interactiveIntegrations(phone.state.config?.command.config ?? { receivers: [] }).keys(),
   ];

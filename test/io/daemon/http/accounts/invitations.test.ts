@@ -130,3 +130,22 @@ it('names the mistake in a request, and commits nothing', async () => {
   expect(await refusal('anna', {})).toBe('unknown person "anna"; people: ana, ben');
   expect(node.view().index).toBe(index);
 });
+
+it('creates a missing person, but not under a name with which somebody signs in', async () => {
+  const { status } = await openSite();
+  const create = (name: string) =>
+    status(KEY, `POST people/${name}/invitation`, { createPerson: true });
+  for (const name of ['Ben', 'ben@example.com', '%20']) expect(await create(name)).toBe(409);
+  expect(await create('cem')).toBe(200);
+});
+
+it('says that a link resets a password, and ends the sessions of single sign-on too', async () => {
+  const { join, node, send } = await openSite();
+  const user = { issuer: 'https://login.example', name: 'a', email: 'ana@example.com', groups: [] };
+  node.fold([{ kind: 'signIn', id: 's', ...user, endsAt: 1 }]);
+  await join('ana');
+  expect(node.view().state.sessions.size).toBe(1);
+  expect((await send(KEY, 'POST people/ana/invitation', { role: 'admin' })).text).toMatch(
+    /has a password already.*from responder to admin/,
+  );
+});

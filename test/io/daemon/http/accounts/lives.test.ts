@@ -115,3 +115,23 @@ it('catches up before a change, but not before input', async () => {
   expect(node.batches.slice(before)).toMatchObject([{ commands: [{ kind: 'alerts' }] }]);
   expect(await status(script, 'DELETE definitions/people/ben')).toBe(401);
 });
+
+it('warns of a token that expires, of a lost flag, and of the flag before the end of an upgrade', async () => {
+  const [closed, open, early] = [
+    await openSite(),
+    await openSite({ hasAccounts: false }),
+    await openSite({}, {}, 11),
+  ];
+  await closed.token({ name: 'later', scopes: ['push'], expiresAt: '2024-04-01T00:00:00Z' });
+  await closed.token({ name: 'soon', scopes: ['push'], expiresAt: '2024-03-12T00:00:00Z' });
+  expect(await open.ok({}, 'GET status')).not.toHaveProperty('accessWarnings');
+  await open.join('ana', 'admin');
+  for (const [site, text] of [
+    [closed, '"soon" expires'],
+    [open, 'lets everybody in'],
+    [early, 'members finalize'],
+  ] as const)
+    expect(await site.ok(KEY, 'GET status')).toMatchObject({
+      accessWarnings: [expect.stringContaining(text)],
+    });
+});

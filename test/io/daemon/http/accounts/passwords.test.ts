@@ -88,3 +88,10 @@ it('quotes no part of a malformed body', async () => {
   const answer = await harness.post('/tocsin/v1/sign-in', `{"password": ${PASSWORD}}`);
   expect([answer.status, answer.json()]).toEqual([400, 'the body is not JSON']);
 });
+
+it('changes the password of one account in one request at a time', async () => {
+  const { join, status } = await openSite();
+  const [ana, body] = [await join('ana'), { oldPassword: PASSWORD, password: PASSWORD }];
+  const statuses = await Promise.all([1, 2, 3].map(() => status(ana, 'PUT me/password', body)));
+  expect(statuses.toSorted((a, b) => a - b)).toEqual([200, 409, 409]);
+});
