@@ -64,6 +64,8 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
 
     await click(button('Turn on paging'));
     await textOf(step).toContain('Alerts above a warning page whoever is on call');
+    const token = await tocsin('token', 'add', 'prometheus', '--url', node.url(''));
+    await user.field('The token that it prints').fill(token.stdout);
     await click(button('Copy the lines for Prometheus'));
     await writeFile(
       `${folder}/rules.yml`,

@@ -205,11 +205,10 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy'))(
     await button('Save').click();
     const invitation = await pasted('#/invitation/');
     await page.getByRole('combobox', { name: 'Role' }).selectOption('viewer');
-    await button('Change the role').click();
     await expectMessage(page, 'vic now has the role viewer');
     await button('Done').click();
     await textOf(main).toMatch(
-      /ana.*phone not tested.*vic.*viewer invited, no password yet cannot be paged/,
+      /ana.*no recent test.*vic.*viewer invited, no password yet cannot be paged/,
     );
 
     await button('New token').click();

@@ -229,8 +229,11 @@ export class Access {
     const mayBeStored = this.#settings.hasAccounts && credentials.startsWith(TOKEN_PREFIX);
     if (proxied !== null && !mayBeStored) return proxied;
     if (scheme === 'bearer') return this.#byToken(address, credentials);
-    if (scheme === 'basic') return this.#byPassword(address, credentials, takesKey);
-    return this.#bySession(c);
+    if (scheme !== 'basic') return this.#bySession(c);
+    // A browser also sends the password of a proxy, or an old password, and its user cannot stop that.
+    const session = this.#settings.hasAccounts ? await this.#bySession(c) : null;
+    if (session?.ok === true && session.caller.signedIn?.by === 'account') return session;
+    return this.#byPassword(address, credentials, takesKey);
   }
 
   /** Returns null unless the request comes from the proxy of `proxy_auth` and names a user. */

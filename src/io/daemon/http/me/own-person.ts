@@ -14,7 +14,6 @@ import { settingsOf } from '../../../../projections/fold/state/config/settings.t
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import type { ChannelCode } from '../../../../projections/fold/state/tables/on-call/channel-codes.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
@@ -124,7 +123,11 @@ export async function getChannels(c: Context<HttpEnv>, modules: HttpModules): Pr
   return c.json({ channels: shownChannels(own) } satisfies OwnChannels);
 }
 
-export async function getOverview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+export async function getOverview(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  hasAccounts: boolean,
+): Promise<Response> {
   const own = await ownPerson(c, modules);
   if (own instanceof Response) return own;
   const { model, name, person, providers, state, tagKey, version } = own;
@@ -148,7 +151,8 @@ export async function getOverview(c: Context<HttpEnv>, modules: HttpModules): Pr
   // Whoever knows a topic can acknowledge its pages, so a viewer does not get the topic.
   const showsTopics =
     c.req.query('topics') === 'true' &&
-    isOfAccount({ issuer: c.get('signedIn')?.user.issuer ?? '' }) &&
+    hasAccounts &&
+    principalOf(c, modules).person !== null &&
     hasScope(c.get('scopes'), 'silence');
   return c.json({
     person: name,

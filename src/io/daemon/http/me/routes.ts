@@ -7,6 +7,7 @@ import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import { API } from '../../../service/api/operations.ts';
 import { ownTestSchema } from '../../../service/api/people/me.ts';
 import type { ReceiverTestAnswer } from '../../../service/api/receivers.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -21,9 +22,9 @@ const TEST_WINDOW_MS = 60 * MINUTE_MS;
 /** The most tests that run at once, so that tests against a hanging provider cannot use up the sockets. */
 const RUNNING_MAX = 16;
 
-export function meRoutes(serve: Serve, modules: HttpModules): void {
+export function meRoutes(serve: Serve, modules: HttpModules, settings: () => WebSettings): void {
   const tests = new OwnTests(modules);
-  serve(API.me.overview, getOverview);
+  serve(API.me.overview, (c) => getOverview(c, modules, settings().hasAccounts));
   serve(API.me.channels, getChannels);
   serve(API.me.putChannels, putChannels);
   serve(API.me.verify, verifyCode);

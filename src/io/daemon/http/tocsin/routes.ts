@@ -150,7 +150,7 @@ export function tocsinRoutes(
   serve(API.administration.finalize, finalizeUpgrade);
   const receiverTests = new ReceiverTests(modules);
   serve(API.receivers.test, (c) => receiverTests.run(c));
-  meRoutes(serve, modules);
+  meRoutes(serve, modules, webSettings);
   serve(API.import.create, (c) => postImport(c, options, modules));
   silenceRoutes(serve, modules);
   routingRoutes(serve, modules);

@@ -86,7 +86,7 @@ export const ownOverviewSchema = z.object({
     .readonly()
     .optional()
     .describe(
-      'The secret ntfy topics of a person of the API. Present only with `topics=true`, for an account that has the scope `silence`.',
+      'The secret ntfy topics of a person of the API. Present only with `topics=true` and `--accounts`, for a signed-in person with the scope `silence`.',
     ),
   pending: pendingSchema.nullable().describe('The code that waits to be verified, or null.'),
 });

@@ -23,6 +23,8 @@ export function AccountSignIn({ needsAdmin }: { readonly needsAdmin: boolean }) 
   useEffect(() => {
     // The user may have signed in, or redeemed an invitation, in another tab.
     const retry = (): void => void resume().catch(() => undefined);
+    // A request with the old cookie can fail just after a change of the password has brought a new cookie.
+    if (access.peek()?.signedIn?.by === 'account' && refusal.peek() === null) retry();
     addEventListener('focus', retry);
     return () => removeEventListener('focus', retry);
   }, []);

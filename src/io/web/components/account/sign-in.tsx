@@ -104,7 +104,7 @@ function Methods() {
       {password && (oidc || accounts) && (
         <a href={serverUrl(`?password${hash.value}`)}>
           {accounts
-            ? 'Sign in with a password of the web configuration'
+            ? 'Never had an invitation? Use the password that an admin gave you'
             : 'Sign in with a name and a password'}
         </a>
       )}

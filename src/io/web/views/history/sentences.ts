@@ -13,7 +13,8 @@ export function nameOf(event: HistoryEvent): string {
   if (what === 'intakeEvent') return subject;
   // The sentences of these events begin with whoever acted.
   if (what === 'silence' || what === 'expired') return 'Silence';
-  if (what === 'admin') return 'Cluster';
+  if (what === 'admin')
+    return /invit|password|role|account|token/i.test(event.action ?? '') ? 'Access' : 'Cluster';
   if (integration?.includes('/')) return integration.slice(0, integration.lastIndexOf('/'));
   return alertNameOf(event) ?? (what === 'definition' ? name : undefined) ?? subject;
 }

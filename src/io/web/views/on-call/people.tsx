@@ -93,7 +93,7 @@ function ReadinessMarks({ obstacle, person, progress }: ReadinessMarksProps) {
         </Mark>
       )}
       {!hasChannels(person) ? (
-        <Mark tone="warn" icon="warning">
+        <Mark tone="calm" icon="warning">
           cannot be paged
         </Mark>
       ) : (
@@ -104,7 +104,7 @@ function ReadinessMarks({ obstacle, person, progress }: ReadinessMarksProps) {
             icon="question"
             title="No recent acknowledgement has come from these channels."
           >
-            phone not tested
+            no recent test
           </Mark>
         )
       )}

@@ -71,7 +71,7 @@ export function ColleagueDialog({
           <AccountPanel person={name} isNew={added === name} />
           <p class="soft">
             After signing in, <bdi>{name}</bdi> finds the ntfy topic and a test page under On call →
-            Me.
+            Me. A viewer needs the topic from you.
           </p>
           <details>
             <summary>Connect or test the phone here</summary>

@@ -1,13 +1,11 @@
 /** Says how to start the node again with further flags. A restart that opens the HTTP port also makes it ask for a login. */
 
 import { useEffect } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
 import type { AccountRow } from '../../../service/api/people/accounts.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { interruptedSetup } from '../../components/account/interrupted-setup.ts';
 import { Command } from '../../components/command.tsx';
-import { NameList } from '../../components/signs.tsx';
 import { serverUrl } from '../../core/address.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { useData, usePolling } from '../../core/data.ts';
@@ -52,8 +50,9 @@ export function Restart({ flags, progress }: RestartProps) {
         {addsAccounts &&
           started?.by === 'container' &&
           'With the Helm chart, set accounts: true in place of --accounts. '}
-        {addsAccounts && 'Tocsin then asks everybody to sign in. '}
-        Nothing is lost, and this page continues by itself.
+        {addsAccounts &&
+          'Tocsin then asks everybody to sign in. In a cluster, every member needs --accounts. '}
+        Your data is kept, and this page continues by itself.
       </p>
       <Command
         name={isShell ? 'the command' : 'the flags'}
@@ -105,7 +104,7 @@ function FirstAdmin({ progress }: ProgressProps) {
     <li>
       <p>
         Make your own account. Run this in another terminal on the machine of Tocsin
-        {name === '' && ', with your name as NAME'}, and open the link that it prints.
+        {name === '' && ', with your name as NAME'}, and open the link that it prints in a new tab.
       </p>
       <LocalCommand
         name="the command for your account"
@@ -118,11 +117,6 @@ function FirstAdmin({ progress }: ProgressProps) {
 
 /** Names the senders that the node would refuse after the restart. */
 function Senders({ progress: { pushedAlert } }: ProgressProps) {
-  const heartbeats =
-    useData<readonly DefinitionItem[]>('tocsin/v1/definitions/heartbeats', ['config']).value ?? [];
-  const keyless = heartbeats
-    .filter(({ definition }) => !('key' in definition || 'key_file' in definition))
-    .map(({ name }) => name);
   return (
     <li>
       <p>
@@ -134,18 +128,17 @@ function Senders({ progress: { pushedAlert } }: ProgressProps) {
               Alerts already arrive, such as <bdi>{pushedAlert}</bdi>. After the restart, Tocsin
               refuses a sender that has no token.
             </strong>{' '}
-            If yours has none,
+            If Prometheus has no token that begins with <code>tocsin_</code>,
           </>
         )}{' '}
         <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>give it a token</a> first. A
-        scrape of <code>/metrics</code> needs a token too, with the scope <code>read</code>.
+        program that reads, such as Grafana or a scrape of <code>/metrics</code>, needs a token with
+        the scope <code>read</code>.
       </p>
-      {keyless.length > 0 && (
-        <p>
-          Give these <a href={watchedLink('heartbeats')}>heartbeats</a> a key, or Tocsin will refuse
-          their pings: <NameList names={keyless} />.
-        </p>
-      )}
+      <p>
+        A job that pings a <a href={watchedLink('heartbeats')}>heartbeat</a> by its name needs the
+        heartbeat's key in its URL instead.
+      </p>
     </li>
   );
 }

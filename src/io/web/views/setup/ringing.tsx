@@ -20,7 +20,8 @@ export function Ringing({ person }: { readonly person: DefinitionItem }) {
     <Note tone="info">
       <p>
         <strong>First lock the phone and mute it, as at night.</strong> If the test page makes no
-        sound, a real page will not wake <bdi>{person.name}</bdi> either.
+        sound, a real page will not wake <bdi>{person.name}</bdi> either. If you read this on that
+        phone, lock it right after you have sent the page.
       </p>
       {kinds.map((kind) => ADVICE[kind] && <p key={kind}>{ADVICE[kind]}</p>)}
       {others.length > 0 && <p>Do not rely on {others.join(' or ')} to ring on a muted phone.</p>}

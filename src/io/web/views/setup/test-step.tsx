@@ -114,7 +114,7 @@ export function TestStep({ cluster }: { readonly cluster: Cluster }) {
   const [warning, setWarning] = useState<string | null>(null);
   const pages = useData<PageList>('tocsin/v1/pages', ['alerts']);
   const { isBusy, problem, run } = useAction();
-  const person = named(people, chosen ?? me?.name) ?? people[0];
+  const person = named(people, chosen ?? me?.name);
   if (person === undefined) {
     return (
       <>

@@ -13,6 +13,7 @@ it('signs in by name or address, and signs out', async () => {
   for (const name of ['Ana ', 'Ana@example.com']) {
     const session = cookieOf(await signIn(name));
     expect(await ok(session, 'GET me')).toMatchObject({ name: 'ana', person: 'ana' });
+    await ok({ ...session, ...basic('the-proxy') }, 'GET me');
     await ok(session, 'POST /logout');
     expect(await status(session, 'GET me')).toBe(401);
   }

@@ -1,6 +1,7 @@
 /** Lets an admin invite a person, change the role, and end the account. People and the guided setup both show it. */
 
 import { useEffect, useState } from 'preact/hooks';
+import type { SignInMethods } from '../../../../service/api/administration.ts';
 import type { AccountRow, InvitationAnswer } from '../../../../service/api/people/accounts.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
@@ -10,6 +11,7 @@ import { showMessage } from '../../../components/messages.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { signedInName } from '../../../core/access.ts';
+import { useData } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
 import { SelectField, ServerWarnings, useAction } from '../../setup/parts.tsx';
 import { request } from '../editor/requests.ts';
@@ -34,7 +36,7 @@ const STATUS_TEXTS = {
 
 interface AccountPanelProps {
   readonly person: string;
-  /** If true, the person was just added, and is invited at once. */
+  /** If true, the person was just added, and is invited at once, unless the node has single sign-on. */
   readonly isNew?: boolean;
 }
 
@@ -68,17 +70,24 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
   };
   const invite = async (): Promise<void> =>
     setInvitation(await change<InvitationAnswer>('POST', 'invitation', { role: chosen }));
-  const saveRole = async (): Promise<void> => {
-    await change('PUT', 'account', { role });
-    showMessage(`${person} now has the role ${role}.`);
+  const saveRole = async (next = role): Promise<void> => {
+    await change('PUT', 'account', { role: next });
+    showMessage(`${person} now has the role ${next}.`);
+  };
+  const pickRole = (next: Role): void => {
+    choose(next);
+    // The admin is about to send the link, and expects it to have the role that is shown beside it.
+    if (invitation !== null && !isOwn) run(() => saveRole(next));
   };
   const end = async (): Promise<void> => {
     await change('DELETE', 'account');
     setInvitation(null);
   };
+  const methods = useData<SignInMethods>('login/methods').value;
+  const hasSingleSignOn = methods && (methods.oidc || methods.proxy !== undefined);
   useEffect(() => {
-    if (isNew) run(invite);
-  }, []);
+    if (isNew && hasSingleSignOn === false) run(invite);
+  }, [hasSingleSignOn]);
   if (accounts.value === null)
     return accounts.problem === null ? <Loading /> : <Problem message={accounts.problem} />;
   const isRoleChanged = account !== undefined && account.role !== role;
@@ -87,11 +96,12 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
       {invitation === null ? (
         <p>
           <bdi>{person}</bdi> {STATUS_TEXTS[account?.status ?? 'none']}
+          {hasSingleSignOn && account === undefined && ' Single sign-on needs no invitation.'}
         </p>
       ) : (
         <InvitationLink person={person} {...invitation} />
       )}
-      <SelectField label="Role" value={role} options={ROLES} onInput={choose} />
+      <SelectField label="Role" value={role} options={ROLES} onInput={pickRole} />
       {isOwn && isRoleChanged && role !== 'admin' && (
         <Note tone="warn">This is your own account. Only an admin can change the role back.</Note>
       )}
@@ -99,7 +109,7 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
       <Problem message={problem} />
       <div class="bar">
         {isRoleChanged ? (
-          <Button kind="primary" disabled={isBusy} onClick={() => run(saveRole)}>
+          <Button kind="primary" disabled={isBusy} onClick={() => run(() => saveRole())}>
             Change the role
           </Button>
         ) : (

@@ -34,6 +34,8 @@ interface Login {
   readonly role: AccountRow['role'] | undefined;
   /** A few words on what keeps the person from signing in as that person, or null. */
   readonly obstacle: string | null;
+  /** Present if the person's only way is single sign-on. Whether a grant matches shows only at the sign-in. */
+  readonly needsGrant?: true;
 }
 
 /** Returns a function that looks up a person's login. Returns null while it loads, on an open port, and unless the user is an admin. */
@@ -50,16 +52,15 @@ export function useLogins(
   const byPerson = new Map(accounts?.map((each) => [each.person, each]));
   return ({ definition, name }) => {
     const { role, status } = byPerson.get(name) ?? {};
-    if (status === 'active' || ofFile.has(name) || (hasSingleSignOn && 'email' in definition))
-      return { role, obstacle: null };
+    if (status === 'active' || ofFile.has(name)) return { role, obstacle: null };
+    if (hasSingleSignOn && 'email' in definition) return { role, obstacle: null, needsGrant: true };
     if (status !== undefined)
       return {
         role,
         obstacle: status === 'invited' ? 'invited, no password yet' : 'invitation expired',
       };
-    return {
-      role,
-      obstacle: hasSingleSignOn ? 'no e-mail address for signing in' : 'cannot sign in',
-    };
+    if (hasSingleSignOn) return { role, obstacle: 'no e-mail address for signing in' };
+    // People may share a user of the file.
+    return { role, obstacle: users.length > 0 ? 'no personal login' : 'cannot sign in' };
   };
 }

@@ -31,7 +31,10 @@ export function Me() {
   const person = verified ?? onCall?.people.find((each) => each === knownAuthor()) ?? null;
   const schedules = onCall?.schedules.filter((each) => hasShifts(each, person, onCall.now)) ?? [];
   const invited = route.value.query.get('welcome');
-  const hasPhoneCard = (access.value?.role ?? 'viewer') !== 'viewer';
+  const hasPhoneCard =
+    access.value?.hasAccounts === true &&
+    access.value.signedIn !== undefined &&
+    access.value.scopes.includes('silence');
   const isLoading = access.value === null || (onCall === null && problem === null);
   return (
     <div class="page on-call me">

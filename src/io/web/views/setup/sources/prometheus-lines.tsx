@@ -1,6 +1,6 @@
 /** The lines for prometheus.yml. They always have a token, so that requiring a login later cuts off no alerts. */
 
-import { signal } from '@preact/signals';
+import { useState } from 'preact/hooks';
 import type { SetupProgress } from '../../../../service/api/forms.ts';
 import type { CreatedToken } from '../../../../service/api/people/accounts.ts';
 import { Button } from '../../../components/button.tsx';
@@ -15,23 +15,15 @@ import { prometheusLines, TOKEN_FILE } from '../addresses.ts';
 import { TextField, useAction } from '../parts.tsx';
 import { LocalCommand } from '../restart.tsx';
 
-/** The token that this page has made, and the token that the user has pasted. Both outlast a visit to another step. */
-const made = signal<CreatedToken | null>(null);
-const pasted = signal('');
-
 const NAMES_TRIED_MAX = 50;
 
-/** Makes a token under the first free name. An earlier token stays, because another Prometheus may use it. */
-async function makeToken(): Promise<void> {
-  for (let n = 1; made.value === null; n++) {
-    const body = { name: n === 1 ? 'prometheus' : `prometheus-${n}`, scopes: ['push'] };
-    made.value = await request<CreatedToken>('POST', 'tocsin/v1/tokens', { body }).catch(
-      (error: unknown) => {
-        if (n < NAMES_TRIED_MAX && messageOf(error).includes('exists already')) return null;
-        throw error;
-      },
-    );
-  }
+/** Makes a token under the first name that is free, also in the file. An earlier token stays for its own Prometheus. */
+function makeToken(n = 1): Promise<CreatedToken> {
+  const body = { name: n === 1 ? 'prometheus' : `prometheus-${n}`, scopes: ['push'] };
+  return request<CreatedToken>('POST', 'tocsin/v1/tokens', { body }).catch((error: unknown) => {
+    if (n < NAMES_TRIED_MAX && messageOf(error).includes('exists already')) return makeToken(n + 1);
+    throw error;
+  });
 }
 
 interface PrometheusLinesProps {
@@ -42,6 +34,8 @@ interface PrometheusLinesProps {
 
 export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
   const { isBusy, problem, run } = useAction();
+  const [made, setMade] = useState<CreatedToken | null>(null);
+  const [pasted, setPasted] = useState('');
   const lines = (token: string | null) => (
     <>
       <p>
@@ -53,6 +47,8 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
   );
   if (access.value === null) return null;
   if (isPortOpen()) {
+    // An open port accepts any token, so a mistake would show only after the restart.
+    const token = /tocsin_[0-9a-f]{40}/.exec(pasted)?.[0];
     return (
       <>
         <p>
@@ -66,10 +62,21 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
         />
         <TextField
           label="The token that it prints"
-          value={pasted.value}
-          onInput={(text) => (pasted.value = text)}
+          help="Paste the whole token, and the lines for Prometheus appear."
+          value={pasted}
+          onInput={setPasted}
         />
-        {lines(pasted.value.trim() || 'PASTE_THE_TOKEN_HERE')}
+        {token !== undefined ? (
+          lines(token)
+        ) : (
+          <details>
+            <summary>Connect Prometheus without a token</summary>
+            <p>
+              <strong>These lines work only until Tocsin asks for a login.</strong>
+            </p>
+            {lines('NO_TOKEN_YET')}
+          </details>
+        )}
       </>
     );
   }
@@ -89,17 +96,14 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
       </>
     );
   }
-  if (made.value !== null) {
+  if (made !== null) {
     return (
       <>
-        {lines(made.value.token)}
+        {lines(made.token)}
         <p>
-          These lines have the new token <bdi>{made.value.name}</bdi>.{' '}
+          These lines have the new token <bdi>{made.name}</bdi>.{' '}
           <strong>Copy them now: the token is not shown again.</strong>
         </p>
-        <div>
-          <Button onClick={() => (made.value = null)}>Hide the token</Button>
-        </div>
       </>
     );
   }
@@ -110,7 +114,7 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
       </p>
       <Problem message={problem} />
       <div>
-        <Button icon="plus" disabled={isBusy} onClick={() => run(makeToken)}>
+        <Button icon="plus" disabled={isBusy} onClick={() => run(() => makeToken().then(setMade))}>
           Make a token and show the lines
         </Button>
       </div>
