@@ -180,6 +180,7 @@ function estimatedBytes(command: Command): number {
     case 'signIn':
       return 512 + maxBytes([command.issuer, command.name, command.email ?? '', ...command.groups]);
     case 'invite':
+      return 2_048 + maxBytes([command.maker ?? '']);
     case 'password':
     case 'role':
     case 'revokeToken':

@@ -425,7 +425,7 @@ const FIELDS: {
     endsAt: time,
   }),
   signOut: fc.record({ id }),
-  invite: fc.record({ person: text, role, id, hash: sha256, expiresAt: time, actor }),
+  invite: fc.record({ person: text, role, id, hash: sha256, expiresAt: time, actor, maker: text }),
   password: fc.record({ person: text, replaces: id, id, hash: text, actor }),
   role: fc.record({ person: text, role, actor }),
   token: fc.record({

@@ -39,16 +39,22 @@ export type CredentialAction =
 const name = text(LIMITS.actorName);
 const sha256 = hexText(64);
 
-export const inviteSchema = record({
-  person: name,
-  /** With null, an existing account keeps its role, and a new account gets the default role. */
-  role: optional(oneOf(ROLES)),
-  id: mintedId,
-  hash: sha256,
-  /** A time on the believed clock. */
-  expiresAt: time,
-  actor: actorField,
-});
+export const inviteSchema = record(
+  {
+    person: name,
+    /** With null, an existing account keeps its role, and a new account gets the default role. */
+    role: optional(oneOf(ROLES)),
+    id: mintedId,
+    hash: sha256,
+    /** A time on the believed clock. */
+    expiresAt: time,
+    actor: actorField,
+  },
+  {
+    /** The person who has made the invitation, and so knows its link. Absent if the maker is no person. */
+    maker: text(LIMITS.name),
+  },
+);
 
 /** Creates a missing account, and replaces its invitation. The old password works until the new invitation is redeemed. */
 export type Invite = { readonly kind: 'invite' } & WithOptional<typeof inviteSchema, 'actor'>;

@@ -118,7 +118,7 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   linkKey: [],
   signIn: ['name', 'endsAt'],
   signOut: [],
-  invite: ['person', 'role', 'expiresAt', 'actor'],
+  invite: ['person', 'role', 'expiresAt', 'actor', 'maker'],
   password: ['person', 'actor'],
   role: ['person', 'role', 'actor'],
   token: ['name', 'scopes', 'teams', 'expiresAt', 'actor'],

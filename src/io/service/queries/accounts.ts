@@ -113,7 +113,10 @@ export function accountRow(
     person,
     role,
     status: password === undefined ? waiting : 'active',
-    invitationExpiresAt: invitation === undefined ? null : timeText(invitation.expiresAt),
+    invitationExpiresAt:
+      invitation === undefined || invitation.expiresAt === 0
+        ? null
+        : timeText(invitation.expiresAt),
   };
 }
 
@@ -169,6 +172,30 @@ export function* tokensMadeBy(
   };
 }
 
+/** Returns a warning if the people who go have made invitations that are still valid in `before`. */
+export function* voidedLinkWarnings(
+  before: Accounts,
+  goes: (person: string) => boolean,
+  now: number,
+): Interruptible<readonly string[]> {
+  const invited: string[] = [];
+  for (const [person, { invitation }] of entries(before.accounts)) {
+    yield;
+    if (
+      invitation?.maker !== undefined &&
+      goes(invitation.maker) &&
+      !goes(person) &&
+      !hasExpired(invitation, now)
+    )
+      invited.push(JSON.stringify(person));
+  }
+  if (invited.length === 0) return [];
+  const named = listText(invited.sort(compareStrings).slice(0, NAMED_MAX), invited.length);
+  return [
+    `the unused invitations for ${named} end too, because their maker knows the links (hint: invite these people again)`,
+  ];
+}
+
 export function lastAdminWarnings(before: State, after: State): readonly string[] {
   if (!hasAdminAccount(before) || hasAdminAccount(after)) return [];
   return [`no admin can sign in with an account now ${NEW_ADMIN_HINT}`];
@@ -210,6 +237,7 @@ export function* removedPeopleWarnings(
       'only a rename through the API keeps an account; whoever returns, under any name, needs a new invitation';
     warnings.push(`${what} (hint: ${hint})`, ...lastAdminWarnings(before, after));
   }
+  warnings.push(...(yield* voidedLinkWarnings(before, (person) => !hasPerson(after, person), now)));
   const makers = new Set<string>();
   for (const [, { maker }] of entries(before.tokens)) {
     yield;

@@ -17,12 +17,17 @@ import {
   type ChangedAccount,
   type InvitationAnswer,
 } from '../../../service/api/people/accounts.ts';
-import { lastAdminWarnings, tokensMadeBy } from '../../../service/queries/accounts.ts';
+import {
+  lastAdminWarnings,
+  tokensMadeBy,
+  voidedLinkWarnings,
+} from '../../../service/queries/accounts.ts';
 import { unknownName } from '../../../service/queries/on-call/schedules.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime } from '../modules.ts';
-import { waysInWarnings } from '../sign-in/ways-in.ts';
+import { topicWarnings, waysInWarnings } from '../sign-in/ways-in.ts';
 import { refusedChange } from '../tocsin/definition-changes.ts';
 import { principalOf } from '../tocsin/identity.ts';
 import { peopleOf } from '../tocsin/schedules.ts';
@@ -61,11 +66,12 @@ export async function postInvitation(
     const created = await modules.definitions.change(() => [change], principalOf(c, modules));
     if ('ok' in created && !created.ok) return refusedChange(c, created);
   }
-  const secret = newSecret();
+  const [secret, maker] = [newSecret(), principalOf(c, modules).person];
   const invitation = {
     id: random.uuid(),
     hash: keyHashOf(secret),
     expiresAt: clientTime(node) + INVITATION_MS,
+    ...(maker !== null && { maker }),
   };
   const proposed = await node.propose([
     { kind: 'invite', person, role: posted.role ?? null, ...invitation, actor: c.get('actor') },
@@ -88,6 +94,8 @@ export async function postInvitation(
     warnings: [
       ...resetWarnings(before, person, account.role),
       ...flagWarnings(access.settings),
+      // The role does not limit an old password of the file.
+      ...otherWaysIn({ ...access.settings, oidc: null, proxyAuth: null }, state, person),
       ...lastAdminWarnings(before, state),
     ],
   } satisfies InvitationAnswer);
@@ -148,14 +156,24 @@ async function setRole(
   if (!hasPerson(state, person) || (get(state.accounts, person)?.role ?? null) !== role)
     return problem(c, 409, 'somebody else changed this person at the same time: try again');
   const tokens = await c.get('work').steps(tokensMadeBy(state, person, clientTime(node)));
-  const { email = null, login = person } =
-    state.config?.command.config.receivers.find(({ name }) => name === person) ?? {};
   const warnings = [
     ...lastAdminWarnings(before, state),
     ...(role === 'admin' ? [] : tokens.warnings),
-    ...(role === null
-      ? waysInWarnings(access.settings, { name: person, email, login, groups: [] })
-      : []),
   ];
+  if (role === null) {
+    warnings.push(
+      ...(await c
+        .get('work')
+        .steps(voidedLinkWarnings(before, (each) => each === person, clientTime(node)))),
+      ...otherWaysIn(access.settings, state, person),
+      ...topicWarnings(access.settings, state, person),
+    );
+  }
   return c.json({ person, role, warnings } satisfies ChangedAccount);
+}
+
+function otherWaysIn(settings: WebSettings, { config }: State, name: string): readonly string[] {
+  const { email = null, login = name } =
+    config?.command.config.receivers.find((each) => each.name === name) ?? {};
+  return waysInWarnings(settings, { name, email, login, groups: [] });
 }

@@ -48,7 +48,11 @@ export async function postSignIn(c: Context<HttpEnv>, modules: AccountModules): 
         startsSession: true,
       })
     : access.temporaryRefusal(c, checked.why);
-  return response ?? problem(c, 401, WRONG_PASSWORD);
+  const hint =
+    access.settings.users.size > 0
+      ? '; only a password that was chosen through an invitation works here'
+      : '';
+  return response ?? problem(c, 401, WRONG_PASSWORD + hint);
 }
 
 export function checkInvitation(c: Context<HttpEnv>, modules: AccountModules): Response {

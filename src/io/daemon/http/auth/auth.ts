@@ -338,7 +338,11 @@ export class Access {
     if (why !== 'nobody') this.#warn(c.get('clientAddress'), why);
     if (why === 'limited') {
       c.header('Retry-After', String(HTTP_LIMITS.failureEveryMs / 1_000));
-      return problem(c, 429, 'too many failed authentication attempts from this address');
+      return problem(
+        c,
+        429,
+        'too many failed authentication attempts from this address: wait a few seconds',
+      );
     }
     return null;
   }

@@ -1,5 +1,6 @@
 /** Words the warnings about the grants and passwords that still let somebody in after their sessions have ended. */
 
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
 import type { Grant } from '../../../base/ports/sign-in.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
@@ -65,5 +66,19 @@ function grantWarnings(
     ...warnings,
     `a grant for a group in ${section}.grants may still let ${quoted} sign in; Tocsin does not know their groups ` +
       '(hint: disable their account at the provider)',
+  ];
+}
+
+/** With `--accounts`, a session shows the person's ntfy topic. So whoever had the session may still get the pages. */
+export function topicWarnings(
+  { hasAccounts }: WebSettings,
+  { config }: State,
+  name: string | null,
+): readonly string[] {
+  const person = config?.command.config.receivers.find((each) => each.name === name);
+  if (!hasAccounts || person?.integrations.some(({ type }) => type === 'ntfy') !== true) return [];
+  return [
+    `whoever has seen the ntfy topic of ${JSON.stringify(name)} can still read and acknowledge the pages ` +
+      '(hint: after a lost device or a leaked password, give the person a new topic)',
   ];
 }

@@ -45,8 +45,10 @@ export function* foldCredential(tx: Transaction, command: CredentialCommand): In
 }
 
 function invite(tx: Transaction, command: Invite): void {
-  const { expiresAt, hash, id, person, role } = command;
+  const { expiresAt, hash, id, maker, person, role } = command;
   if (!hasPerson(tx, person)) return ignore(tx, command, 'there is no such person');
+  if (maker !== undefined && !hasPerson(tx, maker))
+    return ignore(tx, command, 'its maker has left');
   if (tx.get('accounts', person) === undefined) {
     if (tx.base.accounts.size + tx.added.accounts >= ACCOUNTS_MAX)
       return ignore(tx, command, `there are ${ACCOUNTS_MAX} accounts`);
@@ -58,7 +60,7 @@ function invite(tx: Transaction, command: Invite): void {
     if (role !== null && role !== account.role) account.changedAt.role = timeOf(tx, command);
     account.role = role ?? account.role;
     account.changedAt.invitation = timeOf(tx, command);
-    account.invitation = { id, hash, expiresAt };
+    account.invitation = { id, hash, expiresAt, ...(maker !== undefined && { maker }) };
   });
   record(tx, command, 'invite', invited.role);
 }
@@ -86,6 +88,7 @@ function* setRole(tx: Transaction, command: SetRole): Interruptible<void> {
   if (role === null) {
     for (const session of yield* sessionsOf(tx, before)) endSession(tx, session);
     tx.remove('accounts', person);
+    yield* followMakers(tx, (maker) => (maker === person ? undefined : maker));
     return record(tx, command, 'endAccount');
   }
   tx.update('accounts', person, (account) => {
@@ -142,11 +145,38 @@ export function* followPeople(
     for (const id of yield* sessionsOf(tx, account))
       tx.update('sessions', id, (session) => void (session.name = name));
   }
+  yield* followMakers(tx, (maker) => (hasPerson(tx, maker) ? maker : newName('people', maker)));
   for (const [name, { maker, teams }] of tx.entries('tokens')) {
     yield;
     tx.update('tokens', name, (token) => {
       if (maker !== null && !hasPerson(tx, maker)) token.maker = newName('people', maker) ?? null;
       for (const [i, team] of teams.entries()) token.teams[i] = newName('teams', team) ?? team;
+    });
+  }
+}
+
+/** Renames the makers of invitations. If `nameOf` returns undefined, the invitation ends, because its maker could use it. */
+function* followMakers(
+  tx: Transaction,
+  nameOf: (maker: string) => string | undefined,
+): Interruptible<void> {
+  const changed = yield* tx.selected(
+    'accounts',
+    ({ invitation }) =>
+      invitation?.maker !== undefined && nameOf(invitation.maker) !== invitation.maker,
+  );
+  for (const person of changed.keys()) {
+    yield;
+    tx.update('accounts', person, ({ changedAt, invitation }) => {
+      if (invitation?.maker === undefined) return;
+      const maker = nameOf(invitation.maker);
+      if (maker !== undefined) {
+        invitation.maker = maker;
+        return;
+      }
+      delete invitation.maker;
+      invitation.expiresAt = 0;
+      changedAt.invitation = tx.at;
     });
   }
 }

@@ -25,8 +25,11 @@ export interface Account {
   readonly changedAt: Readonly<Record<'role' | 'password' | 'invitation', number>>;
   /** Absent until the first invitation is redeemed. */
   readonly password?: Credential;
-  /** Stays after it has expired, so that an admin sees why the person cannot sign in. */
-  readonly invitation?: Credential & { readonly expiresAt: number };
+  /**
+   * Stays after it has expired, so that an admin sees why the person cannot sign in. `expiresAt` becomes 0 when the
+   * maker's account ends, or when the maker is removed.
+   */
+  readonly invitation?: Credential & { readonly expiresAt: number; readonly maker?: string };
 }
 
 /** `maker` becomes null when that person is removed. */

@@ -25,8 +25,13 @@ it.for([
   const ana = await join('ana', 'admin');
   const prometheus = await token({ name: 'prometheus', scopes: ['push'] }, basic('ana'));
   const secret = await invite('ana');
-  expect(JSON.stringify(await ok(KEY, request, body))).toMatch(/keep working: .{2}prometheus/);
-  expect(node.view().state.sessions.size + node.view().state.accounts.size).toBe(0);
+  const { url = '' } = await ok(ana, 'POST people/ben/invitation', { role: 'admin' });
+  const answer = JSON.stringify(await ok(KEY, request, body));
+  expect(answer).toMatch(/keep working: .{2}prometheus/);
+  expect(answer).toMatch(/unused invitations for .{2}ben/);
+  expect((await redeem(url.slice(-40))).status).toBe(410);
+  expect(await ok(KEY, 'GET accounts')).toMatchObject([{ person: 'ben', status: 'expired' }]);
+  expect(node.view().state.sessions.size).toBe(0);
   await ok(KEY, 'PUT definitions/people/ana', HOOK);
   expect([await status(ana, 'GET me'), await status(basic('ana'), 'GET me')]).toEqual([401, 401]);
   expect((await redeem(secret)).status).toBe(410);
@@ -39,11 +44,13 @@ it("follows the API's rename of a person and of a team", async () => {
   const ana = await join('ana', 'admin');
   await ok(ana, 'PUT definitions/teams/data', {});
   const script = await token({ name: 'script', scopes: ['define'], teams: ['data'] }, ana);
+  await ok(ana, 'POST people/ben/invitation');
   await ok(ana, 'POST definitions/people/ana/rename', { name: 'anna' });
   await ok(basic('anna'), 'POST definitions/teams/data/rename', { name: 'lake' });
   expect(await ok(ana, 'GET me')).toMatchObject({ name: 'anna', person: 'anna' });
   expect(await ok(script, 'GET me')).toMatchObject({ teams: ['lake'] });
   expect(await ok(KEY, 'POST people/anna/leave', { successor: 'ben' })).toMatchObject({
+    warnings: expect.arrayContaining([expect.stringContaining('invitations for "ben"')]),
     tokens: ['script'],
     ended: { accounts: 1, sessions: 1 },
   });
@@ -134,4 +141,12 @@ it('warns of a token that expires, of a lost flag, and of the flag before the en
     expect(await site.ok(KEY, 'GET status')).toMatchObject({
       accessWarnings: [expect.stringContaining(text)],
     });
+});
+
+it('says that the ntfy topic outlives a session and an account', async () => {
+  const { join, ok, send } = await openSite();
+  await ok(KEY, 'PUT definitions/people/ana', { ntfy_configs: [{ topic: 'anas' }] });
+  await join('ana');
+  for (const request of ['DELETE sessions/ana', 'DELETE people/ana/account'])
+    expect((await send(KEY, request)).text).toContain('give the person a new topic');
 });

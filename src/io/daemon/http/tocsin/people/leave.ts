@@ -30,7 +30,11 @@ import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';
 import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
-import { onlyAdminWarnings, tokensMadeBy } from '../../../../service/queries/accounts.ts';
+import {
+  onlyAdminWarnings,
+  tokensMadeBy,
+  voidedLinkWarnings,
+} from '../../../../service/queries/accounts.ts';
 import { referrersOf } from '../../../../service/queries/dependents.ts';
 import {
   comingAbsences,
@@ -201,6 +205,7 @@ function* answerOf(
   const lastAdmin = yield* onlyAdminWarnings(before, leaver);
   const warnings = [
     ...lastAdmin,
+    ...(yield* voidedLinkWarnings(before, (each) => each === leaver, clientTime(modules.node))),
     ...calendars.warnings,
     ...silences,
     ...waysIn,

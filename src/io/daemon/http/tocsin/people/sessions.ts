@@ -20,7 +20,7 @@ import { jsonList, problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import type { HttpModules } from '../../modules.ts';
 import { personOf } from '../../sign-in/users.ts';
-import { waysInWarnings } from '../../sign-in/ways-in.ts';
+import { topicWarnings, waysInWarnings } from '../../sign-in/ways-in.ts';
 
 export async function getSessions(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const users = await c.get('work').steps(signedInUsers(node.view().state, node.time().offsetMs));
@@ -83,7 +83,10 @@ export async function deleteSessions(
   if (!proposed.ok) return refusalResponse(c, proposed);
   const groups = [...sessions.values()].flatMap((each) => each.groups);
   const email = [...sessions.values()].find((each) => each.email !== null)?.email ?? null;
-  const warnings = [...waysInWarnings(settings, { name, email, groups })];
+  const warnings = [
+    ...waysInWarnings(settings, { name, email, groups }),
+    ...topicWarnings(settings, state, personOf(state, first)),
+  ];
   if ([...sessions.values()].some(isOfAccount))
     warnings.push(
       `the password of ${JSON.stringify(name)} still works (hint: if somebody else knows it, end the account, and invite the person again)`,
