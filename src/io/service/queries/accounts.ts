@@ -130,7 +130,7 @@ export function* accountRows(
   return yield* sortInterruptibly(rows, (a, b) => compareStrings(a.person, b.person));
 }
 
-export function tokenRow(name: string, token: Token, now: number): TokenRow {
+export function tokenRow(name: string, token: Token, now: number, lastUse?: number): TokenRow {
   const { actor, at, expiresAt, scopes, teams } = token;
   return {
     name,
@@ -140,12 +140,18 @@ export function tokenRow(name: string, token: Token, now: number): TokenRow {
     isExpired: hasExpired(token, now),
     createdAt: timeText(at),
     createdBy: actor,
+    ...(lastUse !== undefined && { lastUsedAt: timeText(lastUse) }),
   };
 }
 
-export function* tokenRows({ tokens }: Tokens, now: number): Interruptible<readonly TokenRow[]> {
+export function* tokenRows(
+  { tokens }: Tokens,
+  now: number,
+  lastUses?: WeakMap<Token, number>,
+): Interruptible<readonly TokenRow[]> {
   const rows: TokenRow[] = [];
-  for (const [name, token] of entries(tokens)) yield void rows.push(tokenRow(name, token, now));
+  for (const [name, token] of entries(tokens))
+    yield void rows.push(tokenRow(name, token, now, lastUses?.get(token)));
   return yield* sortInterruptibly(rows, (a, b) => compareStrings(a.name, b.name));
 }
 

@@ -48,6 +48,7 @@ it('leads from an open port to accounts and tokens', { timeout: 120_000 }, async
   const invited = await run('invite', 'ana', '--role', 'admin');
   expect(invited.stdout).toMatch(/^http:\S+#\/invitation\/\w+\n$/);
   expect(invited.stderr).toContain('ana has the role admin');
+  expect((await run('account', 'ls')).stderr).toBe('note: people without an account: ben\n');
   expect(await withInput(`${OLD}\r\n`, 'account', 'redeem', invited.stdout.trim())).toMatchObject({
     code: 0,
   });

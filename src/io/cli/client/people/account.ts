@@ -17,7 +17,13 @@ import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';
 import { notEmpty } from '../../shared/flag-values.ts';
 import { Output } from '../../shared/render-output.ts';
-import { listLines, outputOption, type Column, type Format } from '../../shared/render-table.ts';
+import {
+  cellText,
+  listLines,
+  outputOption,
+  type Column,
+  type Format,
+} from '../../shared/render-table.ts';
 import { withLocalTimes, zoneOption } from '../../shared/time-flags.ts';
 import { readPasswords } from './read-passwords.ts';
 
@@ -102,7 +108,40 @@ async function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
   if (!asked.ok) return printFailure(asked, io);
   const rows = withLocalTimes(asked.value, flags);
   await new Output(io.stdout).lines(listLines('accounts', ACCOUNT_COLUMNS, rows, flags.output));
+  if (flags.output === 'table')
+    await new Output(io.stderr).lines(await readinessNotes(rows, flags));
   return EXIT.ok;
+}
+
+/** Names the people who have no account, and the people who cannot be paged. */
+async function readinessNotes(
+  accounts: readonly AccountRow[],
+  flags: NodeFlags,
+): Promise<readonly string[]> {
+  const [all, pageable] = await Promise.all([
+    askNode(
+      { method: 'GET', path: `${TOCSIN_API}/definitions/people` },
+      z.array(z.object({ name: z.string() })),
+      flags,
+    ),
+    askNode(
+      { method: 'GET', path: `${TOCSIN_API}/on-call` },
+      z.object({ people: z.array(z.string()) }),
+      flags,
+    ),
+  ]);
+  if (!all.ok || !pageable.ok) return [];
+  const note = (what: string, others: readonly string[]): readonly string[] => {
+    const names = all.value.map(({ name }) => name).filter((name) => !others.includes(name));
+    return names.length === 0 ? [] : [cellText(`note: ${what}: ${names.join(', ')}`)];
+  };
+  return [
+    ...note(
+      'people without an account',
+      accounts.map(({ person }) => person),
+    ),
+    ...note('people who cannot be paged, because they have no channel', pageable.value.people),
+  ];
 }
 
 function setRole(name: string, role: Role | null, flags: NodeFlags): Change {

@@ -115,7 +115,13 @@ async function list(flags: Flags, io: Terminals): Promise<ExitCode> {
   const asked = await askNode({ method: 'GET', path: PATH }, z.array(tokenSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
   const rows = withLocalTimes(asked.value, flags);
-  await new Output(io.stdout).lines(listLines('tokens', TOKEN_COLUMNS, rows, flags.output));
+  const lastUse: Column<TokenRow> = {
+    title: 'LAST-USED-HERE',
+    text: ({ lastUsedAt = '' }) => lastUsedAt,
+  };
+  await new Output(io.stdout).lines(
+    listLines('tokens', [...TOKEN_COLUMNS, lastUse], rows, flags.output),
+  );
   return EXIT.ok;
 }
 

@@ -40,7 +40,12 @@ export function accountRoutes(serve: Serve, modules: AccountModules): void {
   const changing = new Set<string>();
   change(API.accounts.changePassword, (c) => putPassword(c, modules, changing));
   serve(API.tokens.list, async (c) =>
-    jsonList(c, await c.get('work').steps(tokenRows(node.view().state, clientTime(node)))),
+    jsonList(
+      c,
+      await c
+        .get('work')
+        .steps(tokenRows(node.view().state, clientTime(node), modules.access.stored.lastUses)),
+    ),
   );
   change(API.tokens.create, postToken);
   change(API.tokens.revoke, deleteToken);

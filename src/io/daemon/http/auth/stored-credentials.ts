@@ -4,7 +4,11 @@ import { createHmac } from 'node:crypto';
 import { actorOf } from '../../../../commands/actor.ts';
 import { SCOPES_OF_ROLE } from '../../../../commands/cluster/roles.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
-import { issuerOf, type Credential } from '../../../../projections/fold/state/tables/accounts.ts';
+import {
+  issuerOf,
+  type Credential,
+  type Token,
+} from '../../../../projections/fold/state/tables/accounts.ts';
 import type { Scope } from '../../../base/ports/sign-in.ts';
 import { hasExpired, personSigningIn, tokenWithHash } from '../../../service/queries/accounts.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -24,6 +28,8 @@ export class StoredCredentials {
   readonly #node: HttpModules['node'];
   readonly #passwords: Passwords;
   readonly #failures: FailureLimit;
+  /** When each token was last used. It is only in memory, so that a push writes nothing more to the log. */
+  readonly lastUses = new WeakMap<Token, number>();
 
   constructor(node: HttpModules['node'], passwords: Passwords, failures: FailureLimit) {
     this.#node = node;
@@ -36,7 +42,9 @@ export class StoredCredentials {
     const node = this.#node;
     const { state } = node.view();
     const name = tokenWithHash(state, hash);
-    if (name === undefined) return null;
+    const row = get(state.tokens, name ?? '');
+    if (name === undefined || row === undefined) return null;
+    this.lastUses.set(row, clientTime(node));
     const scopes = (): readonly Scope[] | null => {
       const token = get(node.view().state.tokens, name);
       return token?.hash === hash && !hasExpired(token, clientTime(node)) ? token.scopes : null;
@@ -44,7 +52,7 @@ export class StoredCredentials {
     return {
       actor: actorOf('token', name),
       scopes,
-      tokenTeams: get(state.tokens, name)?.teams,
+      tokenTeams: row.teams,
       stored: 'token',
     };
   }

@@ -94,6 +94,11 @@ export const tokenSchema = z.object({
   isExpired: z.boolean(),
   createdAt: time,
   createdBy: actorSchema.nullable(),
+  lastUsedAt: time
+    .optional()
+    .describe(
+      'When this port last saw the token. Absent if that has not happened since the member started.',
+    ),
 });
 
 export type TokenRow = z.infer<typeof tokenSchema>;

@@ -78,7 +78,9 @@ it('ends a token by revocation and by expiry, also if its name is used again', a
   expect([await status(first, 'GET me'), await status(second, 'GET me')]).toEqual([401, 200]);
   harness.clock.advance(1_000);
   expect(await status(second, 'GET me')).toBe(401);
-  expect(await ok(KEY, 'GET tokens')).toMatchObject([{ name: 'ci', isExpired: true }]);
+  expect(await ok(KEY, 'GET tokens')).toMatchObject([
+    { name: 'ci', isExpired: true, lastUsedAt: '2024-03-05T12:00:01.000Z' },
+  ]);
 });
 
 it.for([

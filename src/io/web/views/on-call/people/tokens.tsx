@@ -71,27 +71,37 @@ export function Tokens() {
         <p class="soft">Prometheus and scripts use a token in place of a password.</p>
       )}
       <ul>
-        {shown.map(({ createdAt, createdBy, expiresAt, isExpired, name, scopes, teams }) => (
-          <li key={name}>
-            <p>
-              <strong>
-                <bdi>{name}</bdi>
-              </strong>{' '}
-              {scopes.join(', ')}
-              {teams.length > 0 && <bdi> (teams: {teams.join(', ')})</bdi>}
-              <br />
-              <span class="soft small">
-                made <Time at={createdAt} />
-                {createdBy?.kind === 'user' && <bdi> by {createdBy.name}</bdi>}
-                {expiresAt !== null &&
-                  `, ${isExpired ? 'expired' : 'expires'} ${momentText(expiresAt)}`}
-              </span>
-            </p>
-            <Button name={`Revoke ${name}`} onClick={() => setChosen(name)}>
-              Revoke
-            </Button>
-          </li>
-        ))}
+        {shown.map(
+          ({ createdAt, createdBy, expiresAt, isExpired, lastUsedAt, name, scopes, teams }) => (
+            <li key={name}>
+              <p>
+                <strong>
+                  <bdi>{name}</bdi>
+                </strong>{' '}
+                {scopes.join(', ')}
+                {teams.length > 0 && <bdi> (teams: {teams.join(', ')})</bdi>}
+                <br />
+                <span class="soft small">
+                  made <Time at={createdAt} />
+                  {createdBy?.kind === 'user' && <bdi> by {createdBy.name}</bdi>}
+                  {expiresAt !== null &&
+                    `, ${isExpired ? 'expired' : 'expires'} ${momentText(expiresAt)}`}
+                  {lastUsedAt !== undefined && (
+                    <>
+                      ,{' '}
+                      <strong>
+                        last used <Time at={lastUsedAt} />
+                      </strong>
+                    </>
+                  )}
+                </span>
+              </p>
+              <Button name={`Revoke ${name}`} onClick={() => setChosen(name)}>
+                Revoke
+              </Button>
+            </li>
+          ),
+        )}
       </ul>
       {more}
       {isMaking && <TokenDialog onMade={refresh} onClose={() => setMaking(false)} />}
