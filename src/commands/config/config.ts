@@ -401,5 +401,15 @@ export function integrationKey(receiver: string, integration: Integration): stri
 
 /** Whether this is a person who has no channel, and so cannot be paged. */
 export function lacksChannels(receiver: Receiver | undefined): boolean {
-  return receiver?.isPerson === true && receiver.integrations.length === 0;
+  return (
+    receiver?.isPerson === true && receiver.integrations.length === 0 && !('isLeftOut' in receiver)
+  );
+}
+
+/**
+ * Returns a receiver that sends nothing, for a what-if. Such a person may stay on call, unlike a person who
+ * {@link lacksChannels}. The mark `isLeftOut` is never stored.
+ */
+export function leftOutReceiver(receiver: Receiver): Receiver & { readonly isLeftOut: true } {
+  return { ...receiver, integrations: [], isLeftOut: true };
 }

@@ -1,5 +1,6 @@
 /** Applies the changes of `--set` and `--without` to the definitions that the API owns. */
 
+import { leftOutReceiver } from '../../../commands/config/config.ts';
 import {
   hasIntegrations,
   type Definition,
@@ -86,7 +87,7 @@ export function withoutInDefinitions(thing: string, name: string): DefinitionEdi
       return (put) => {
         const { receivers } = put.definition.model;
         if (receivers === undefined || put.name !== name) return put;
-        return withParts(put, { model: { receivers: { ...receivers, integrations: [] } } });
+        return withParts(put, { model: { receivers: leftOutReceiver(receivers) } });
       };
     case 'interval':
       return (put) => {

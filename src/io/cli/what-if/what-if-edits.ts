@@ -1,6 +1,11 @@
 /** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
-import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
+import {
+  leftOutReceiver,
+  type ApplyConfig,
+  type Config,
+  type Route,
+} from '../../../commands/config/config.ts';
 import { withLists } from '../../../projections/fold/state/config/lists.ts';
 import { allChecks } from '../../../projections/views/conditions/check-of-alert.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
@@ -168,7 +173,7 @@ const WITHOUT: Readonly<Record<string, Without | undefined>> = {
   receiver: (config, name) => {
     if (!config.receivers.some((each) => each.name === name)) return null;
     const receivers = config.receivers.map((each) =>
-      each.name === name ? { ...each, integrations: [] } : each,
+      each.name === name ? leftOutReceiver(each) : each,
     );
     return { ...config, receivers };
   },
