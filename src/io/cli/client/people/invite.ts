@@ -56,7 +56,10 @@ async function invite(name: string, flags: Flags, io: Terminals): Promise<ExitCo
   ]);
   await new Output(io.stderr).lines([
     ...(isNewPerson
-      ? [`Created the person ${name}, who has no channel and cannot be paged yet.`]
+      ? [
+          `Created the person ${name}, who has no channel and cannot be paged yet.`,
+          `For a link that leads to a test page, first open ${name} under On call → People, and press Connect a phone.`,
+        ]
       : []),
     `${name} has the role ${role}. The link works once, until ${expiresAt}.`,
     ...addressNotes(asked.value),
