@@ -76,7 +76,7 @@ async function ask(
   return harness.request(url, {
     method: verb,
     headers,
-    ...(method === 'POST' ? { body: '[]' } : {}),
+    ...(method === 'POST' || path.endsWith('/account') ? { body: '[]' } : {}),
   });
 }
 
@@ -173,12 +173,16 @@ describe('each route with each credential', () => {
     }
   });
 
-  it('without users and tokens every client may do everything that needs no key of an intake, and no person', async () => {
+  it('without users and tokens every client may do everything that needs no key of an intake and no person, except make credentials', async () => {
     const harness = await openHarness();
     for (const route of harness
       .routes()
       .filter((each) => !(each in INTAKE_ROUTES) && !needsPerson(each))) {
-      expect([401, 403]).not.toContain((await ask(harness, route, null)).status);
+      const { status } = await ask(harness, route, null);
+      expect([route, status === 401 || status === 403]).toEqual([
+        route,
+        ROUTES[route]?.makesCredentials === true,
+      ]);
     }
   });
 });
