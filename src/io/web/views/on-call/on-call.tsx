@@ -12,12 +12,10 @@ import { Icon } from '../../components/icon.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
-import { UnreachableOnCall } from '../../components/notifications/unreachable.tsx';
 import { byTeam } from '../../components/teams/by-team.tsx';
 import { access } from '../../core/access.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
-import { momentText } from '../../core/days.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';
 import { plainText } from '../../core/plain-text.ts';
@@ -28,13 +26,13 @@ import { Calendar } from './calendar.tsx';
 import { useEscalations, useOnCall } from './data.ts';
 import { Escalations } from './escalations.tsx';
 import { hasShifts, MyShifts } from './my-shifts.tsx';
-import { PeopleLinks } from './names.tsx';
 import './on-call.css';
 import { OpenPages, PageButton } from './pages.tsx';
 import { People } from './people.tsx';
 import { Absences } from './people/absences.tsx';
 import { PersonPage } from './person.tsx';
 import { Policies } from './policies.tsx';
+import { ScheduleCard } from './schedule-cards.tsx';
 import { Schedules } from './schedules.tsx';
 import { useShowMore } from './show-more.tsx';
 import { Subscriptions } from './subscriptions.tsx';
@@ -225,43 +223,4 @@ function Now({ path, query }: Route) {
 
 function hasGap(schedules: readonly ScheduleDetails[]): boolean {
   return schedules.some(({ person }) => person === null);
-}
-
-interface ScheduleCardProps {
-  readonly schedule: ScheduleDetails;
-  readonly isChosen: boolean;
-  readonly query: URLSearchParams;
-}
-
-function ScheduleCard({
-  schedule: { name, next, override, peopleOnCall, person, until },
-  isChosen,
-  query,
-}: ScheduleCardProps) {
-  const isGapNext = person !== null && until !== null && next?.startsAt !== until;
-  return (
-    <li class={person === null ? 'card tone-bad' : 'card'}>
-      <a class="soft" href={linkTo(['on-call', name], query)} aria-current={isChosen}>
-        <bdi>{name}</bdi>
-      </a>
-      <strong>
-        <Icon name={person === null ? 'warning' : 'person'} />
-        <PeopleLinks people={peopleOnCall} nobody="Nobody" />
-        {override !== null && <span class="count">override</span>}
-      </strong>
-      <span>{until === null ? 'with no end in sight' : `until ${momentText(until)}`}</span>
-      {isGapNext && (
-        <Mark tone="bad" icon="warning">
-          then nobody
-        </Mark>
-      )}
-      {next !== null && (
-        <span class="soft">
-          next <PeopleLinks people={next.people} />
-          {isGapNext && `, from ${momentText(next.startsAt)}`}
-        </span>
-      )}
-      <UnreachableOnCall schedule={name} />
-    </li>
-  );
 }
