@@ -237,7 +237,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       await page.locator('.fired .strip').waitFor({ state: 'attached' });
       await expectUsableOnScreens(page);
       await button('Save').click();
-      await page.getByText('Definition, editable here').waitFor();
+      await page.getByText('Definition', { exact: true }).waitFor();
       const name = 'UnwatchedTemperatureHigh';
       expect(await stored(`checks/${name}`)).toEqual({
         name,
@@ -267,7 +267,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       await field('Value to judge').fill('sum(series, 10m)');
       await warnings().toEqual([]);
       await button('Save').click();
-      await page.getByText('Definition, editable here').waitFor();
+      await page.getByText('Definition', { exact: true }).waitFor();
       for (const item of ['checks/Errors', 'monitors/stats'])
         await fetch(`${node.url}/tocsin/v1/${item}`, { method: 'DELETE' });
     });
@@ -306,7 +306,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       expect(await field('Threshold above').inputValue()).toBe('99');
       await button('Undo').click();
       await button('Save mine over theirs').click();
-      await page.getByText('Definition, editable here').waitFor();
+      await page.getByText('Definition', { exact: true }).waitFor();
       expect(await stored('checks/Shared')).toEqual({ ...check, for: '5m' });
       expect(await page.locator('main img').count()).toBe(0);
     });

@@ -226,7 +226,7 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     await link('Make an editable copy').click();
     await button('Save').click();
     await textOf(page.locator('.watched > [aria-current]')).toMatch(
-      /^ops-copy editable here At once, it notifies whoever is on call in primary/,
+      /^ops-copy At once, it notifies whoever is on call in primary/,
     );
   });
 
@@ -380,7 +380,7 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     await field('Name').fill('zenith');
     await button('Save').click();
     await expectMessage(page, 'The time interval zenith is saved.');
-    await textOf(page.locator('.watched > [aria-current]')).toContain('zenith editable here');
+    await textOf(page.locator('.watched > [aria-current]')).toContain('zenith');
     await page.getByText('51 to 52 of 52').waitFor();
     await button('Previous').click();
     await page.getByText('1 to 50 of 52').waitFor();

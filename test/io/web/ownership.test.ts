@@ -42,9 +42,6 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   const admin = await open(ADMIN, 'on-call?edit=escalations');
   await admin.getByLabel('Name', { exact: true }).waitFor();
   expect(await admin.getByLabel('Team', { exact: true }).count()).toBe(0);
-  await visit(admin, daemon.url('/#/on-call?show=people'));
-  await admin.getByRole('link', { name: 'Policies' }).waitFor();
-  expect(await admin.getByRole('link', { name: 'Teams' }).count()).toBe(0);
 
   await visit(admin, daemon.url('/#/on-call?edit=teams'));
   await admin.getByLabel('Name', { exact: true }).fill('payments');
@@ -55,6 +52,9 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   await api('PUT', 'teams/search', { people: ['gita'], groups: ['search-sre', 'search-dev'] });
   await api('PUT', 'escalations/find', { team: 'search', steps: [{ notify: ['gita'] }] });
   await api('PUT', 'checks/Slow', { team: 'search', series: 'search.ms', above: 500 });
+  await admin.getByText('The team owns no policy that pages.').waitFor();
+  await visit(admin, daemon.url('/#/on-call?show=teams&team=search'));
+  await admin.getByText('(may not page this team)').waitFor();
   await admin.getByText('whoever signs in with the group').waitFor();
   await expectUsable(admin);
 
@@ -69,8 +69,10 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
 
   await visit(lead, daemon.url('/#/on-call?show=teams'));
   await lead.getByText('You are a member.').waitFor();
-  expect(await lead.getByRole('main').textContent()).not.toMatch(/editable here|Edit/);
-  expect(await admin.getByRole('link', { name: 'Edit', exact: true }).count()).toBe(2);
+  await lead.getByRole('link', { name: /^search/ }).click();
+  await lead.getByText('No alert leads to a policy of this team.').waitFor();
+  expect(await lead.getByRole('link', { name: /^Change the/ }).count()).toBe(0);
+  expect(await admin.getByRole('link', { name: /^Change the/ }).count()).toBe(2);
   await visit(lead, daemon.url('/#/setup/team?team=payments'));
   await lead.getByText('Only an admin can add a new colleague').waitFor();
 

@@ -11,11 +11,11 @@ const VIEW_OF_KIND: Readonly<Record<DefinitionKind, string>> = {
   monitors: 'checks',
   receivers: 'notifications',
   time_intervals: 'notifications',
+  teams: 'on-call',
   people: 'on-call',
   schedules: 'on-call',
   escalations: 'on-call',
   subscriptions: 'on-call',
-  teams: 'on-call',
 };
 
 export const ALL_KINDS = Object.keys(VIEW_OF_KIND) as readonly DefinitionKind[];

@@ -100,7 +100,7 @@ async function addSecondTeam(company: Company, ana: User): Promise<void> {
   await button('Name the first team').click();
   await field('Name of the first team').waitFor({ state: 'detached' });
   await link('Finish').click();
-  await textOf(ana.step).toContain('The policy on-call is the catch-all.');
+  await textOf(ana.step).toContain('The policy platform is the catch-all.');
   await look('company-team-summary');
 
   // The first team's escalation of the open alert has ended.
@@ -111,7 +111,7 @@ async function addSecondTeam(company: Company, ana: User): Promise<void> {
   await fire(n3, 'LedgerBehind', 'paymnts');
   await expect.poll(() => company.pagedFor('LedgerBehind')).toEqual(['ana']);
   await expect.poll(() => policiesOf(company, 'RefundsStuck')).toEqual(['payments']);
-  await expect.poll(() => policiesOf(company, 'LedgerBehind')).toEqual(['on-call']);
+  await expect.poll(() => policiesOf(company, 'LedgerBehind')).toEqual(['platform']);
   await pressAcknowledge(company.pagesOf('ana').at(-1));
 }
 

@@ -103,13 +103,13 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await admin.button('Name the first team').click();
     await admin.field('Name of the first team').waitFor({ state: 'detached' });
     await admin.link('Finish').click();
-    await textOf(admin.step).toContain('The policy on-call is the catch-all.');
+    await textOf(admin.step).toContain('The policy platform is the catch-all.');
     expect([
       await policiesOf('team=payments', 'severity=critical'),
       await policiesOf('team=payments', 'severity=warning'),
       await policiesOf('team=paymnts', 'severity=critical'),
       await policiesOf('severity=warning'),
-    ]).toEqual([['payments'], ['payments-can-wait'], ['on-call'], ['can-wait']]);
+    ]).toEqual([['payments'], ['payments-can-wait'], ['platform'], ['platform-can-wait']]);
     expect(await api('tocsin/v1/definitions/teams')).toMatchObject([
       { name: 'payments', definition: { people: ['gita', 'hugo'] } },
       { name: 'platform', definition: { people: ['ana', 'ben'] } },
@@ -138,6 +138,20 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await go(`#/silences/new?filter=${encodeURIComponent('{severity="critical"}')}`);
     await textOf(main).toContain('This mutes alerts of 1 other team: platform (1).');
 
+    await admin.go('#/on-call');
+    await admin.link('Team payments').click();
+    const home = admin.page.getByRole('main');
+    await textOf(home).toContain('Alerts above a warning with team="payments" page the team.');
+    await textOf(home).toMatch(/^(?!.*DiskFull).*Refunds\s*paging gita/s);
+    await admin.look('team-page');
+    // The admin is a member of another team, whose label the check must not get.
+    await admin.link('Add a check').click();
+    await expect
+      .poll(() => admin.page.locator('textarea').last().inputValue())
+      .toMatch(/labels: \{team: payments\}\nteam: payments/);
+    await admin.go('#/on-call?show=teams&team=platform');
+    await textOf(home).toContain('Critical alerts page the team, unless another team takes them.');
+
     await go('#/checks?edit=checks');
     const yaml = page.locator('textarea').last();
     await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);
@@ -150,8 +164,8 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     const lesser = page.getByLabel('The lesser severities go to');
     await expect.poll(() => lesser.inputValue()).toBe('payments-can-wait');
     await button('Remove the route to the policy payments').click();
-    await field('Notify').selectOption('escalation:on-call');
-    await expect.poll(() => lesser.inputValue()).toBe('can-wait');
+    await field('Notify').selectOption('escalation:platform');
+    await expect.poll(() => lesser.inputValue()).toBe('platform-can-wait');
     expect(await page.locator('optgroup[label="Policies of payments"] option').count()).toBe(2);
 
     await api('api/v2/alerts', 'POST', [
@@ -176,6 +190,38 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await textOf(main).toMatch(
       /Saving does not add ines to the members .* hugo stays in the team payments/,
     );
+    expect(complaints).toEqual([]);
+  });
+
+  it('names the only team in one step, and returns to its page after each change', async () => {
+    const { open, policiesOf } = await start();
+    const { button, complaints, field, link, look, page } = await open('ana', '#/on-call');
+    const section = (name: string) => page.getByRole('region', { name });
+    const name = 'Ops <b> a/b #1';
+    await link('Give your team a page').click();
+    await field('Name of the team').fill(name);
+    await look('team-unnamed');
+    await button('Name the team').click();
+    await link('Change the turns').click();
+    expect(await policiesOf('severity=critical')).toEqual([name]);
+    await button('Add ines').click();
+    await look('team-single-step');
+    await button('Save the rotation').click();
+    await textOf(section('People')).toContain('ines');
+
+    await link('Add a heartbeat').click();
+    await field('Name').fill('backup');
+    await button('Save').click();
+    await link(`← Team ${name}`).click();
+    await textOf(section('Sources')).toContain('Heartbeats of jobs: backup.');
+
+    await button('Cover a shift').first().click();
+    await button('hugo').click();
+    await textOf(section('On call now')).toMatch(/hugo\s*override/);
+    await button('Page this team').click();
+    await field('Message').fill('Nobody can pay');
+    await button('Page now').click();
+    await textOf(section('1 open alert')).toMatch(/Nobody can pay\s*paging hugo/);
     expect(complaints).toEqual([]);
   });
 

@@ -98,7 +98,7 @@ function CheckRow({ definition, name, owner, position, status, team }: Check) {
           </span>
           <span>
             <code class="soft">{patternsOf(definition).join(', ')}</code>{' '}
-            <Owner kind="checks" owner={owner} team={team} />
+            <Owner owner={owner} team={team} />
           </span>
         </span>
         <Counts {...status} />

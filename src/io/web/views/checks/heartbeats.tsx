@@ -91,7 +91,7 @@ function Line(heartbeat: Heartbeat) {
       <span class="subject">
         <span>
           <bdi class="title">{heartbeat.name}</bdi> {scheduleText(heartbeat.definition)}{' '}
-          <Owner kind="heartbeats" {...heartbeat} />
+          <Owner {...heartbeat} />
         </span>
         {reason && <span class="bad">{REASONS[reason] ?? reason}</span>}
         {startedAt !== null && (

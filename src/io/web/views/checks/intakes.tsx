@@ -36,42 +36,47 @@ export function Intakes({ query }: TabProps) {
   useKeysOnce();
   // The answer says at which address other machines reach this node.
   useEffect(() => void loadSetup(), []);
+  const purpose = (
+    <>
+      Zabbix, Grafana, CloudWatch, a script, or any tool that can send to Opsgenie or PagerDuty
+      opens and closes alerts through an intake: a URL with a key.{' '}
+      <a href={editLink('intakes')}>Choose your tool</a>. Prometheus needs no intake:{' '}
+      <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>connect Prometheus</a>.
+    </>
+  );
   return (
-    <Listing
-      noun="intakes"
-      query={query}
-      data={data}
-      items={data.value}
-      rankOf={(intake) => (isFull(intake) ? 0 : 1)}
-      textOf={({ definition, name }) => `${name}\n${notifiedText(definition)}`}
-      summary={(all) => [
-        counted(all.length, 'intake'),
-        countPhrase(all, 'full', isFull),
-        countPhrase(all, 'without an event', ({ status }) => status.lastEvent === null),
-      ]}
-      none={
-        <>
-          An intake lets another tool open and close alerts: Zabbix, Grafana, CloudWatch, a script,
-          or any tool that can send to Opsgenie or PagerDuty.{' '}
-          <a href={editLink('intakes')}>Choose your tool</a>.
-        </>
-      }
-    >
-      {(page) => (
-        <ul class="framed watched">
-          {page.map((intake) => (
-            <Entry
-              key={intake.name}
-              id={intake.name}
-              isBad={isFull(intake)}
-              line={<Line {...intake} />}
-            >
-              <Details {...intake} />
-            </Entry>
-          ))}
-        </ul>
-      )}
-    </Listing>
+    <>
+      {Boolean(data.value?.length) && <p class="soft">{purpose}</p>}
+      <Listing
+        noun="intakes"
+        query={query}
+        data={data}
+        items={data.value}
+        rankOf={(intake) => (isFull(intake) ? 0 : 1)}
+        textOf={({ definition, name }) => `${name}\n${notifiedText(definition)}`}
+        summary={(all) => [
+          counted(all.length, 'intake'),
+          countPhrase(all, 'full', isFull),
+          countPhrase(all, 'without an event', ({ status }) => status.lastEvent === null),
+        ]}
+        none={purpose}
+      >
+        {(page) => (
+          <ul class="framed watched">
+            {page.map((intake) => (
+              <Entry
+                key={intake.name}
+                id={intake.name}
+                isBad={isFull(intake)}
+                line={<Line {...intake} />}
+              >
+                <Details {...intake} />
+              </Entry>
+            ))}
+          </ul>
+        )}
+      </Listing>
+    </>
   );
 }
 
@@ -109,7 +114,7 @@ function Line(intake: Intake) {
       <span class="subject">
         <span>
           <bdi class="title">{name}</bdi> notifies <bdi>{notifiedText(definition)}</bdi>{' '}
-          <Owner kind="intakes" {...intake} />
+          <Owner {...intake} />
         </span>
         {isFull(intake) ? (
           <span class="bad">

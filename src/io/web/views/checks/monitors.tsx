@@ -78,8 +78,7 @@ function Line({ definition, name, owner, status }: Monitor) {
       </span>
       <span class="subject">
         <span>
-          <bdi class="title">{name}</bdi> {targetOf(definition).text}{' '}
-          <Owner kind="monitors" owner={owner} />
+          <bdi class="title">{name}</bdi> {targetOf(definition).text} <Owner owner={owner} />
         </span>
         {problem !== null && <bdi class="bad">{problem}</bdi>}
       </span>

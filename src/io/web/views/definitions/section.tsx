@@ -7,13 +7,12 @@ import { ButtonLink } from '../../components/button.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Empty } from '../../components/notices.tsx';
 import { TroubleCount } from '../../components/trouble-count.tsx';
-import { access } from '../../core/access.ts';
 import { combineTroubles, troubles, watchedLink } from '../../core/attention.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastUrl } from '../../core/past.ts';
 import { go, linkTo } from '../../core/router.ts';
 import './list/list.css';
-import { editLink, isKind, KINDS } from './kinds.ts';
+import { editLink, isKind, KINDS, teamLink, teamToReturnTo } from './kinds.ts';
 import { TABS } from './tabs.ts';
 
 const Editor = lazy(async () => (await import('./editor/editor.tsx')).Editor);
@@ -23,6 +22,9 @@ export function editorOf(query: URLSearchParams) {
   const kind = query.get('edit');
   return isKind(kind) ? <Editor key={query.toString()} kind={kind} query={query} /> : null;
 }
+
+/** On a phone, the single tab Advanced stands for these tabs until one of them is open. */
+const ADVANCED_TABS = new Set(['schedules', 'escalations', 'subscriptions']);
 
 interface SectionHeadProps {
   readonly view: keyof typeof TABS;
@@ -35,22 +37,28 @@ interface SectionHeadProps {
 export function SectionHead({ children, tab, view }: SectionHeadProps) {
   const current = TABS[view].find(({ name }) => name === tab);
   const heading = current?.heading ?? current?.title ?? view;
-  const hasTeams = access.value?.teams !== undefined;
-  const tabs = TABS[view].filter(({ name }) => name !== 'teams' || hasTeams || tab === name);
+  const isFolded = view === 'On call' && !ADVANCED_TABS.has(tab);
+  const team = teamToReturnTo();
   useEffect(() => {
     document.title = `${heading} · Tocsin`;
   }, [heading]);
   return (
     <>
+      {team !== null && (
+        <a class="way-back" href={teamLink(team)}>
+          ← Team <bdi>{team}</bdi>
+        </a>
+      )}
       <div class="bar heading">
         <h1>{heading}</h1>
         {children}
       </div>
-      <nav class="kinds" aria-label={view}>
-        {tabs.map(({ link, name, title }) => (
+      <nav class={isFolded ? 'kinds folded' : 'kinds'} aria-label={view}>
+        {TABS[view].map(({ link, name, title }) => (
           <a
             key={name}
             href={link}
+            class={ADVANCED_TABS.has(name) ? 'advanced' : undefined}
             aria-current={name === tab ? 'page' : undefined}
             onClick={() => scrollTo({ top: 0 })}
           >
@@ -60,6 +68,11 @@ export function SectionHead({ children, tab, view }: SectionHeadProps) {
             />
           </a>
         ))}
+        {isFolded && (
+          <a class="unfold" href={watchedLink('schedules')}>
+            Advanced
+          </a>
+        )}
       </nav>
     </>
   );

@@ -152,3 +152,13 @@ export function periodsOf({ time_intervals: periods }: Definition): readonly str
     return `${capitalized(parts.join(', '))} (${textOf(location) || 'UTC'})`;
   });
 }
+
+/** Says in one sentence who the members of a team are. */
+export function membersText(team: Definition): string {
+  const [people, groups] = [textsOf(team['people']), textsOf(team['groups'])];
+  const parts = [
+    people.length > 0 && namesText(people),
+    groups.length > 0 && `whoever signs in with the group ${groups.join(' or ')}`,
+  ];
+  return `Members: ${parts.filter(Boolean).join(', and ') || 'nobody yet'}.`;
+}

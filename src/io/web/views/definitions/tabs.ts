@@ -19,7 +19,9 @@ function tabOf(name: string, title: string): Tab {
 
 function tabsOf(view: string): readonly Tab[] {
   const kinds = ALL_KINDS.filter((kind) => viewOfTab(kind) === view);
-  return kinds.map((kind) => tabOf(kind, KINDS[kind].title));
+  return kinds.map((kind) =>
+    tabOf(kind, kind === 'intakes' ? 'Connected tools' : KINDS[kind].title),
+  );
 }
 
 const ROUTING: Tab = { name: 'routing', title: 'Routing', link: linkTo(['routing']) };

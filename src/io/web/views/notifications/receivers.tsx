@@ -35,7 +35,7 @@ export function Receivers({ query }: TabProps) {
             <>
               <span class="subject">
                 <span>
-                  <bdi class="title">{item.name}</bdi> <Owner kind="receivers" {...item} />
+                  <bdi class="title">{item.name}</bdi> <Owner {...item} />
                 </span>
                 <span class="soft">{channelsText(item.definition)}</span>
               </span>

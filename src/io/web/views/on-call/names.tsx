@@ -1,6 +1,6 @@
 /** Shows the names of people and other recipients. */
 
-import { Fragment } from 'preact';
+import { Fragment, type ComponentChildren } from 'preact';
 import { NameLink } from '../../components/name-link.tsx';
 
 interface NamesProps {
@@ -37,4 +37,14 @@ export function PeopleLinks(props: PeopleLinksProps) {
       ))}
     </span>
   );
+}
+
+/** Joins parts as in `a, b and c`. */
+export function joined(parts: readonly ComponentChildren[]): ComponentChildren {
+  return parts.map((part, i) => (
+    <Fragment key={i}>
+      {i > 0 && (i === parts.length - 1 ? ' and ' : ', ')}
+      {part}
+    </Fragment>
+  ));
 }

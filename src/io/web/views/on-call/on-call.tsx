@@ -14,13 +14,14 @@ import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { byTeam } from '../../components/teams/by-team.tsx';
 import { access } from '../../core/access.ts';
+import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';
 import { plainText } from '../../core/plain-text.ts';
 import { linkTo, setQuery, type Route } from '../../core/router.ts';
-import { editLink } from '../definitions/kinds.ts';
+import { editLink, teamLink } from '../definitions/kinds.ts';
 import { editorOf, NewButton, OnlyNow, SectionHead } from '../definitions/section.tsx';
 import { Calendar } from './calendar.tsx';
 import { useEscalations, useOnCall } from './data.ts';
@@ -32,16 +33,19 @@ import { People } from './people.tsx';
 import { Absences } from './people/absences.tsx';
 import { PersonPage } from './person.tsx';
 import { Policies } from './policies.tsx';
-import { ScheduleCard } from './schedule-cards.tsx';
+import { ScheduleCards } from './schedule-cards.tsx';
 import { Schedules } from './schedules.tsx';
 import { useShowMore } from './show-more.tsx';
 import { Subscriptions } from './subscriptions.tsx';
 import { AddTeamButton, canAddTeam, Teams } from './teams.tsx';
 
 const Me = lazy(async () => (await import('./me/me.tsx')).Me);
+const TeamPage = lazy(async () => (await import('./team/team.tsx')).TeamPage);
 
 /** The search field appears once there are at least this many schedules or escalations. */
 const SEARCHED_FROM = 6;
+/** A phone has less space, so it shows the search field only for longer lists. */
+const SEARCHED_ON_PHONE_FROM = 12;
 
 /** The tabs are chosen by the parameter `show`, because the path names a schedule, which may have any name. */
 const LISTS = [
@@ -60,10 +64,18 @@ export function OnCall({ path, query }: Route) {
   if (list === undefined) return <Now path={path} query={query} />;
   const person = list.kind === 'people' && pastPoint === null ? query.get('open') : null;
   if (person) return <PersonPage key={person} name={person} />;
+  const team = list.kind === 'teams' && (query.get('team') ?? query.get('open'));
+  if (team && pastPoint === null) return <TeamPage key={team} name={team} />;
   return (
     <div class="page">
       <SectionHead view="On call" tab={list.kind}>
-        <NewButton kind={list.kind} />
+        {list.kind === 'teams' ? (
+          <span class="end">
+            <AddTeamButton />
+          </span>
+        ) : (
+          <NewButton kind={list.kind} />
+        )}
       </SectionHead>
       {pastPoint === null ? <list.List query={query} /> : <OnlyNow />}
     </div>
@@ -109,6 +121,7 @@ function Now({ path, query }: Route) {
     [...own, ...cards].find((each) => found.includes(each));
   const gaps = all.filter(({ person }) => person === null).length;
   const escalations = running.value ?? [];
+  const searched = text === '' ? Math.max(all.length, escalations.length) : Infinity;
   return (
     <div class="page on-call">
       <SectionHead view="On call" tab="now">
@@ -119,8 +132,8 @@ function Now({ path, query }: Route) {
         )}
         <span class="end">{paging !== null && <PageButton targets={paging.targets} />}</span>
       </SectionHead>
-      {(text !== '' || Math.max(all.length, escalations.length) >= SEARCHED_FROM) && (
-        <label class="search">
+      {searched >= SEARCHED_FROM && (
+        <label class={searched < SEARCHED_ON_PHONE_FROM ? 'search optional' : 'search'}>
           <Icon name="search" />
           <input
             ref={setField}
@@ -149,19 +162,22 @@ function Now({ path, query }: Route) {
                 <div key={title}>
                   {hasTeams && (
                     <h2>
-                      <bdi>{title}</bdi>
+                      {team === undefined ? (
+                        title
+                      ) : (
+                        <a href={teamLink(team)}>
+                          Team <bdi>{team}</bdi>
+                        </a>
+                      )}
                     </h2>
                   )}
-                  <ul class="duties" aria-label={hasTeams ? `Schedules: ${title}` : 'Schedules'}>
-                    {shown.map((each) => (
-                      <ScheduleCard
-                        key={each.name}
-                        schedule={each}
-                        isChosen={each === chosen}
-                        query={query}
-                      />
-                    ))}
-                  </ul>
+                  <ScheduleCards
+                    label={hasTeams ? `Schedules: ${title}` : 'Schedules'}
+                    schedules={shown}
+                    people={value?.people ?? []}
+                    chosen={chosen}
+                    offersCover={shown.some((each) => each === chosen || own.includes(each))}
+                  />
                 </div>
               )
             );
@@ -171,6 +187,9 @@ function Now({ path, query }: Route) {
       {(more !== false || (all.length > 0 && canAddTeam())) && (
         <div class="bar">
           {more}
+          {!hasTeams && canAddTeam() && (
+            <ButtonLink href={watchedLink('teams')}>Give your team a page</ButtonLink>
+          )}
           <AddTeamButton />
         </div>
       )}

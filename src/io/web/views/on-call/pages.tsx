@@ -23,9 +23,10 @@ import { useShowMore } from './show-more.tsx';
 interface PageButtonProps extends Pick<PageList, 'targets'> {
   /** The name that is chosen when the dialog opens. */
   readonly to?: string | undefined;
+  readonly title?: string;
 }
 
-export function PageButton({ targets, to }: PageButtonProps) {
+export function PageButton({ targets, title = 'Page', to }: PageButtonProps) {
   // The dialog is open while the URL has the parameter `to`, so that the palette can link to it.
   const { path, query } = route.value;
   const asked = pastPoint === null ? query.get('to') : null;
@@ -36,7 +37,7 @@ export function PageButton({ targets, to }: PageButtonProps) {
   return (
     <span class="changes">
       <Button kind="primary" icon="person" needs="silence" onClick={open}>
-        {to === undefined ? 'Page somebody' : 'Page'}
+        {to === undefined ? 'Page somebody' : title}
       </Button>
       {asked !== null && <PageDialog targets={targets} to={asked} onClose={close} />}
     </span>

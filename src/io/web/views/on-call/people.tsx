@@ -45,7 +45,7 @@ export function People({ query }: TabProps) {
             <a class="opener" href={watchedLink('people', item.name)}>
               <span class="subject">
                 <span>
-                  <bdi class="title">{item.name}</bdi> <Owner kind="people" {...item} />
+                  <bdi class="title">{item.name}</bdi> <Owner {...item} />
                 </span>
                 <span class="soft">
                   {[channelsText(item.definition), loginOf?.(item).role ?? []].flat().join(' · ')}
@@ -84,7 +84,7 @@ interface ReadinessMarksProps {
 }
 
 /** Marks a person who cannot sign in, or whom a page may not reach. */
-function ReadinessMarks({ obstacle, person, progress }: ReadinessMarksProps) {
+export function ReadinessMarks({ obstacle, person, progress }: ReadinessMarksProps) {
   return (
     <>
       {obstacle && (

@@ -91,7 +91,7 @@ function Person({ item }: { readonly item: DefinitionItem }) {
         <h1>
           <bdi>{name}</bdi>
         </h1>
-        <Owner kind="people" {...item} />
+        <Owner {...item} />
         <OnCallMark person={name} onCall={onCall} />
         <LastTestMark name={name} version={version} />
         <span class="end buttons">

@@ -1,14 +1,15 @@
 /** The tab Policies. Each row has the steps of a policy as sentences, and says which alerts lead to the policy. */
 
-import { Fragment, type ComponentChildren } from 'preact';
+import type { ComponentChildren } from 'preact';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { ListedRoute, RoutingAnswer } from '../../../service/api/routing.ts';
+import type { ScheduleDetails } from '../../../service/api/schedules.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { NameLink } from '../../components/name-link.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { useData } from '../../core/data.ts';
-import { filterText } from '../../core/filters.ts';
+import { filterText, type Filter } from '../../core/filters.ts';
 import { nounOf } from '../../core/nouns.ts';
 import { recipientsOf } from '../../core/recipients.ts';
 import { linkTo } from '../../core/router.ts';
@@ -17,7 +18,7 @@ import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
 import type { TabProps } from '../definitions/list/listing.tsx';
 import { lengthText, mapsOf, policyRemarks, textsOf } from '../definitions/sentences.ts';
 import { useOnCall } from './data.ts';
-import { PeopleLinks } from './names.tsx';
+import { joined, PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
 export function Policies({ query }: TabProps) {
@@ -26,22 +27,6 @@ export function Policies({ query }: TabProps) {
   const schedules = useOnCall().value?.schedules ?? [];
   const routes = new Map(routing?.routes.map((route) => [route.id, route]));
   const entries = entriesOf(routes);
-
-  /** Names one recipient of a step. People, receivers and schedules share one set of names. */
-  const recipient = (name: string): ComponentChildren => {
-    const schedule = schedules.find((each) => each.name === name);
-    if (schedule !== undefined) {
-      return (
-        <>
-          whoever is on call in <NameLink kind="schedules" name={name} /> (now{' '}
-          <PeopleLinks people={schedule.peopleOnCall} />)
-        </>
-      );
-    }
-    const known = routing === null ? undefined : recipientsOf(routing).get(name);
-    if (known === undefined) return <bdi>{name}</bdi>;
-    return <NameLink kind={known.isPerson ? 'people' : 'receivers'} name={name} />;
-  };
 
   const source = (route: ListedRoute): ComponentChildren => {
     const { ownRouteOf, parent, subscription } = route;
@@ -68,7 +53,7 @@ export function Policies({ query }: TabProps) {
           <bdi>
             {parent === null
               ? 'default route'
-              : matchersOf(route, routes).join(', ') || 'for any labels'}
+              : matchersOf(route, routes).map(filterText).join(', ') || 'for any labels'}
           </bdi>
         </a>
       </>
@@ -76,8 +61,7 @@ export function Policies({ query }: TabProps) {
   };
 
   const row = (item: DefinitionItem) => {
-    const { definition, name } = item;
-    const steps = mapsOf(definition['steps']);
+    const { name } = item;
     const sources = (entries.get(name) ?? []).map(source);
     const subscribe = (
       <ButtonLink icon="plus" needs="define" href={editLink('subscriptions', { escalation: name })}>
@@ -86,15 +70,7 @@ export function Policies({ query }: TabProps) {
     );
     return (
       <Row key={name} kind="escalations" item={item} tools={subscribe}>
-        <ol class="policy-steps">
-          {steps.map(({ notify }, i) => (
-            <li key={i}>
-              {i === 0 ? 'At once' : `${lengthText(steps[i - 1]?.['wait'])} later`}, it notifies{' '}
-              {joined(textsOf(notify).map(recipient))}.
-            </li>
-          ))}
-        </ol>
-        <p class="soft">{policyRemarks(definition).join(' ')}</p>
+        <PolicySteps policy={item} routing={routing} schedules={schedules} />
         {routing !== null && (
           <Sources sources={sources} isComplete={routing.count === routing.routes.length} />
         )}
@@ -112,20 +88,59 @@ export function Policies({ query }: TabProps) {
   );
 }
 
+interface PolicyStepsProps {
+  readonly policy: DefinitionItem;
+  readonly routing: RoutingAnswer | null;
+  readonly schedules: readonly ScheduleDetails[];
+}
+
+export function PolicySteps({ policy: { definition }, routing, schedules }: PolicyStepsProps) {
+  const steps = mapsOf(definition['steps']);
+  /** Names one recipient of a step. People, receivers and schedules share one set of names. */
+  const recipient = (name: string): ComponentChildren => {
+    const schedule = schedules.find((each) => each.name === name);
+    if (schedule !== undefined) {
+      return (
+        <>
+          whoever is on call in <NameLink kind="schedules" name={name} /> (now{' '}
+          <PeopleLinks people={schedule.peopleOnCall} />)
+        </>
+      );
+    }
+    const known = routing === null ? undefined : recipientsOf(routing).get(name);
+    if (known === undefined) return <bdi>{name}</bdi>;
+    return <NameLink kind={known.isPerson ? 'people' : 'receivers'} name={name} />;
+  };
+
+  return (
+    <>
+      <ol class="policy-steps">
+        {steps.map(({ notify }, i) => (
+          <li key={i}>
+            {i === 0 ? 'At once' : `${lengthText(steps[i - 1]?.['wait'])} later`}, it notifies{' '}
+            {joined(textsOf(notify).map(recipient))}.
+          </li>
+        ))}
+      </ol>
+      <p class="soft">{policyRemarks(definition).join(' ')}</p>
+    </>
+  );
+}
+
 /** The routes by their id. */
 type Routes = ReadonlyMap<number, ListedRoute>;
 
 /** Returns all matchers that an alert must satisfy on its way from the root to a route. */
-function matchersOf(route: ListedRoute | undefined, routes: Routes): readonly string[] {
+export function matchersOf(route: ListedRoute | undefined, routes: Routes): readonly Filter[] {
   if (route === undefined) return [];
-  return [...matchersOf(routes.get(route.parent ?? -1), routes), ...route.matchers.map(filterText)];
+  return [...matchersOf(routes.get(route.parent ?? -1), routes), ...route.matchers];
 }
 
 /**
  * Returns, for each policy, the routes at which alerts enter it. A route that only inherits the policy of its parent is
  * left out, and so is every route of a check but the first.
  */
-function entriesOf(routes: Routes): ReadonlyMap<string, readonly ListedRoute[]> {
+export function entriesOf(routes: Routes): ReadonlyMap<string, readonly ListedRoute[]> {
   const entries = new Map<string, ListedRoute[]>();
   for (const route of routes.values()) {
     const { escalation, ownRouteOf, parent, subscription } = route;
@@ -165,14 +180,4 @@ function Sources({ isComplete, sources }: SourcesProps) {
       <span class="soft">It runs only when somebody pages it by hand.</span>
     </p>
   );
-}
-
-/** Joins parts as in `a, b and c`. */
-function joined(parts: readonly ComponentChildren[]): ComponentChildren {
-  return parts.map((part, i) => (
-    <Fragment key={i}>
-      {i > 0 && (i === parts.length - 1 ? ' and ' : ', ')}
-      {part}
-    </Fragment>
-  ));
 }

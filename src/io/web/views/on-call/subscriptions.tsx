@@ -1,6 +1,5 @@
 /** The tab Subscriptions. Each row is a sentence that says which alerts go to whom. */
 
-import { Fragment } from 'preact';
 import { NameLink } from '../../components/name-link.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { linkTo } from '../../core/router.ts';
@@ -8,6 +7,10 @@ import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
 import type { TabProps } from '../definitions/list/listing.tsx';
 import { textsOf, timingText } from '../definitions/sentences.ts';
 import { textOf, type Definition } from '../definitions/words.ts';
+import { EARLIER, GAPS, URGENT, WARNINGS } from '../setup/matchers.ts';
+import { spelled } from '../setup/own.ts';
+import { selectorIn, valuesIn } from '../setup/selector.ts';
+import { joined } from './names.tsx';
 
 export function Subscriptions({ query }: TabProps) {
   const purpose = (
@@ -15,7 +18,8 @@ export function Subscriptions({ query }: TabProps) {
       A subscription sends the alerts with certain labels to a{' '}
       <a href={watchedLink('escalations')}>policy</a> or a{' '}
       <a href={watchedLink('receivers')}>receiver</a>. The alerts still take their{' '}
-      <a href={linkTo(['routing'])}>routes</a> as well.
+      <a href={linkTo(['routing'])}>routes</a> as well. The subscriptions of the guided setup leave
+      out alerts that fire on purpose, such as Watchdog.
     </>
   );
   return (
@@ -34,14 +38,7 @@ function Sentence({ subscription }: { readonly subscription: Definition }) {
   const timing = timingText(subscription);
   return (
     <p>
-      Alerts with{' '}
-      {textsOf(subscription['matchers']).map((matcher, i) => (
-        <Fragment key={i}>
-          {i > 0 && ' and '}
-          <bdi class="label">{matcher}</bdi>
-        </Fragment>
-      ))}{' '}
-      go to{' '}
+      <WhichAlerts matchers={textsOf(subscription['matchers'])} /> go to{' '}
       {policy !== '' && (
         <>
           the policy <NameLink kind="escalations" name={policy} />
@@ -59,4 +56,36 @@ function Sentence({ subscription }: { readonly subscription: Definition }) {
       .
     </p>
   );
+}
+
+/** The words for each list of matchers that the guided setup writes. */
+const WORDS: readonly (readonly [matchers: readonly string[], words: string])[] = [
+  [URGENT, 'Alerts above a warning'],
+  [WARNINGS, 'Warnings'],
+  [GAPS, 'Alerts about gaps in schedules'],
+  [EARLIER.critical, 'Critical alerts'],
+  [EARLIER.warnings, 'Warnings'],
+  [EARLIER.nearlyAll, 'Alerts above the severity info'],
+];
+
+/** Names the alerts that satisfy all `matchers`, as the subject of a sentence. */
+export function WhichAlerts({ matchers }: { readonly matchers: readonly string[] }) {
+  const all = matchers.map(spelled);
+  const [worded, words = 'Alerts'] =
+    WORDS.find(([list]) => list.every((each) => all.includes(each))) ?? [];
+  const others = all.filter((each) => !worded?.includes(each));
+  return (
+    <>
+      {words}
+      {others.length > 0 && ' with '}
+      {joined(others.map(matcherWords))}
+    </>
+  );
+}
+
+/** Shows a matcher. A regular expression that only lists values reads as `team="db" or "web"`. */
+export function matcherWords(matcher: string) {
+  const selector = selectorIn([matcher]);
+  const values = selector && valuesIn(selector).map((value) => `"${value}"`);
+  return <bdi class="label">{values ? `${selector.label}=${values.join(' or ')}` : matcher}</bdi>;
 }

@@ -84,6 +84,12 @@ const CHANGES: readonly Entry[] = [
     does: linkTo(['on-call'], { override: 'swap' }),
   },
   {
+    title: 'Connect a tool',
+    icon: 'link',
+    keywords: `source ${SYNONYMS['intakes']}`,
+    does: editLink('intakes'),
+  },
+  {
     title: 'Manage accounts and tokens',
     icon: 'person',
     keywords: 'invite invitation role password revoke',
@@ -300,7 +306,7 @@ async function definitionGroups(
   const names = [...new Set(all.map(({ name }) => name))];
   const shown = names.map((name): Entry => ({
     title: name,
-    keywords: noun,
+    keywords: kind === 'teams' && myTeams().includes(name) ? 'my team' : noun,
     icon,
     does: watchedLink(kind, name),
   }));

@@ -17,7 +17,7 @@ export const SYNONYMS: Readonly<Record<string, string>> = {
   schedules: 'on-call rotations rota roster layers shifts handoff handover',
   escalations: 'escalation policy escalation policies escalations rules levels steps chains',
   subscriptions: 'services routing rules event orchestration',
-  teams: 'groups owners ownership permissions squads',
+  teams: 'groups owners ownership permissions squads chat',
   notifications: 'deliveries sent messages',
   receivers: 'integrations channels contact points slack webhook e-mail email',
   routing: 'routes rules tree',

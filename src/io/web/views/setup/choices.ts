@@ -26,7 +26,7 @@ export interface Choice {
 }
 
 /** The name of the policy and of the subscription for warnings. */
-const QUIET_NAME = 'can-wait';
+export const QUIET_NAME = 'can-wait';
 
 /** The name of the subscription for the alerts about gaps in schedules. */
 const GAPS_NAME = 'schedule-gaps';

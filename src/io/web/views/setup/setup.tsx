@@ -15,7 +15,7 @@ import { missingScopeMessage } from '../../core/access.ts';
 import { ownTroubles } from '../../core/live.ts';
 import { pastPoint } from '../../core/past.ts';
 import { go, type Route } from '../../core/router.ts';
-import { setupTarget } from '../definitions/kinds.ts';
+import { setupTarget, teamLink } from '../definitions/kinds.ts';
 import { AlertsStep, TeamAlertsStep } from './alerts-step.tsx';
 import { hasChannels, isPaging, isTestCurrent, useCluster, type Cluster } from './cluster.ts';
 import { CatchAllStep, isCatchAllDone } from './new-team/catch-all-step.tsx';
@@ -110,7 +110,9 @@ interface Flow {
 
 function flowOf({ schedule, team }: Target, asked: string | undefined): Flow {
   if (schedule !== undefined) return { title: 'Change the turns', steps: [TURNS] };
-  if (team !== undefined) return { title: `Team ${team}`, steps: STEPS_OF_TEAM };
+  const single = STEPS_OF_TEAM.find(({ name }) => name === setupTarget()['only']);
+  if (team !== undefined)
+    return { title: `Team ${team}`, steps: single ? [single] : STEPS_OF_TEAM };
   return asked === 'name'
     ? { title: 'Add a team', steps: STEPS_OF_TEAM }
     : { title: 'Set up paging', steps: STEPS };
@@ -178,6 +180,11 @@ function Steps({ asked, flow: { steps, title }, target }: StepsProps) {
   const isRefusing = ownTroubles.value?.some(({ kind }) => kind === 'refused-sender') === true;
   return (
     <div class="page setup">
+      {target.team !== undefined && (
+        <a class="way-back" href={teamLink(target.team)}>
+          ← The team's page
+        </a>
+      )}
       <div class="bar">
         <h1>{title}</h1>
         <span class="end">

@@ -297,7 +297,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
               Save the rotation
             </Button>
             <ButtonLink kind="quiet" href={nextLink(cluster)}>
-              {cluster.target.schedule === undefined ? 'Skip this step' : 'Cancel'}
+              {cluster.target.schedule || 'only' in cluster.target ? 'Cancel' : 'Skip this step'}
             </ButtonLink>
           </div>
         )}

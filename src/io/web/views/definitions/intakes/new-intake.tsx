@@ -5,12 +5,11 @@ import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { RoutingAnswer } from '../../../../service/api/routing.ts';
 import { Help, HELP_OF_KIND } from '../../../components/help.tsx';
 import { access } from '../../../core/access.ts';
-import { watchedLink } from '../../../core/attention.ts';
 import { route } from '../../../core/router.ts';
 import { isQuietPolicy, ownDefinitions } from '../../setup/own.ts';
 import { request } from '../editor/requests.ts';
 import { randomKey } from '../forms/values.ts';
-import { editLink } from '../kinds.ts';
+import { editLink, linkAfterEditing } from '../kinds.ts';
 import type { Definition } from '../words.ts';
 import './intakes.css';
 import { proposedQuietRoute, withQuietRoute, type Team } from './severities.ts';
@@ -22,8 +21,8 @@ export function ToolChoice({ query }: { readonly query: URLSearchParams }) {
   }, []);
   return (
     <div class="page">
-      <a class="way-back" href={watchedLink('intakes')}>
-        ← Intakes
+      <a class="way-back" href={linkAfterEditing('intakes', undefined)}>
+        ← Back
       </a>
       <div class="bar">
         <h1>New intake</h1>

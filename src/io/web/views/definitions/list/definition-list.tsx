@@ -14,7 +14,7 @@ interface DefinitionListProps extends TabProps {
   readonly kind: DefinitionKind;
   /** What this kind of definition is for, and where it is used. */
   readonly purpose: ComponentChildren;
-  /** The names of the definitions that have a problem. They come first. */
+  /** The names of the definitions that come first, usually because they have a problem. */
   readonly troubled?: readonly string[];
   /** Renders the row of one definition. */
   readonly children: (item: DefinitionItem) => ComponentChildren;
@@ -62,7 +62,7 @@ export function Row({ children, isBad = false, item, kind, tools }: RowProps) {
       <div class="worded">
         <div>
           <h2>
-            <bdi>{item.name}</bdi> <Owner kind={kind} {...item} />
+            <bdi>{item.name}</bdi> <Owner isLinked {...item} />
           </h2>
           {children}
         </div>

@@ -5,7 +5,7 @@ import { ButtonLink } from '../../../components/button.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
-import { editLink } from '../kinds.ts';
+import { editLink, teamLink } from '../kinds.ts';
 import { isOtherTeam, maySave } from '../ownership.ts';
 import { yamlText } from '../words.ts';
 
@@ -15,11 +15,11 @@ interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | '
 
 export function DefinitionText({ definition, kind, name, owner, team }: DefinitionProps) {
   const readOnly = isOtherTeam(team) ? `owned by the team ${team}` : 'read-only for you';
-  const editable = maySave(kind, team) ? 'editable here' : readOnly;
+  const remark = maySave(kind, team) ? '' : `, ${readOnly}`;
   return (
     <figure class="definition">
       <figcaption>
-        Definition, {owner === 'file' ? 'from the configuration file' : editable}
+        Definition{owner === 'file' ? ', from the configuration file' : remark}
       </figcaption>
       <pre>{yamlText(definition)}</pre>
       {kind !== 'checks' && <EditButton {...{ kind, name, owner, team }} />}
@@ -37,18 +37,23 @@ export function EditButton({ kind, name, owner, team }: Omit<DefinitionProps, 'd
   );
 }
 
-export function Owner({ kind, owner, team }: Pick<DefinitionProps, 'kind' | 'owner' | 'team'>) {
+interface OwnerProps extends Pick<DefinitionItem, 'owner' | 'team'> {
+  /** Whether the team links to its page. It cannot within a row that is itself a link or a button. */
+  readonly isLinked?: boolean;
+}
+
+export function Owner({ isLinked, owner, team }: OwnerProps) {
+  const name = <bdi>{team}</bdi>;
   return (
     <>
       {team !== undefined && (
         <>
           <span class="owner team">
-            team <bdi>{team}</bdi>
+            team {isLinked ? <a href={teamLink(team)}>{name}</a> : name}
           </span>{' '}
         </>
       )}
       {owner === 'file' && <span class="owner">from the file</span>}
-      {owner === 'api' && maySave(kind, team) && <span class="owner editable">editable here</span>}
     </>
   );
 }

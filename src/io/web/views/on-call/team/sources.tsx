@@ -1,0 +1,218 @@
+/** Says which alerts reach the policies of a team, and which checks, heartbeats and intakes raise such alerts. */
+
+import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
+import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import { ButtonLink } from '../../../components/button.tsx';
+import { NameLink } from '../../../components/name-link.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { Note } from '../../../components/signs.tsx';
+import { troubles } from '../../../core/attention.ts';
+import { useData } from '../../../core/data.ts';
+import { filtersText, filterText, type Filter } from '../../../core/filters.ts';
+import { linkTo } from '../../../core/router.ts';
+import { notifiedBy } from '../../definitions/intakes/words.ts';
+import { maySave } from '../../definitions/ownership.ts';
+import { timingText } from '../../definitions/sentences.ts';
+import { textOf, type Definition } from '../../definitions/words.ts';
+import { storedChoice } from '../../setup/choices.ts';
+import { named } from '../../setup/names.ts';
+import { isQuietPolicy } from '../../setup/own.ts';
+import { joined } from '../names.tsx';
+import { entriesOf, matchersOf } from '../policies.tsx';
+import { useShowMore } from '../show-more.tsx';
+import { matcherWords, WhichAlerts } from '../subscriptions.tsx';
+import { editorLink, Section, singleStepLink, type TeamProps } from './parts.tsx';
+
+/** Returns the subscriptions and the routes of the file that lead to `policies`. `selector` has the labels that a route asks for. */
+function routesTo(policies: readonly DefinitionItem[], { routes }: TeamProps['routing']) {
+  const byId = new Map(routes.map((route) => [route.id, route]));
+  const entries = entriesOf(byId);
+  return policies.flatMap((policy) =>
+    (entries.get(policy.name) ?? []).flatMap((route) => {
+      const matchers = matchersOf(route, byId);
+      const selector = matchers.filter(
+        ({ name, operator }) => name !== 'severity' && operator.startsWith('='),
+      );
+      return route.ownRouteOf === null ? { ...route, matchers, policy, selector } : [];
+    }),
+  );
+}
+
+export function PagedFor({ cluster, policies, routing, team }: TeamProps) {
+  const routes = routesTo(policies, routing);
+  const [shown, more] = useShowMore(routes, 6, 'route');
+  // The setup's step changes the subscriptions for pages, warnings and gaps together.
+  const isOfSetup = cluster.subscription?.owner === 'api' && storedChoice(cluster) !== undefined;
+  const inStep = isOfSetup
+    ? [cluster.subscription, cluster.quietSubscription, cluster.gapSubscription]
+    : [];
+  return (
+    <Section title="What the team is paged for">
+      {shown.map(
+        ({
+          activeTimeIntervals,
+          id,
+          matchers,
+          muteTimeIntervals,
+          otherwise,
+          policy,
+          subscription: name,
+        }) => {
+          const item = named(cluster.subscriptions, name);
+          const timing = timingText({
+            active_time_intervals: activeTimeIntervals,
+            mute_time_intervals: muteTimeIntervals,
+          });
+          return (
+            <p key={id}>
+              <WhichAlerts matchers={matchers.map(filterText)} />{' '}
+              {isQuietPolicy(policy)
+                ? 'arrive without a sound'
+                : policy === cluster.policy
+                  ? 'page the team'
+                  : `page the policy ${policy.name}`}
+              {timing && `, ${timing}`}
+              {otherwise && ', unless another team takes them'}
+              {name === undefined && (
+                <>
+                  , unless another <a href={linkTo(['routing'])}>route of the file</a> takes them
+                </>
+              )}
+              .{' '}
+              {item && !inStep.includes(item) && maySave('subscriptions', item.team) && (
+                <a href={editorLink(team, 'subscriptions', { name })}>Change</a>
+              )}
+            </p>
+          );
+        },
+      )}
+      {more}
+      {routes.some(({ otherwise, selector }) => otherwise && selector.length === 0) && (
+        <p>
+          As the catch-all, the team also gets such alerts while their own team can wake nobody.
+        </p>
+      )}
+      {routing.routes.some(
+        (each) => each.ownRouteOf !== null && named(policies, each.escalation),
+      ) ? (
+        <p>Some sources below send their alerts directly to the team.</p>
+      ) : (
+        routes.length === 0 &&
+        routing.count === routing.routes.length && (
+          <Note tone="warn">No alert leads to a policy of this team.</Note>
+        )
+      )}
+      {cluster.policy &&
+        maySave('subscriptions', team.name) &&
+        (isOfSetup || routes.length === 0) && (
+          <ButtonLink
+            href={
+              isOfSetup
+                ? singleStepLink(team, 'alerts')
+                : linkTo(['setup', 'alerts'], { team: team.name })
+            }
+          >
+            Choose which alerts page
+          </ButtonLink>
+        )}
+    </Section>
+  );
+}
+
+const SOURCE_KINDS = [
+  { kind: 'intakes', title: 'Connected tools', action: 'Connect a tool' },
+  { kind: 'checks', title: 'Checks', action: 'Add a check' },
+  { kind: 'heartbeats', title: 'Heartbeats of jobs', action: 'Add a heartbeat' },
+] as const;
+
+export function Sources(props: TeamProps) {
+  const { cluster, routing, team } = props;
+  const { policy } = cluster;
+  const routes = routesTo(policy ? [policy] : [], routing);
+  const selector = routes.map((each) => each.selector).sort((a, b) => a.length - b.length)[0];
+  // A new source gets the team's labels if it can have them. Otherwise it names the policy.
+  const start = selector?.every(({ name, operator }) => operator === '=' && name !== 'alertname')
+    ? { filter: filtersText(selector) }
+    : { escalation: policy?.name };
+  return (
+    <Section title="Sources">
+      {selector && (
+        <p>
+          <strong>Prometheus:</strong>{' '}
+          {selector.length === 0 ? (
+            'a rule needs no label for this team'
+          ) : (
+            <>
+              give a rule {joined(selector.map((each) => matcherWords(filterText(each))))} as its
+              label
+            </>
+          )}
+          .{' '}
+          {cluster.isAdmin && (
+            <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>Connect Prometheus</a>
+          )}
+        </p>
+      )}
+      {SOURCE_KINDS.map((each) => (
+        <SourcesOfKind key={each.kind} {...each} {...props} />
+      ))}
+      {policy && maySave('checks', team.name) && (
+        <div class="bar">
+          {SOURCE_KINDS.map(({ action, kind }) => (
+            <ButtonLink key={kind} href={editorLink(team, kind, start)}>
+              {action}
+            </ButtonLink>
+          ))}
+        </div>
+      )}
+    </Section>
+  );
+}
+
+/** Lists the sources that the team owns, and the sources whose definition leads to a policy of the team. */
+function SourcesOfKind(props: TeamProps & (typeof SOURCE_KINDS)[number]) {
+  const { cluster, kind, policies, routing, team, title } = props;
+  const { problem, value } = useData<readonly DefinitionItem[]>(`tocsin/v1/definitions/${kind}`, [
+    'config',
+  ]);
+  const routes = routesTo(cluster.policies, routing);
+  const isCatchAll = routes.some(
+    ({ policy, selector }) => policy.team === team.name && selector.length === 0,
+  );
+  const leadsToTeam = ({ definition, name }: DefinitionItem): boolean => {
+    const labels = {
+      [kind === 'intakes' ? 'intake' : 'alertname']: name,
+      ...(definition['labels'] as object),
+    };
+    const reached = [
+      ...notifiedBy(definition).filter((each) => each.kind === 'escalations'),
+      ...routes.filter(({ selector }) => isSelected(labels, selector)).map(({ policy }) => policy),
+    ];
+    return reached.length === 0 ? isCatchAll : reached.some((each) => named(policies, each.name));
+  };
+  const own = value?.filter((each) => each.team === team.name || leadsToTeam(each)) ?? [];
+  const [shown, more] = useShowMore(own, 8, 'source');
+  if (value === null) return <Problem message={problem} />;
+  const troubled = troubles.value.flatMap(({ names, tab }) => (tab === kind ? names : []));
+  const links = shown.map((each) => (
+    <>
+      <NameLink kind={kind} name={each.name} />
+      {!leadsToTeam(each) && <span class="ink-bad"> (may not page this team)</span>}
+      {troubled.includes(each.name) && <span class="ink-bad"> (has a problem)</span>}
+    </>
+  ));
+  return (
+    <p>
+      <strong>{title}:</strong> {own.length === 0 ? 'none' : joined(links)}. {more}
+    </p>
+  );
+}
+
+/** Whether a selector asks for labels, and `labels` has them. A regular expression counts only as a list of values. */
+function isSelected(labels: Definition, selector: readonly Filter[]): boolean {
+  const isMet = ({ name, operator, value }: Filter): boolean =>
+    operator === '='
+      ? textOf(labels[name]) === value
+      : value.split('|').includes(quoteMeta(textOf(labels[name])));
+  return selector.length > 0 && selector.every(isMet);
+}
