@@ -6,17 +6,11 @@
 import type { ComponentType } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { SignedOutBanner, SignedOutPage } from './components/account/signed-out.tsx';
-import { Button, ButtonLink } from './components/button.tsx';
-import { Icon } from './components/icon.tsx';
 import { lazy } from './components/lazy.tsx';
 import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
 import { SampleBanner, SetupBanner } from './components/setup-banner.tsx';
 import { TroubleBanners } from './components/trouble-banners.tsx';
-import { TroubleCount } from './components/trouble-count.tsx';
-import { access } from './core/access.ts';
-import { combineTroubles, failedReloads, troubles, useAttention } from './core/attention.ts';
-import { counted } from './core/counted.ts';
 import { credentials } from './core/credentials.ts';
 import { closing, openDialog } from './core/dialogs.ts';
 import { useKeys } from './core/keys.ts';
@@ -25,8 +19,8 @@ import { pastPoint } from './core/past.ts';
 import { viewOfTab } from './core/places.ts';
 import { prefetch, hasAnswered } from './core/request.ts';
 import { go, linkTo, route, type Route } from './core/router.ts';
-import { theme, zone } from './core/settings.ts';
-import { now, spanText, zoneName } from './core/time.ts';
+import { now, spanText } from './core/time.ts';
+import { Header, opener } from './header.tsx';
 import { VIEWS, type View } from './views.ts';
 import { Palette } from './views/palette/palette.tsx';
 
@@ -34,7 +28,6 @@ import { Palette } from './views/palette/palette.tsx';
 const Identity = lazy(async () => (await import('./components/account/identity.tsx')).Identity);
 
 // Most visits show none of these components, so their code is loaded on first use.
-const Account = lazy(async () => (await import('./components/account/account.tsx')).Account);
 const CloseDialog = lazy(
   async () => (await import('./components/notifications/close-dialog.tsx')).CloseDialog,
 );
@@ -44,8 +37,6 @@ const ShardBanner = lazy(async () => (await import('./components/shard-banner.ts
 const TravelDialog = lazy(
   async () => (await import('./components/time/time-travel.tsx')).TravelDialog,
 );
-
-const opener = (dialog: typeof openDialog.value) => () => (openDialog.value = dialog);
 
 /** Maps pages of Alertmanager's web interface to the views that replace them, so that existing links keep working. */
 const ALERTMANAGER_VIEWS: Readonly<Record<string, string>> = {
@@ -93,87 +84,6 @@ export function App() {
       {openDialog.value === 'palette' && <Palette onClose={opener(null)} />}
       {closing.value !== null && <CloseDialog alerts={closing.value} />}
     </>
-  );
-}
-
-function Header({ current }: { readonly current: string }) {
-  return (
-    <header class="header">
-      <a class="brand" href={linkTo(['alerts'])}>
-        <Icon name="alerts" />
-        <span>Tocsin</span>
-      </a>
-      <nav class="tabs" aria-label="Views">
-        {VIEWS.filter(({ tab }) => tab === undefined).map(({ name, title }) => (
-          <a key={name} href={linkTo([name])} aria-current={name === current ? 'page' : undefined}>
-            <Icon name={name} />
-            {title}
-            {name === 'checks' && <ProblemsBadge />}
-            {name === 'notifications' && <FailingBadge />}
-            {name === 'cluster' && (
-              <TroubleCount count={failedReloads.value} words="a reload has failed" />
-            )}
-          </a>
-        ))}
-      </nav>
-      <div class="tools">
-        {pastPoint === null && <ConnectionStatus />}
-        <span class="finder">
-          <Button kind="quiet" icon="search" name="Search Ctrl+K" onClick={opener('palette')}>
-            <span>Search</span> <kbd>Ctrl+K</kbd>
-          </Button>
-        </span>
-        <Button kind="quiet" icon="history" name="Look at the past" onClick={opener('past')} />
-        <Button
-          kind="quiet"
-          onClick={() => (zone.value = zone.value === 'utc' ? 'local' : 'utc')}
-          name={`Times are in ${zoneName().replaceAll('_', ' ')}`}
-        >
-          <span class="zone">{zoneName().replace(/.*\//, '').replaceAll('_', ' ')}</span>
-        </Button>
-        <Button
-          kind="quiet"
-          icon={THEME_ICONS[theme.value]}
-          name={`Colours: ${theme.value}`}
-          onClick={() => (theme.value = NEXT_THEME[theme.value])}
-        />
-        <ButtonLink kind="quiet" icon="manual" name="Manual" href={linkTo(['manual'])} />
-        <span class="for-keys">
-          <Button kind="quiet" icon="keyboard" name="Keyboard" onClick={opener('keys')} />
-        </span>
-        {access.value?.signedIn !== undefined && <Account />}
-      </div>
-    </header>
-  );
-}
-
-const THEME_ICONS = { auto: 'auto', light: 'sun', dark: 'moon' } as const;
-const NEXT_THEME = { auto: 'dark', dark: 'light', light: 'auto' } as const;
-
-/** The badge on the Notifications tab. It counts failing receivers, which the user must notice from any view. */
-function FailingBadge() {
-  const count = applied.value?.failing ?? 0;
-  return (
-    <TroubleCount isUrgent count={count} words={counted(count, 'channel fails', 'channels fail')} />
-  );
-}
-
-/** The badge on the Checks tab. It counts problems that raise no alert, such as a check that matches no series. */
-function ProblemsBadge() {
-  useAttention();
-  return <TroubleCount {...combineTroubles(troubles.value)} />;
-}
-
-/** Shows which member this page is connected to, and whether that member still answers. */
-function ConnectionStatus() {
-  const isBroken = connection.value === 'broken';
-  const member = applied.value?.member ?? location.host;
-  const trouble = credentials.value === 'good' ? 'no answer' : 'signed out';
-  return (
-    <span class={isBroken ? 'reading broken' : 'reading'} title={`This page reads ${member}`}>
-      <span class="dot" aria-hidden="true" />
-      <span class="words">{isBroken ? trouble : member}</span>
-    </span>
   );
 }
 

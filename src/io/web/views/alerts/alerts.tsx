@@ -23,6 +23,7 @@ import { go, linkTo, type Route } from '../../core/router.ts';
 import { persistedSignal } from '../../core/settings.ts';
 import { setup, showsFirstSteps } from '../../core/setup.ts';
 import { useDeferredResult } from '../../core/use-deferred-result.ts';
+import { usePhone } from '../../core/use-phone.ts';
 import {
   LazySelection,
   LazyBreakdown,
@@ -42,7 +43,6 @@ import { Facets, facetTitle, type Facet } from './list/facets.ts';
 import { Counting, Headline } from './list/headline.tsx';
 import { rankingOf, rankRows } from './list/needs.ts';
 import { sortRows, prepareSearch, filterRows, type Row, type Sorted } from './list/rows.ts';
-import { usePhone } from './list/use-phone.ts';
 import { useSettled } from './list/use-settled.ts';
 import type { Hidden } from './my-teams.tsx';
 
