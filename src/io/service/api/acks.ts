@@ -56,6 +56,11 @@ export const ackRequestSchema = z.object({
 
 export type AckRequest = z.infer<typeof ackRequestSchema>;
 
+export const unackRequestSchema = z.object({
+  alerts: stringList.describe('The fingerprints of the alerts.'),
+  acknowledgedBy: z.string().describe('Only the acknowledgements of this author end.'),
+});
+
 export const escalateRequestSchema = z.object({
   alerts: stringList
     .optional()
@@ -216,6 +221,14 @@ export const ACK_OPERATIONS = {
     scope: 'silence',
     summary: 'Ends the acknowledgement of an alert, also if it is suspended, and returns it.',
     parameters: [inPath('fingerprint', 'The fingerprint of the alert.')],
+    answer: json(z.array(ackSchema)),
+  },
+  withdraw: {
+    method: 'POST',
+    path: '/acks/withdraw',
+    scope: 'silence',
+    summary: "Ends one author's acknowledgements of up to 10,000 alerts, and returns them.",
+    body: json(unackRequestSchema),
     answer: json(z.array(ackSchema)),
   },
   listEscalations: {

@@ -12,6 +12,7 @@ describe('a route whose own scope is too weak', () => {
   const ALERTS = { alerts: ['FINGERPRINT'], author: 'ben' };
   const REQUESTS: Readonly<Record<string, object | null>> = {
     'POST /tocsin/v1/acks': ALERTS,
+    'POST /tocsin/v1/acks/withdraw': { ...ALERTS, acknowledgedBy: 'ben' },
     'DELETE /tocsin/v1/acks/:fingerprint': null,
     'POST /tocsin/v1/escalations/next': ALERTS,
     'POST /tocsin/v1/alerts/notes': { ...ALERTS, text: 'looking' },

@@ -23,6 +23,7 @@ import { unacknowledge } from '../../../service/actions/unacknowledge.ts';
 import {
   ackRequestSchema,
   ACKS_PER_REQUEST,
+  unackRequestSchema,
   type AckAnswer,
   type AckRequest,
 } from '../../../service/api/acks.ts';
@@ -74,6 +75,7 @@ export function ackRoutes(serve: Serve, modules: HttpModules): void {
   );
   serve(API.acks.create, postAcks);
   serve(API.acks.delete, deleteAck);
+  serve(API.acks.withdraw, withdrawAcks);
   serve(API.acks.listEscalations, (c) => {
     const group = c.req.query('group');
     const listsAlerts = group !== undefined || c.req.query('alerts') === 'true';
@@ -157,6 +159,30 @@ async function deleteAck(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
   if (!proposed.ok) return refusalResponse(c, proposed);
   const { now, state } = target;
   return c.json([ackRow(state, now, fingerprint) ?? suspendedAckRow(state, now, fingerprint)]);
+}
+
+async function withdrawAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { data } = unackRequestSchema.safeParse(c.get('body'));
+  if (data === undefined || !readSelection(data.alerts, undefined, modules).ok)
+    return problem(c, 400, `give "acknowledgedBy", and 1 to ${NAMED_MAX} fingerprints as "alerts"`);
+  const [target, work] = [selectNow(modules, data.alerts), c.get('work')];
+  const acks = await work.steps(acksBy(data.acknowledgedBy, target));
+  const alerts = acks.map(({ fingerprint }) => fingerprint);
+  const planned = await work.steps(unacknowledge(principalOf(c, modules), { ...target, alerts }));
+  if (!planned.ok) return planned.code === 'not-found' ? c.json([]) : refusedAction(c, planned);
+  const proposed = await proposeInTurn(modules.node, planned.commands);
+  return proposed?.ok === false ? refusalResponse(c, proposed) : jsonList(c, acks);
+}
+
+/** Returns the author's acknowledgements of the selected alerts, including suspended acknowledgements. */
+function* acksBy(author: string, { alerts, now, state }: SelectedAlerts) {
+  const acks: AckAnswer[] = [];
+  for (const each of new Set(alerts)) {
+    const ack = ackRow(state, now, each) ?? suspendedAckRow(state, now, each);
+    if (ack?.author === author) acks.push(ack);
+    yield;
+  }
+  return acks;
 }
 
 const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';

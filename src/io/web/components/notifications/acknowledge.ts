@@ -9,8 +9,6 @@ import { readTitle } from './read-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;
-/** The number of concurrent requests. A browser has only six connections for each host. */
-const PARALLEL = 4;
 
 type Terms = Omit<AckRequest, 'alerts' | 'filter' | 'take'>;
 
@@ -69,17 +67,20 @@ export async function postAcks(
     });
 }
 
+/** Ends acknowledgements. An alert that somebody else has taken over in the meantime stays acknowledged. */
 export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
-  const left = acks.map(({ fingerprint }) => fingerprint);
-  const work = async (): Promise<void> => {
-    while (left.length > 0)
-      await send('DELETE', `tocsin/v1/acks/${left.pop()}`).catch(ignoreIfGone);
-  };
+  const ended: AckAnswer[] = [];
   try {
-    await Promise.all(Array.from({ length: PARALLEL }, work));
-    showMessage(`No longer acknowledged: ${await titleOfAcks(acks)}.`);
+    for (const acknowledgedBy of new Set(acks.map(({ author }) => author))) {
+      const left = acks.flatMap((ack) => (ack.author === acknowledgedBy ? ack.fingerprint : []));
+      while (left.length > 0) {
+        const body = { acknowledgedBy, alerts: left.splice(0, NAMED_MAX) };
+        ended.push(...((await send<AckAnswer[]>('POST', 'tocsin/v1/acks/withdraw', body)) ?? []));
+      }
+    }
+    if (ended.length > 0) showMessage(`No longer acknowledged: ${await titleOfAcks(ended)}.`);
+    else showMessage('The acknowledgement has already ended, or somebody has taken over.');
   } catch (error) {
-    left.length = 0;
     showError(error);
   }
 }
@@ -88,13 +89,10 @@ function titleOfAcks(acks: readonly AckAnswer[]): Promise<string> {
   return readTitle(acks.map(({ fingerprint }) => fingerprint));
 }
 
-/**
- * Ignores the 404 for an alert that has resolved, or an acknowledgement that has ended, while the user was looking at
- * it.
- */
+/** Ignores the 404 for an alert that has resolved while the user was looking at it. */
 function ignoreIfGone(error: unknown): null {
   const isGone = error instanceof RequestError && error.status === 404;
   // Check the message too, because a member of an earlier release answers 404 for the whole route.
-  if (isGone && /is firing|^acknowledgement not found/i.test(error.message)) return null;
+  if (isGone && error.message.includes('is firing')) return null;
   throw error;
 }

@@ -179,6 +179,14 @@ const ROWS: Readonly<Record<string, Row>> = {
       return { params: alerts };
     },
   ],
+  'POST /tocsin/v1/acks/withdraw': [
+    'allTeams',
+    async (ok, id) => {
+      const alerts = [await page(ok, id)];
+      await ok('POST /tocsin/v1/acks', { alerts, ...AUTHOR });
+      return { body: { alerts, acknowledgedBy: AUTHOR.author } };
+    },
+  ],
   'POST /tocsin/v1/escalations/next': ['allTeams', answer()],
   'POST /tocsin/v1/alerts/close': ['allTeams', answer()],
   'POST /tocsin/v1/alerts/notes': ['allTeams', answer({ text: 'Looking.' })],

@@ -85,6 +85,22 @@ describe('the API', () => {
     ).toBe(400);
   });
 
+  it("withdraws only one author's acknowledgements of the named alerts", async () => {
+    const harness = await escalating();
+    await push(harness, 'C');
+    await harness.post(ACKS, { alerts: ['A', 'B', 'C'].map(print), author: 'ben' });
+    await harness.post(ACKS, { alerts: [print('B')], author: 'cy', take: true });
+    const body = { alerts: ['A', 'A', 'B', 'gone'].map(print), acknowledgedBy: 'ben' };
+    const withdraw = (given: object) => harness.post(`${ACKS}/withdraw`, given);
+
+    expect((await withdraw(body)).json()).toMatchObject([{ fingerprint: print('A') }]);
+
+    expect(await authors(harness)).toEqual({ B: 'cy', C: 'ben' });
+    expect((await withdraw(body)).json()).toEqual([]);
+    for (const wrong of [{ alerts: body.alerts }, { ...body, alerts: ['A'] }])
+      expect((await withdraw(wrong)).status).toBe(400);
+  });
+
   it('refuses a take-over until the upgrade is finalized', async () => {
     const harness = await openHarness({}, MODEL, 9);
     const refused = await harness.post(ACKS, { alerts: [print('A')], author: 'cy', take: true });
