@@ -28,6 +28,7 @@ import { Palette } from './views/palette/palette.tsx';
 const Identity = lazy(async () => (await import('./components/account/identity.tsx')).Identity);
 
 // Most visits show none of these components, so their code is loaded on first use.
+const Account = lazy(async () => (await import('./components/account/account.tsx')).Account);
 const CloseDialog = lazy(
   async () => (await import('./components/notifications/close-dialog.tsx')).CloseDialog,
 );
@@ -63,8 +64,9 @@ export function App() {
     { keys: '?', does: 'Show this sheet', run: opener('keys') },
   ]);
   const tab = view?.tab ?? view?.name ?? '';
+  const isMe = view?.name === 'on-call' && query.get('show') === 'me';
   // Each key that is typed into a search changes the route, but not the header.
-  const header = useMemo(() => <Header current={tab} />, [tab]);
+  const header = useMemo(() => <Header current={tab} isMe={isMe} />, [tab, isMe]);
   if (view === undefined) return null;
   if (name === 'invitation' || (credentials.value !== 'good' && !hasAnswered.value))
     return <SignedOutPage />;
@@ -79,6 +81,7 @@ export function App() {
       <Identity />
       <ViewOf key={view.name} view={view} path={path.slice(1)} query={query} />
       <Messages />
+      {openDialog.value === 'account' && <Account onClose={opener(null)} />}
       {openDialog.value === 'keys' && <KeysSheet onClose={opener(null)} />}
       {openDialog.value === 'past' && <TravelDialog onClose={opener(null)} />}
       {openDialog.value === 'palette' && <Palette onClose={opener(null)} />}

@@ -9,12 +9,16 @@ import { Button } from './button.tsx';
 
 interface DialogProps {
   readonly title: string;
+  /** Whether the dialog is a list of links and buttons. A phone shows a menu at its lower edge, and a link closes it. */
+  readonly isMenu?: boolean;
+  /** The position of the button that has opened the menu. A wide screen shows the menu next to that button. */
+  readonly anchor?: DOMRect;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
 /** A modal dialog that is open for as long as it is rendered. */
-export function Dialog({ title, onClose, children }: DialogProps) {
+export function Dialog({ title, isMenu, anchor, onClose, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const heading = useId();
   // A layout effect opens the dialog at once. A key pressed before the next frame would otherwise run as a shortcut.
@@ -26,7 +30,8 @@ export function Dialog({ title, onClose, children }: DialogProps) {
   return (
     <dialog
       ref={dialog}
-      class="dialog"
+      class={isMenu ? 'dialog menu' : 'dialog'}
+      style={anchor && { '--x': `${anchor.right}px`, '--y': `${anchor.bottom}px` }}
       aria-labelledby={heading}
       onCancel={(event) => {
         event.preventDefault();
@@ -35,6 +40,7 @@ export function Dialog({ title, onClose, children }: DialogProps) {
       onClick={(event) => {
         // A click on the backdrop has the dialog element itself as its target.
         if (event.target === dialog.current) onClose();
+        else if (isMenu && (event.target as Element).closest('a')) onClose();
       }}
     >
       {/* Without the role, a screen reader would take this for the banner of the page. */}

@@ -2,7 +2,7 @@
 
 import { Icon } from './icon.tsx';
 
-interface TroubleCountProps {
+export interface TroubleCountProps {
   readonly count: number;
   /** The count in words, such as `2 receivers fail`, for the tooltip and for screen readers. */
   readonly words: string;

@@ -70,7 +70,7 @@ export const unreachable = computed(() => answer.value?.unreachable);
 export const failedReloads = computed(() => answer.value?.failedReloads ?? 0);
 
 /** Combines several problems into one count and one summary. */
-export function combineTroubles(some: readonly Trouble[]): Pick<Trouble, 'count' | 'words'> {
+export function combineTroubles(some: readonly Pick<Trouble, 'count' | 'words'>[]) {
   const count = some.reduce((sum, each) => sum + each.count, 0);
   return { count, words: some.map(({ words }) => words).join(', ') };
 }

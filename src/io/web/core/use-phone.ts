@@ -1,8 +1,8 @@
-/** Tells whether the screen is so narrow that the list shows its rows as cards. */
+/** Tells whether the screen is so narrow that the page has the layout for phones. */
 
 import { useEffect, useState } from 'preact/hooks';
 
-/** It must match the media queries in table.css. */
+/** This width must match the media queries of the style sheets. */
 const phone = matchMedia('(max-width: 720px)');
 
 export function usePhone(): boolean {

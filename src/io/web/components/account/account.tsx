@@ -1,4 +1,4 @@
-/** The button in the header that shows who is signed in. It opens a dialog in which the user can sign out, or change the password. */
+/** The dialog that shows who is signed in. In it, the user can sign out, or change the password. */
 
 import { useState } from 'preact/hooks';
 import { access } from '../../core/access.ts';
@@ -20,8 +20,7 @@ const HOW_TO_SIGN_OUT = {
   password: 'Your browser keeps your password. To sign out, close the browser.',
 } as const;
 
-export function Account() {
-  const [isOpen, setOpen] = useState(false);
+export function Account({ onClose }: { readonly onClose: () => void }) {
   const [isChanging, setChanging] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
   if (access.value?.signedIn === undefined || credentials.value !== 'good') return null;
@@ -30,22 +29,15 @@ export function Account() {
   // This does not use `send`, which refuses all changes while the page shows the past.
   const endSession = (): void => {
     fetchResponse('logout', { method: 'POST', headers: {} }, AbortSignal.timeout(TIMEOUT_MS)).then(
-      signOut,
+      () => {
+        onClose();
+        signOut();
+      },
       (error) => setProblem(`You are still signed in. ${messageOf(error)}`),
     );
   };
   return (
     <>
-      <span class="account">
-        <Button
-          kind="quiet"
-          icon="person"
-          name={`Signed in as ${name}`}
-          onClick={() => setOpen(true)}
-        >
-          <bdi>{name}</bdi>
-        </Button>
-      </span>
       {isChanging && (
         <Dialog title="Change your password" onClose={() => setChanging(false)}>
           <PasswordForm
@@ -56,8 +48,7 @@ export function Account() {
               // The old session has ended, and a request with its cookie may have signed this page out.
               credentials.value = 'good';
               showMessage('Your password is changed, and your other devices are signed out.');
-              setChanging(false);
-              setOpen(false);
+              onClose();
             }}
           >
             <PasswordField label="Old password" name="oldPassword" />
@@ -65,8 +56,8 @@ export function Account() {
           </PasswordForm>
         </Dialog>
       )}
-      {isOpen && !isChanging && (
-        <Dialog title="Your account" onClose={() => setOpen(false)}>
+      {!isChanging && (
+        <Dialog title="Your account" onClose={onClose}>
           <div class="token-form">
             <p>
               You are signed in as <bdi>{actor.name}</bdi>, with{' '}
@@ -89,7 +80,7 @@ export function Account() {
               <a
                 class="button primary"
                 href={linkTo(['on-call'], { show: 'me' })}
-                onClick={() => setOpen(false)}
+                onClick={onClose}
               >
                 My channels and shifts
               </a>
