@@ -5,6 +5,7 @@
 
 import type { ComponentType } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { Identity } from './components/account/identity.tsx';
 import { SignedOutBanner, SignedOutPage } from './components/account/signed-out.tsx';
 import { lazy } from './components/lazy.tsx';
 import { Messages } from './components/messages.tsx';
@@ -23,9 +24,6 @@ import { now, spanText } from './core/time.ts';
 import { Header, opener } from './header.tsx';
 import { VIEWS, type View } from './views.ts';
 import { Palette } from './views/palette/palette.tsx';
-
-// No view waits for this component, so its code is kept out of the first load.
-const Identity = lazy(async () => (await import('./components/account/identity.tsx')).Identity);
 
 // Most visits show none of these components, so their code is loaded on first use.
 const Account = lazy(async () => (await import('./components/account/account.tsx')).Account);

@@ -61,7 +61,12 @@ export function Header({ current, isMe }: { readonly current: string; readonly i
           <Icon name="person" />
           Me
         </a>
-        <button type="button" aria-haspopup="dialog" aria-current={isUnderMore || undefined} onClick={opener('more')}>
+        <button
+          type="button"
+          aria-haspopup="dialog"
+          aria-current={isUnderMore || undefined}
+          onClick={opener('more')}
+        >
           <Icon name="list" />
           More
           <Badge views={Object.keys(BADGES)} />
@@ -89,14 +94,22 @@ function Tools({ isPhone }: { readonly isPhone: boolean }) {
       <span class="finder">
         <Button
           icon="search"
-          {...labelled(isPhone ? 'Search' : 'Search Ctrl+K', <span>Search <kbd>Ctrl+K</kbd></span>)}
+          {...labelled(
+            isPhone ? 'Search' : 'Search Ctrl+K',
+            <span>
+              Search <kbd>Ctrl+K</kbd>
+            </span>,
+          )}
           onClick={opener('palette')}
         />
       </span>
       <Button icon="history" {...labelled('Look at the past')} onClick={opener('past')} />
       <Button
         {...(isPhone && { icon: 'pending' })}
-        {...labelled(`Times are in ${zoneText}`, <span class="zone">{zoneText.replace(/.*\//, '')}</span>)}
+        {...labelled(
+          `Times are in ${zoneText}`,
+          <span class="zone">{zoneText.replace(/.*\//, '')}</span>,
+        )}
         onClick={() => (zone.value = zone.value === 'utc' ? 'local' : 'utc')}
       />
       <Button
@@ -110,7 +123,11 @@ function Tools({ isPhone }: { readonly isPhone: boolean }) {
       </span>
       {user !== null && (
         <span class="account">
-          <Button icon="person" {...labelled(`Signed in as ${user}`, <bdi>{user}</bdi>)} onClick={opener('account')} />
+          <Button
+            icon="person"
+            {...labelled(`Signed in as ${user}`, <bdi>{user}</bdi>)}
+            onClick={opener('account')}
+          />
         </span>
       )}
     </div>
@@ -133,7 +150,9 @@ const BADGES: Readonly<Record<string, () => TroubleCountProps>> = {
 /** Adds up the problems of these views. */
 function Badge({ views }: { readonly views: readonly string[] }) {
   const found = views.flatMap((name) => BADGES[name]?.() ?? []).filter(({ count }) => count > 0);
-  return <TroubleCount {...combineTroubles(found)} isUrgent={found.some((each) => each.isUrgent)} />;
+  return (
+    <TroubleCount {...combineTroubles(found)} isUrgent={found.some((each) => each.isUrgent)} />
+  );
 }
 
 /** Shows which member this page is connected to, and whether that member still answers. */

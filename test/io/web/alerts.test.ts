@@ -8,6 +8,7 @@ import { thorough } from '../../support/thorough.ts';
 import { CHROMIUM, hashOf, openBrowser, openPage, show, visit, WIDE } from './browser.ts';
 import { expectMessage, expectUsable } from './expectations.ts';
 import { startNight, type Night } from './night.ts';
+import { chooseAction } from './team.ts';
 import { testEveryView } from './views.ts';
 
 const HOSTILE = '<img src=x onerror="document.title=\'taken\'">';
@@ -271,7 +272,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     };
     await show(page, { width: 360, colorScheme: 'dark' });
     await open('#/alerts?filter={alertname="Tap",disk=""}');
-    await page.getByRole('button', { name: 'Silence', exact: true }).click();
+    await chooseAction(page.locator('tbody tr', { hasText: 'Tap' }), 'Silence');
     await page.getByRole('dialog').getByText(labels.note).waitFor();
     await expectUsable(page);
     await page.getByRole('button', { name: '2h' }).click();
@@ -280,7 +281,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByRole('button', { name: 'Undo' }).click();
     await expect.poll(silenced).toEqual([]);
 
-    await page.getByRole('button', { name: 'Silence', exact: true }).click();
+    await chooseAction(page.locator('tbody tr', { hasText: 'Tap' }), 'Silence');
     await page.getByRole('link', { name: 'Full form' }).click();
     const edit = page.getByRole('button', { name: 'Edit the conditions' });
     await edit.waitFor();

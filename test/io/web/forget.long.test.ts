@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { CHROMIUM, openBrowser, openPage } from './browser.ts';
 import { expectMessage, expectUsableOnScreens, textOf } from './expectations.ts';
 import { startNode } from './night.ts';
-import { controlsOf } from './team.ts';
+import { chooseAction, controlsOf } from './team.ts';
 
 it.skipIf(CHROMIUM === '')(
   'a user sees that an alert has no data, and forgets its series',
@@ -32,12 +32,12 @@ checks: [{name: DiskFull, series: '*.disk', above: 90, stale_after: 2s}]`,
     await row.getByText('DiskFull').click();
     await textOf(page.locator('.detail .about')).toMatch(/no data\s*since/);
     await expectUsableOnScreens(page);
-    await button('Forget series').click();
+    await chooseAction(page.locator('.detail'), 'Forget series');
     await page.getByRole('dialog').getByRole('button', { name: 'Forget series' }).click();
     await field('Your name').fill('ben');
     await button('Continue').click();
     await expectMessage(page, 'Forgot 1 series of DiskFull on db-1.disk, and ended 1 alert.');
-    await button('Forget series').waitFor({ state: 'detached' });
+    await page.locator('.detail').waitFor({ state: 'detached' });
     expect(complaints).toEqual([]);
   },
   60_000,

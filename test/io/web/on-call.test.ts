@@ -9,6 +9,7 @@ import { CHROMIUM, openBrowser, openPage, show, visit } from './browser.ts';
 import { expectMessage, expectUsable } from './expectations.ts';
 import { startNode, type Night } from './night.ts';
 import { startSink } from './scenario.ts';
+import { chooseAction } from './team.ts';
 
 const MARKUP = '<img src=x> on it';
 
@@ -88,7 +89,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await row('web-1').getByText('nina has it').waitFor();
     await expectUsable(page);
     await row('web-1').getByText('DiskFull').click();
-    await button('Unacknowledge').click();
+    await chooseAction(page.locator('.detail'), 'Unacknowledge');
     await expect.poll(acked).toEqual([]);
     // This message replaces the first one, with its button.
     await expectMessage(page, 'No longer acknowledged');
@@ -107,16 +108,16 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await open('#/alerts', 360);
     await row('web-1').getByText('DiskFull').click();
     await button('Acknowledge').click();
-    await button('Unacknowledge').waitFor();
-    await button(/^Until 09:00 (today|tomorrow)$/).click();
+    await button('Silence').waitFor();
+    await chooseAction(page.locator('.detail'), /until 09:00 (today|tomorrow)$/);
     await expect.poll(endsAt).toBe('09:00');
     await expectUsable(page);
-    await button('Change comment or duration').click();
+    await chooseAction(page.locator('.detail'), 'Change comment or duration');
     await page.getByLabel('Or until a time of day').fill('07:30');
     expect(await page.getByLabel('Duration, such as').inputValue()).toBe('');
     await button('Save').click();
     await expect.poll(endsAt).toBe('07:30');
-    await button('Unacknowledge').click();
+    await chooseAction(page.locator('.detail'), 'Unacknowledge');
     await expect.poll(acked).toEqual([]);
   });
 
@@ -133,7 +134,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await open('#/alerts', 1280);
     await page.reload();
     await row('web-1').getByText('DiskFull').click();
-    await button('With a comment or a duration').click();
+    await chooseAction(page.locator('.detail'), 'Acknowledge with comment or duration');
     const ack = { filter: '{instance="web-1"}', author: 'omar', comment: MARKUP, duration: '2h' };
     await post('tocsin/v1/acks', ack);
     await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge' }).click();
@@ -158,7 +159,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await open('#/alerts?filter=@acked="nina"', 1280);
     await page.getByRole('heading', { name: '2 active alerts' }).waitFor();
     for (const name of ['mq-1', 'mq-2']) await page.getByLabel(`Select QueueGrows ${name}`).check();
-    await button('Unacknowledge 2').click();
+    await chooseAction(page.locator('.selection'), 'Unacknowledge');
     await expect.poll(acked).toEqual(['web-1 omar']);
   });
 

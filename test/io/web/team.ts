@@ -51,3 +51,9 @@ export function controlsOf(page: Page) {
     field: (name: string): Locator => page.getByLabel(name, { exact: true }),
   };
 }
+
+/** Chooses an action from the menu of a row, of the selection or of the open alert. */
+export async function chooseAction(part: Locator, name: string | RegExp): Promise<void> {
+  await part.getByRole('button', { name: 'More actions' }).click();
+  await part.page().locator('.menu > div').getByRole('button', { name, exact: true }).click();
+}

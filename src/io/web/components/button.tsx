@@ -25,10 +25,12 @@ interface ButtonProps extends Looks {
   readonly disabled?: boolean;
   /** For a toggle button, whether it is on. */
   readonly pressed?: boolean;
+  readonly opensMenu?: boolean;
   readonly onClick?: (event: MouseEvent) => void;
 }
 
-export function Button({ type = 'button', disabled, pressed, onClick, ...looks }: ButtonProps) {
+export function Button(props: ButtonProps) {
+  const { type = 'button', disabled, pressed, opensMenu, onClick, ...looks } = props;
   const refusal = missingScopeMessage(looks.needs);
   if (refusal !== null) return <Refused {...looks} why={refusal} />;
   return (
@@ -36,6 +38,7 @@ export function Button({ type = 'button', disabled, pressed, onClick, ...looks }
       type={type}
       class={classOf(looks)}
       disabled={disabled}
+      aria-haspopup={opensMenu && 'dialog'}
       aria-pressed={pressed}
       aria-label={looks.name}
       title={looks.name}

@@ -37,6 +37,7 @@ export function Dialog({ title, isMenu, anchor, onClose, children }: DialogProps
         event.preventDefault();
         onClose();
       }}
+      onKeyDown={isMenu ? moveFocus : undefined}
       onClick={(event) => {
         // A click on the backdrop has the dialog element itself as its target.
         if (event.target === dialog.current) onClose();
@@ -51,4 +52,14 @@ export function Dialog({ title, isMenu, anchor, onClose, children }: DialogProps
       <div>{children}</div>
     </dialog>
   );
+}
+
+/** Lets the arrow keys move the focus through a menu, as Tab does. */
+function moveFocus(event: KeyboardEvent): void {
+  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+  if (step === undefined) return;
+  event.preventDefault();
+  const all = (event.currentTarget as Element).querySelectorAll<HTMLElement>('a, button');
+  const shown = [...all].filter(({ offsetWidth }) => offsetWidth > 0);
+  shown.at((shown.indexOf(event.target as HTMLElement) + step) % shown.length)?.focus();
 }

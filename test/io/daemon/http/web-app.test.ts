@@ -5,8 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { openHarness, type ApiHarness } from './harness.ts';
 
-/** Bytes of gzip that a first visit may cost. */
-const FIRST_LOAD_MAX = 45_000;
+/** Bytes of gzip that a chart may cost. `test/io/web/first-load.test.ts` measures the first visit in a browser. */
 const CHART_MAX = 25_000;
 
 /** What a document loads by itself, as paths from `/`. */
@@ -48,27 +47,6 @@ describe('the web interface', () => {
     const again = { headers: { 'If-None-Match': headers.get('etag') ?? '' } };
     expect((await harness.request('/', again)).status).toBe(304);
     expect((await harness.get('/ui/assets/index-gone.js')).status).toBe(404);
-  });
-
-  it(`costs a first visit at most ${FIRST_LOAD_MAX} bytes`, async () => {
-    const harness = await openHarness();
-    const files = ['/', ...(await loadedBy(harness, '/'))];
-    // The view that is shown first is loaded by the shared script.
-    const script = (await harness.get(files.find((file) => /shared-.*\.js$/.test(file)) ?? ''))
-      .text;
-    const views = new Set(script.match(/alerts-[\w-]+\.(?:js|css)/g));
-    expect(views.size).toBe(2);
-    let bytes = 0;
-    // What the view imports is loaded with it.
-    for (const name of [...views].filter((each) => each.endsWith('.js'))) {
-      const { text } = await harness.get(`/ui/assets/${name}`);
-      for (const [, other = ''] of text.matchAll(/from\s*["`']\.\/([\w-]+\.js)["`']/g))
-        views.add(other);
-    }
-    for (const file of new Set([...files, ...[...views].map((name) => `/ui/assets/${name}`)])) {
-      bytes += gzipSync((await harness.get(file)).text).length;
-    }
-    expect(bytes).toBeLessThanOrEqual(FIRST_LOAD_MAX);
   });
 
   it(`costs at most ${CHART_MAX} bytes more with a chart`, async () => {

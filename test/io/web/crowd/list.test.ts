@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CHROMIUM, hashOf, openBrowser, openPage, PHONE, show, WIDE } from '../browser.ts';
 import { expectMessage, expectUsable, textOf } from '../expectations.ts';
 import type { Night } from '../night.ts';
+import { chooseAction } from '../team.ts';
 import { startCrowd } from './scene.ts';
 
 describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
@@ -91,7 +92,7 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
   it('silences a whole group, and takes it back', async () => {
     await open('#/alerts', 'hugo');
     const before = await silenced();
-    await page.getByRole('button', { name: 'Silence 60 alerts' }).click();
+    await chooseAction(page.locator('tr.group', { hasText: '60 alerts' }), 'Silence');
     await textOf(page.getByRole('dialog')).toMatch(/KubePodCrashLooping.*No other firing alert/);
     await page.getByRole('button', { name: '2h' }).click();
     await expectMessage(page, '60 alerts are silenced for 2h.');
@@ -102,10 +103,10 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
 
   it('narrows the silence of a filtered group, and otherwise says what else it covers', async () => {
     await open('#/alerts?by=alertname&q=api-1+restarts', 'hugo');
-    await page.getByRole('button', { name: 'Silence 11 alerts' }).click();
+    await chooseAction(page.locator('tr.group', { hasText: '11 alerts' }), 'Silence');
     await textOf(page.getByRole('dialog')).toMatch(/instance=~.*No other firing alert/);
     await open('#/alerts?q=restarts&filter={instance!="api-1"}', 'hugo');
-    await page.getByRole('button', { name: 'Silence 59 alerts' }).click();
+    await chooseAction(page.locator('tr.group', { hasText: '59 alerts' }), 'Silence');
     await textOf(page.getByRole('dialog')).toContain(
       'This also silences 1 other firing alert (KubePodCrashLooping).',
     );

@@ -8,6 +8,7 @@ import { CHROMIUM, openBrowser, openPage, PHONE, show, WIDE } from '../browser.t
 import { expectMessage, expectUsable, textOf } from '../expectations.ts';
 import { startNode, type Night } from '../night.ts';
 import { startSink } from '../scenario.ts';
+import { chooseAction } from '../team.ts';
 
 const LONG = 'KubePersistentVolumeClaimFillingUpInFourDays';
 
@@ -137,7 +138,7 @@ describe.skipIf(CHROMIUM === '')('a storm of held alerts in a browser', () => {
 
   it('silences everything on a host, whatever the port', async () => {
     await open('#/alerts?q=web-0:9187', 'cleo', PHONE);
-    await row('DiskFull').getByRole('button', { name: 'Silence' }).click();
+    await chooseAction(row('DiskFull'), 'Silence');
     await page.getByRole('radio', { name: 'All alerts named DiskFull 2 firing' }).waitFor();
     await page.getByRole('radio', { name: 'Everything on web-0 2 firing' }).check();
     await expectUsable(page);

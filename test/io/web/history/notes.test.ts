@@ -6,7 +6,7 @@ import { fingerprint } from '../../../../src/commands/labels.ts';
 import { CHROMIUM, openBrowser, openPage } from '../browser.ts';
 import { expectUsableOnScreens, textOf } from '../expectations.ts';
 import { startNode } from '../night.ts';
-import { controlsOf, startChannel } from '../team.ts';
+import { chooseAction, controlsOf, startChannel } from '../team.ts';
 
 it.skipIf(CHROMIUM === '')(
   'a person reassigns an alert, and notes its cause afterwards',
@@ -44,8 +44,10 @@ receivers: [{name: default}]`,
     ];
 
     await textOf(timeline).toContain('was paged');
-    await button('Reassign').click();
-    expect(await dialog.locator('option').allTextContents()).toEqual(['Choose…', 'payments']);
+    await chooseAction(page.locator('.detail'), 'Reassign');
+    await expect
+      .poll(() => dialog.locator('option').allTextContents())
+      .toEqual(['Choose…', 'payments']);
     await dialog.getByLabel('To the policy').selectOption('payments');
     await dialog.getByLabel('Note for whoever is paged').fill('<b>Your</b> ledger');
     await dialog.getByLabel('Author').fill('ana');

@@ -12,7 +12,7 @@ import { CHROMIUM, openBrowser, openPage, PHONE, show, visit } from '../browser.
 import { expectMessage, textOf } from '../expectations.ts';
 import { startNode } from '../night.ts';
 import { userOf } from '../setup/user.ts';
-import { EMPTY_NODE, startChannel } from '../team.ts';
+import { chooseAction, EMPTY_NODE, startChannel } from '../team.ts';
 import { MARKUP } from '../watch.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../../..');
@@ -187,14 +187,9 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     const row = (text: string) => rows.filter({ hasText: text }).first();
     await expect.poll(() => rows.count()).toBe(5);
     expect(await page.locator('main').innerText()).not.toContain('a1b2c3d4e5f6');
-    expect(
-      await row('Pushed')
-        .getByRole('button', { name: /^Close/ })
-        .count(),
-    ).toBe(0);
     await look('alerts');
 
-    await button('Silence 2 alerts').click();
+    await chooseAction(page.locator('tr.group'), 'Silence');
     await field('Your name (optional, remembered)').fill('ana');
     await button('1h').click();
     await expect
@@ -220,7 +215,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     expect(await source.getAttribute('href')).toBe(details.url);
     await look('detail');
     const dialog = page.getByRole('dialog');
-    await detail.getByRole('button', { name: 'Close alert' }).click();
+    await chooseAction(detail, 'Close alert');
     await look('confirm');
     await dialog.getByRole('button', { name: 'Close alert' }).click();
     await textOf(page.locator('.gone')).toMatch(/ana closed it/i);
@@ -229,7 +224,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     await show(page, PHONE);
     // The card of the closed alert fills the screen, and rows below the screen are not drawn.
     await page.locator('.alert-table').scrollIntoViewIfNeeded();
-    await button('Close 2 alerts').click();
+    await chooseAction(page.locator('tr.group'), 'Close alerts');
     await dialog.getByRole('button', { name: 'Close 2 alerts' }).click();
     await expectMessage(page, 'ana has closed 2 alerts.');
     await expect.poll(() => rows.count()).toBe(1);
@@ -263,7 +258,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
       await open('alerts');
       await field('Select Disk full').check();
       await field('Select Pushed').check();
-      await button('Close 1 alert').click();
+      await chooseAction(page.locator('.selection'), 'Close alerts (1 alert)');
       await page.getByRole('dialog').getByRole('button', { name: 'Close alert' }).click();
       await page
         .getByRole('dialog')

@@ -14,6 +14,7 @@ import { CHROMIUM } from '../browser.ts';
 import { expectMessage, textOf } from '../expectations.ts';
 import { GLEWLWYD_FILES } from '../glewlwyd.ts';
 import { pressAcknowledge } from '../setup/user.ts';
+import { chooseAction } from '../team.ts';
 import { fire, read, startCompany, type Company, type User } from './company.ts';
 
 const DAY_MS = 86_400_000;
@@ -216,7 +217,7 @@ async function expectLockedOut(company: Company, hugo: User): Promise<void> {
   await page.getByText('Your session has ended.').waitFor();
   await look('company-signed-out');
   await page.keyboard.press('Escape');
-  await hugo.button('Unacknowledge').click();
+  await chooseAction(page.locator('.detail'), 'Unacknowledge');
   await expectMessage(page, 'The server asks who you are.');
   // A signed-out page sends no request, so the test sends the changes itself, with the tab's cookie.
   expect(await page.evaluate(TRY_CHANGES)).toEqual([401, 401, 401]);

@@ -1,4 +1,4 @@
-/** The dialog that asks before a person closes alerts of intakes, and the request that closes them. */
+/** The dialog that asks before a person closes alerts of intakes or pages by hand, and the request that closes them. */
 
 import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
 import type { CloseAnswer } from '../../../service/api/pages.ts';
@@ -9,6 +9,7 @@ import { withAuthor } from '../account/author.tsx';
 import { Confirm } from '../confirm.tsx';
 import { showMessage } from '../messages.tsx';
 import { showError } from '../show-error.ts';
+import { isPageByHand } from './alert-names.ts';
 import { titleOf } from './alert-title.ts';
 
 /** The most alerts that the dialog names. More would push its buttons off a phone. */
@@ -45,8 +46,9 @@ export function CloseDialog({ alerts }: { readonly alerts: readonly AlertAnswer[
           {names.length > NAMED_MAX && <li>and others</li>}
         </ul>
         <p>
-          A closed alert ends for everybody, and its escalation stops. The tool that sent it is not
-          told. If the tool reports the problem again, the alert opens again.
+          A closed alert ends for everybody, and its escalation stops.
+          {!alerts.every(({ labels }) => isPageByHand(labels)) &&
+            ' The tool that sent it is not told. If the tool reports the problem again, the alert opens again.'}
         </p>
       </div>
     </Confirm>

@@ -24,7 +24,9 @@ import { persistedSignal } from '../../core/settings.ts';
 import { setup, showsFirstSteps } from '../../core/setup.ts';
 import { useDeferredResult } from '../../core/use-deferred-result.ts';
 import { usePhone } from '../../core/use-phone.ts';
+import { ActionDialogs } from './actions/action-buttons.tsx';
 import {
+  LazyAckMine,
   LazySelection,
   LazyBreakdown,
   LazyColumns,
@@ -33,7 +35,6 @@ import {
   LazyNotFiring,
   LazyPastIncident,
   LazyWarnings,
-  QuickSilence,
 } from './lazy.tsx';
 import './alerts.css';
 import { AlertList } from './list/alert-list.tsx';
@@ -189,7 +190,16 @@ export function Alerts({ path, query }: Route) {
     <>
       {setup.value !== null && showsFirstSteps.value && <LazyFirstSteps setup={setup.value} />}
       {isWhole ? (
-        <Headline rows={shown} total={rows.length} unlisted={unlisted} needs={needs} />
+        <Headline rows={shown} total={rows.length} unlisted={unlisted} needs={needs}>
+          {!isOld && needs.pagingUser.size > 0 && (
+            <LazyAckMine
+              key={occasion}
+              rows={shown}
+              pagingUser={needs.pagingUser}
+              kind={linked === undefined && chosen.length === 0 ? 'primary' : 'plain'}
+            />
+          )}
+        </Headline>
       ) : (
         <Counting />
       )}
@@ -272,7 +282,7 @@ export function Alerts({ path, query }: Route) {
           />
         )}
       </div>
-      <QuickSilence />
+      <ActionDialogs />
       {isChoosing && (
         <LazyColumns
           names={[...known.keys()].filter((name) => !name.startsWith('@'))}

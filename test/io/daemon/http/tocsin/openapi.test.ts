@@ -141,7 +141,10 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'POST /series/forget': { path: '/series/forget', body: { match: 'disks.*', author: 'ann' } },
   'POST /acks': { path: '/acks', body: { alerts: [LOUD], author: 'ann', duration: '1h' } },
   'DELETE /acks/{fingerprint}': { path: `/acks/${LOUD}` },
-  'POST /acks/withdraw': { path: '/acks/withdraw', body: { alerts: [LOUD], acknowledgedBy: 'ann' } },
+  'POST /acks/withdraw': {
+    path: '/acks/withdraw',
+    body: { alerts: [LOUD], acknowledgedBy: 'ann' },
+  },
   'POST /pages': { path: '/pages', body: { to: 'ben', summary: 'help', author: 'ann' } },
   'DELETE /pages/{fingerprint}': { path: `/pages/${fingerprint(PAGE)}` },
   'POST /alerts/close': {

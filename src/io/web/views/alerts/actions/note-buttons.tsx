@@ -1,4 +1,4 @@
-/** The buttons that write a note on the open alert or a selection, or reassign these alerts, and their dialog. */
+/** The form that writes a note on alerts or reassigns them, and the button that opens it for a past incident. */
 
 import { useState } from 'preact/hooks';
 import type { ReassignAnswer } from '../../../../service/api/acks.ts';
@@ -16,42 +16,33 @@ import { messageOf, useData } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { send } from '../../../core/request.ts';
 import { author } from '../../../core/settings.ts';
-import type { Row } from '../list/rows.ts';
 
 /** The longest note that the server accepts. */
 const NOTE_MAX = 1_024;
 
 type Policy = PageList['targets'][number];
 
-interface NoteButtonsProps {
-  readonly rows: readonly Row[];
-  /** The present policies of the open alert. The dialog offers neither these policies nor a policy of lower urgency. */
-  readonly present?: readonly string[] | undefined;
+interface ReassignFormProps extends Pick<NoteFormProps, 'alerts' | 'onClose'> {
+  /** The present policies of the alerts. The form offers neither their only policy nor a policy of lower urgency. */
+  readonly present: readonly string[];
 }
 
-export function NoteButtons({ present = [], rows }: NoteButtonsProps) {
-  const [isAsking, setAsking] = useState(false);
+export function ReassignForm({ present, ...props }: ReassignFormProps) {
   const pages = useData<PageList>('tocsin/v1/pages', ['config']);
-  const alerts = rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint));
-  if (pastPoint !== null || alerts.length === 0) return null;
+  if (pages.value === null && pages.problem === null) return null;
   const all = (pages.value?.targets ?? []).filter(({ kind }) => kind === 'escalation');
   const isUrgent = all.some(({ name, urgency }) => present.includes(name) && urgency !== 'low');
   const policies = all.filter(
     ({ name, urgency }) =>
       !(present.length === 1 && present[0] === name) && !(isUrgent && urgency === 'low'),
   );
+  if (policies.length > 0) return <NoteForm {...props} policies={policies} />;
   return (
-    <>
-      <NoteButton alerts={alerts} />
-      {policies.length > 0 && (
-        <Button icon="routing" needs="silence" onClick={() => setAsking(true)}>
-          Reassign
-        </Button>
-      )}
-      {isAsking && (
-        <NoteForm alerts={alerts} policies={policies} onClose={() => setAsking(false)} />
-      )}
-    </>
+    <Dialog title="Reassign" onClose={props.onClose}>
+      <Problem
+        message={pages.problem ?? 'There is no other policy of the same or a higher urgency.'}
+      />
+    </Dialog>
   );
 }
 
@@ -81,7 +72,7 @@ interface NoteFormProps {
   readonly onClose: () => void;
 }
 
-function NoteForm(props: NoteFormProps) {
+export function NoteForm(props: NoteFormProps) {
   // Keep the alerts that the user saw when the form opened.
   const [{ alerts, incident, policies }] = useState(props);
   const [problem, setProblem] = useState<string | null>(null);

@@ -1,15 +1,10 @@
 /** The bar with the actions for the selected alerts. */
 
-import { Button, ButtonLink } from '../../../components/button.tsx';
+import { Button } from '../../../components/button.tsx';
 import { ownerText } from '../../../components/notifications/alert-owners.ts';
-import { escalate } from '../../../components/notifications/escalate.ts';
-import { pastPoint } from '../../../core/past.ts';
 import type { Row } from '../list/rows.ts';
-import { AckButtons } from './ack-buttons.tsx';
-import { CloseButton } from './close-button.tsx';
-import { NoteButtons } from './note-buttons.tsx';
+import { ActionButtons } from './action-buttons.tsx';
 import './selection.css';
-import { silenceLink } from './silence-link.ts';
 
 interface SelectionProps {
   readonly rows: readonly Row[];
@@ -17,7 +12,6 @@ interface SelectionProps {
 }
 
 export function Selection({ rows, onClear }: SelectionProps) {
-  const held = rows.flatMap(({ ack }) => (ack?.held ? ack.fingerprint : []));
   const owners = new Map<string, number>();
   for (const { alert } of rows) {
     const owner = ownerText(alert) || 'nobody';
@@ -31,21 +25,7 @@ export function Selection({ rows, onClear }: SelectionProps) {
           {[...owners].map(([owner, count]) => `${count} of ${owner}`).join(' · ')}
         </bdi>
       )}
-      <AckButtons rows={rows} />
-      {held.length > 0 && pastPoint === null && (
-        <Button icon="up" needs="silence" onClick={() => escalate(held)}>
-          Escalate {held.length} held
-        </Button>
-      )}
-      <ButtonLink
-        icon="silences"
-        needs="silence"
-        href={silenceLink(rows.map(({ alert }) => alert))}
-      >
-        Silence
-      </ButtonLink>
-      <NoteButtons rows={rows} />
-      <CloseButton rows={rows} />
+      <ActionButtons rows={rows} />
       <Button kind="quiet" onClick={onClear}>
         Clear
       </Button>

@@ -8,27 +8,20 @@ import { Fact } from '../../../components/fact.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { lazy } from '../../../components/lazy.tsx';
-import { equalTo } from '../../../components/matchers/equal-to.ts';
-import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
-import { closePage, escalate } from '../../../components/notifications/escalate.ts';
 import { Time } from '../../../components/time/time.tsx';
-import { safeUrl, withQuery } from '../../../core/address.ts';
+import { withQuery } from '../../../core/address.ts';
 import { useData, usePolling } from '../../../core/data.ts';
-import { filtersText } from '../../../core/filters.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
-import { editLink } from '../../definitions/kinds.ts';
-import { AckButtons } from '../actions/ack-buttons.tsx';
+import { untilMorning } from '../actions/ack-form.tsx';
 import { AckTerms } from '../actions/acks.tsx';
-import { CloseButton } from '../actions/close-button.tsx';
-import { ForgetButton } from '../actions/forget-button.tsx';
-import { NoteButtons } from '../actions/note-buttons.tsx';
+import { ActionButtons } from '../actions/action-buttons.tsx';
+import { SendTo } from '../actions/send-to.tsx';
 import './detail.css';
-import { SilenceButton } from '../actions/silence-button.tsx';
-import { canClose, type Row } from '../list/rows.ts';
-import { Annotations } from './annotations.tsx';
+import { isUnacked, type Row } from '../list/rows.ts';
+import { Annotations, splitAnnotations } from './annotations.tsx';
 import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
 import { PresentTimeline } from './present.tsx';
 import { useWallTime } from './wall-time.ts';
@@ -44,9 +37,7 @@ interface AlertDetailProps {
 export function AlertDetail({ row, details }: AlertDetailProps) {
   const { ack, alert, since } = row;
   const wallTimeOf = useWallTime();
-  const { annotations, fingerprint, generatorURL, labels } = alert;
-  // Show no Source link if it would lead back here, as it does for the alert of a check.
-  const source = generatorURL.endsWith(`#/alerts/${fingerprint}`) ? null : safeUrl(generatorURL);
+  const { fingerprint, labels } = alert;
   const explanation = useData<ExplanationAnswer>(
     withQuery('tocsin/v1/explain', { alert: fingerprint }),
     ['alerts', 'pending', 'notifications', 'silences', 'config', 'acks', 'escalations'],
@@ -56,23 +47,56 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
   const pending = row.pending && (explanation.value?.pending[0] ?? row.pending);
   const origin = pending ?? explanation.value?.alerts[0]?.origin ?? null;
   const stale = explanation.value?.alerts[0]?.stale;
-  const { groups = [], noDataSince, page } = explanation.value?.alerts[0] ?? {};
-  const canChange = pastPoint === null && pending === null;
+  const { noDataSince } = explanation.value?.alerts[0] ?? {};
+  const { links, others, texts } = splitAnnotations(alert);
+  const [silence] = alert.status.silencedBy;
+  // A plain acknowledgement ends when the alert resolves, so it gives no rest from an alert that keeps returning.
+  const morning =
+    pastPoint === null && details?.keepsReturning && isUnacked(row) && untilMorning([row]);
   const unreached = details?.reachesNobody?.isOnPurpose === false ? details.reachesNobody : null;
   return (
     <div class="detail">
       <h2 class="hidden-text">Details</h2>
       <section class="about">
+        {(texts.length > 0 ? texts : [details?.breach ?? details?.job]).map(
+          (text) =>
+            text && (
+              <p key={text} class="lead annotation" dir="auto">
+                {text}
+              </p>
+            ),
+        )}
+        <p class="outlinks">
+          {links.map(([title, url]) => (
+            <a key={title} href={url} target="_blank" rel="noreferrer">
+              <Icon name="link" />
+              {title}
+            </a>
+          ))}
+        </p>
+        <div class="bar">
+          <ActionButtons rows={[row]} details={details}>
+            {silence !== undefined ? (
+              <ButtonLink href={linkTo(['silences', silence])}>Show the silence</ButtonLink>
+            ) : (
+              morning && (
+                <Button kind="primary" needs="silence" onClick={morning.run}>
+                  {morning.title}
+                </Button>
+              )
+            )}
+          </ActionButtons>
+        </div>
         {unreached !== null && (
           <div class="unreached">
             <p>
               <strong>This alert reaches nobody.</strong> {unreachedSentence(unreached)}.
             </p>
             {unreached.emptySchedule === undefined ? (
-              <SendTo labels={labels} kind="primary" />
+              <SendTo labels={labels} kind="plain" />
             ) : (
               <a
-                class="button primary changes"
+                class="button plain changes"
                 href={linkTo(['on-call', unreached.emptySchedule], { override: 'new' })}
               >
                 Put somebody on call
@@ -80,33 +104,6 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
             )}
           </div>
         )}
-        <div class="bar">
-          <AckButtons rows={[row]} morning={details?.keepsReturning ? 'first' : 'second'} />
-          {canChange && groups.some(({ policy }) => policy !== undefined) && (
-            <Button icon="up" needs="silence" onClick={() => escalate([fingerprint])}>
-              Escalate
-            </Button>
-          )}
-          {canChange && page !== undefined && (
-            <Button icon="cross" needs="silence" onClick={() => closePage(fingerprint, page.to)}>
-              Close page
-            </Button>
-          )}
-          <NoteButtons rows={[row]} present={details?.policies} />
-          <SilenceButton rows={[row]} />
-          <CloseButton rows={[row]} />
-          {canChange && noDataSince && <ForgetButton alert={row.alert} />}
-          {source !== null && (
-            <a class="button plain" href={source} target="_blank" rel="noreferrer">
-              <Icon name="link" />
-              {canClose(row) ? 'Open in the tool' : 'Source'}
-            </a>
-          )}
-          <Button icon="copy" onClick={() => void copyLink(fingerprint)}>
-            Copy link
-          </Button>
-          {unreached === null && page === undefined && <SendTo labels={labels} kind="plain" />}
-        </div>
         <dl class="facts">
           {ack !== null && (
             <Fact name={ack.held ? 'held' : 'acknowledged'}>
@@ -146,14 +143,8 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
               <span class="soft">)</span>
             </Fact>
           )}
-          <Annotations annotations={annotations} />
+          <Annotations annotations={others} />
           {origin !== null && <OriginFacts origin={origin} />}
-          <Fact name="since">
-            <Time at={since} as="exact" />{' '}
-            <span class="soft age">
-              (<Time at={since} />)
-            </span>
-          </Fact>
         </dl>
       </section>
       <div class="reasons">
@@ -177,6 +168,9 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
       <section class="more">
         <Before alert={alert} />
         <dl class="facts">
+          <Fact name="since">
+            <Time at={since} as="exact" />
+          </Fact>
           <Fact name="labels">
             <Labels labels={labels} />
           </Fact>
@@ -184,33 +178,4 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
       </section>
     </div>
   );
-}
-
-interface SendToProps {
-  readonly labels: Readonly<Record<string, string>>;
-  readonly kind: 'primary' | 'plain';
-}
-
-/** The link to a new subscription for alerts with the same name and severity. An alert with neither offers all its labels. */
-function SendTo({ kind, labels }: SendToProps) {
-  if (pastPoint !== null) return null;
-  const all = equalTo(labels);
-  const alike = all.filter(({ name }) => name === 'alertname' || name === 'severity');
-  const matchers = filtersText(alike.length > 0 ? alike : all);
-  return (
-    <ButtonLink kind={kind} icon="notifications" href={editLink('subscriptions', { matchers })}>
-      Send alerts like this to…
-    </ButtonLink>
-  );
-}
-
-async function copyLink(fingerprint: string): Promise<void> {
-  const link = new URL(linkTo(['alerts', fingerprint]), location.href).href;
-  try {
-    await navigator.clipboard.writeText(link);
-    showMessage('The link is copied.');
-  } catch {
-    // Browsers allow clipboard access only over HTTPS. Show the link instead, so that the user can copy it.
-    showMessage(link);
-  }
 }

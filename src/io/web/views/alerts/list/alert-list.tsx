@@ -8,14 +8,15 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
 import { useKeys } from '../../../core/keys.ts';
 import { rowAt, useVisibleRows, type RowRange } from '../../../core/windowed.ts';
-import { LazyDetail, loadRowActions, runAction } from '../lazy.tsx';
+import { runAction } from '../actions/action-buttons.tsx';
+import { LazyDetail } from '../lazy.tsx';
 import { useDetails } from './details.ts';
 import { groupKeyOf, KeptGroups } from './groups.ts';
 import { flatItems, groupedItems, rowsOf, sortedGroups, type Item } from './items.ts';
 import { ListRow } from './list-rows.tsx';
 import type { Ranking } from './needs.ts';
 import './table.css';
-import { canClose, type Row } from './rows.ts';
+import type { Row } from './rows.ts';
 
 interface AlertListProps {
   readonly rows: readonly Row[];
@@ -77,7 +78,6 @@ export function AlertList(props: AlertListProps) {
         : groupedItems(groups, (key) => toggled.get(key) ?? areGroupsOpen),
     [rows, groups, toggled, areGroupsOpen],
   );
-  const hasClose = useMemo(() => rows.some(canClose), [rows]);
   const openIndex = useMemo(() => (open === null ? -1 : items.indexOf(open)), [items, open]);
   const cursor = useMemo(
     () => (cursorKey === null ? -1 : items.indexOfKey(cursorKey)),
@@ -179,9 +179,10 @@ export function AlertList(props: AlertListProps) {
     const y = (body.current?.getBoundingClientRect().top ?? 0) + openIndex * rowHeight;
     // A row that the user has clicked stays in place. After a link, the details must be visible too.
     const lowest = cursor === openIndex ? innerHeight - rowHeight : innerHeight / 2;
-    if (y < 0 || y > lowest) scrollBy({ top: y - MARGIN });
+    // On a phone, the main action is visible only if the alert begins near the top.
+    if (isPhone && y > MARGIN) scrollBy({ top: y - MARGIN / 2 });
+    else if (y < 0 || y > lowest) scrollBy({ top: y - MARGIN });
   }, [open, openIndex >= 0, props.isWhole]);
-  useEffect(() => void loadRowActions().catch(() => undefined), []);
   useScrollAnchor(body, open, openIndex, rowHeight);
 
   const above = spaceAbove(visibleRows.from);
@@ -194,10 +195,7 @@ export function AlertList(props: AlertListProps) {
     { order: 'since', title: 'Since' },
   ];
   return (
-    <table
-      class={hasClose ? 'alert-table closable' : 'alert-table'}
-      aria-rowcount={items.count + 1}
-    >
+    <table class="alert-table" aria-rowcount={items.count + 1}>
       <caption class="hidden-text">Alerts</caption>
       <thead>
         <tr aria-rowindex={1}>

@@ -13,9 +13,10 @@ interface HeadlineProps {
   /** The number of pending alerts that the server did not list. */
   readonly unlisted: number;
   readonly needs: Needs;
+  readonly children: preact.ComponentChild;
 }
 
-export function Headline({ rows, total, unlisted, needs }: HeadlineProps) {
+export function Headline({ rows, total, unlisted, needs, children }: HeadlineProps) {
   // One pass counts everything, because this runs for all alerts after each change and each typed key.
   let [firing, active, held] = [0, 0, 0];
   // Each of the worst severities is counted under its own word, so that an `error` is not called critical.
@@ -73,6 +74,7 @@ export function Headline({ rows, total, unlisted, needs }: HeadlineProps) {
           {parts.map((part, index) => [index > 0 && ' · ', <span key={index}>{part}</span>])}
         </p>
       )}
+      {children}
     </div>
   );
 }

@@ -3,7 +3,6 @@
 import { useMemo, useRef } from 'preact/hooks';
 import { withoutStatusTag } from '../../../../base/lib/text/status-tag.ts';
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
-import { Button } from '../../../components/button.tsx';
 import { InstanceMark } from '../../../components/checks/instance-state.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
@@ -11,14 +10,11 @@ import { Mark, SEVERITY_ICONS, type MarkProps, type Tone } from '../../../compon
 import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { ownerText } from '../../../components/notifications/alert-owners.ts';
 import { Time } from '../../../components/time/time.tsx';
-import { counted } from '../../../core/counted.ts';
 import { receiverText } from '../../../core/integrations.ts';
-import { pastPoint } from '../../../core/past.ts';
-import { CloseButton } from '../actions/close-button.tsx';
-import { SilenceButton } from '../actions/silence-button.tsx';
-import { LazyProgress, runAction } from '../lazy.tsx';
+import { ActionButtons } from '../actions/action-buttons.tsx';
+import { LazyProgress } from '../lazy.tsx';
 import { rowsOf, type Item } from './items.ts';
-import { commonLabels, isMuted, isUnacked, mostUrgent, type Row } from './rows.ts';
+import { commonLabels, isMuted, mostUrgent, type Row } from './rows.ts';
 
 interface ListRowProps {
   readonly item: Item;
@@ -80,6 +76,8 @@ function RowContent(props: ListRowProps) {
   const { by, columns, details, index, isCurrent, isOpen, isPhone, isSelected, item } = props;
   const { labelOrder, onToggle, onSelect, onPick } = props;
   const isGroup = item.kind === 'group';
+  // The panel below an open alert has its summary and its buttons, so the row does not repeat them.
+  const hasPanel = isOpen && !isGroup;
   const rows = rowsOf(item);
   // A group shows the severity and the state of its most urgent alert.
   const lead = isGroup ? mostUrgent(item.rows) : item.row;
@@ -110,9 +108,8 @@ function RowContent(props: ListRowProps) {
     isMuted(lead) && 'is-muted',
     lead.pending !== null && 'not-yet',
     isCurrent && 'current',
-    isOpen && !isGroup && 'is-open',
+    hasPanel && 'is-open',
   ];
-  const unacked = rows.filter(isUnacked).length;
   const hidden = ['severity', ...columns, isGroup ? by : 'alertname'];
   // The id is often a hash. It is shown only where nothing else tells the alerts of a group apart.
   if (isGroup || !item.isMember || summary || !isNamedAfterIntake(labels)) hidden.push('intake_id');
@@ -139,7 +136,7 @@ function RowContent(props: ListRowProps) {
             type="button"
             class="open"
             aria-expanded={isOpen}
-            aria-controls={isOpen && !isGroup ? 'open-alert' : undefined}
+            aria-controls={hasPanel ? 'open-alert' : undefined}
             onClick={onToggle}
           >
             <bdi class="name" title={name}>
@@ -163,14 +160,14 @@ function RowContent(props: ListRowProps) {
             {...(!isPhone && { onPick })}
           />
         </div>
-        {(summary || (isPhone && owner)) && (
+        {((summary && !hasPanel) || (isPhone && owner)) && (
           <p title={summary}>
             {isPhone && ownerMark}{' '}
             {isGroup &&
               names.length === 1 &&
               rows.some((row) => summaryOf(row) !== summaryOf(lead)) &&
               'e.g. '}
-            {summary}
+            {!hasPanel && summary}
           </p>
         )}
       </td>
@@ -186,17 +183,7 @@ function RowContent(props: ListRowProps) {
         <Time at={isGroup ? item.since : lead.since} />
       </td>
       <td class="take">
-        {rows.some(({ state }) => state !== 'silenced') && <SilenceButton rows={rows} isSmall />}
-        {pastPoint === null && unacked > 0 && (
-          <Button
-            name={`Ack: acknowledge ${isGroup ? counted(unacked, 'alert') : 'this alert'}`}
-            needs="silence"
-            onClick={() => runAction('acknowledge', rows)}
-          >
-            Ack
-          </Button>
-        )}
-        <CloseButton rows={rows} isShort />
+        {!hasPanel && <ActionButtons rows={rows} details={details[0]} isShort />}
       </td>
     </tr>
   );

@@ -47,6 +47,11 @@ export function rankRows(rows: readonly Row[], rankOf: Ranking): readonly Row[] 
   return ([] as Row[]).concat(...Object.values(byRank));
 }
 
+/** Returns the fingerprints of the alerts that somebody other than `user` has acknowledged or holds. */
+export function ofColleagues(rows: readonly Row[], user: string): readonly string[] {
+  return rows.flatMap(({ ack }) => (ack && !isSameName(ack.author, user) ? ack.fingerprint : []));
+}
+
 /** Compares a name with the user's name. Case is ignored, because the user may have typed the name. */
 export function isSameName(name: string, user: string): boolean {
   return name.toLowerCase() === user.toLowerCase();

@@ -25,8 +25,8 @@ export interface Row {
   /** The rank of the severity, from `SEVERITY_RANKS`. */
   readonly severityRank: number;
   readonly tone: Tone;
-  /** Whether the alert has the labels of an intake. */
-  readonly isOfIntake: boolean;
+  /** Whether the alert has the labels of an intake or of a page by hand. */
+  readonly isClosable: boolean;
   readonly state: AlertState;
   /** The details of a pending or deferred alert. Null for a firing alert. */
   readonly pending: PendingAlert | null;
@@ -49,7 +49,7 @@ export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
     severity,
     severityRank: SEVERITY_RANKS[severityOf(severity)],
     tone: toneOfSeverity(severity),
-    isOfIntake: 'intake_id' in labels && 'intake' in labels,
+    isClosable: ('intake_id' in labels && 'intake' in labels) || isPageByHand(labels),
     state: stateOf(alert),
     pending: null,
     ack,
@@ -96,9 +96,9 @@ export function isUnacked({ ack, pending }: Row): boolean {
   return pending === null && (ack === null || ack.held === true);
 }
 
-/** Returns whether the alert fires, and has the labels of an intake. A person can close such an alert. */
-export function canClose({ isOfIntake, pending }: Row): boolean {
-  return pending === null && isOfIntake;
+/** Returns whether the alert fires, and a person can close it. */
+export function canClose({ isClosable, pending }: Row): boolean {
+  return pending === null && isClosable;
 }
 
 /** Counts the rows in each state but `active`. */

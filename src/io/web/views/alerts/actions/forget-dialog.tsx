@@ -1,10 +1,8 @@
-/** The button that ends an alert whose series have stopped reporting, by forgetting these series. */
+/** The dialog that ends an alert whose series have stopped reporting, by forgetting these series. */
 
-import { useState } from 'preact/hooks';
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
 import type { ForgottenAnswer } from '../../../../service/api/forgetting.ts';
 import { withAuthor } from '../../../components/account/author.tsx';
-import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
@@ -12,28 +10,25 @@ import { showError } from '../../../components/show-error.ts';
 import { counted } from '../../../core/counted.ts';
 import { send } from '../../../core/request.ts';
 
-export function ForgetButton({ alert }: { readonly alert: AlertAnswer }) {
-  const [isAsking, setAsking] = useState(false);
+export function ForgetDialog({
+  alert,
+  onClose,
+}: {
+  readonly alert: AlertAnswer;
+  readonly onClose: () => void;
+}) {
   return (
-    <>
-      <Button icon="cross" needs="silence" onClick={() => setAsking(true)}>
-        Forget series
-      </Button>
-      {isAsking && (
-        <Confirm
-          title="Forget the series of this alert?"
-          does="Forget series"
-          onConfirm={() => withAuthor((author) => forget(alert, author))}
-          onClose={() => setAsking(false)}
-        >
-          <p>
-            Do this if the host has left for good. This alert ends, and so do other alerts on the
-            same series. No check will miss the series any more. A series that reports again starts
-            anew.
-          </p>
-        </Confirm>
-      )}
-    </>
+    <Confirm
+      title="Forget the series of this alert?"
+      does="Forget series"
+      onConfirm={() => withAuthor((author) => forget(alert, author))}
+      onClose={onClose}
+    >
+      <p>
+        Do this if the host has left for good. This alert ends, and so do other alerts on the same
+        series. No check will miss the series any more. A series that reports again starts anew.
+      </p>
+    </Confirm>
   );
 }
 

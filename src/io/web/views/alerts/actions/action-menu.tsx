@@ -1,0 +1,135 @@
+/** The menu of an alert, a group or a selection, with every action but the main action. A form takes the place of the menu. */
+
+import { useState } from 'preact/hooks';
+import type { AlertDetails } from '../../../../service/api/alert-details.ts';
+import { knownAuthor } from '../../../components/account/author.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Dialog } from '../../../components/dialog.tsx';
+import type { IconName } from '../../../components/icon.tsx';
+import { showMessage } from '../../../components/messages.tsx';
+import { isPageByHand } from '../../../components/notifications/alert-names.ts';
+import { titleOf } from '../../../components/notifications/alert-title.ts';
+import { escalate } from '../../../components/notifications/escalate.ts';
+import { counted } from '../../../core/counted.ts';
+import { closing } from '../../../core/dialogs.ts';
+import { pastPoint } from '../../../core/past.ts';
+import { linkTo } from '../../../core/router.ts';
+import { ofColleagues } from '../list/needs.ts';
+import { canClose, type Row } from '../list/rows.ts';
+import { AckForm, untilMorning } from './ack-form.tsx';
+import { acksOf, actionFor, unacked } from './acks.tsx';
+import './action-menu.css';
+import { ForgetDialog } from './forget-dialog.tsx';
+import { NoteForm, ReassignForm } from './note-buttons.tsx';
+import { Durations } from './quick-silence.tsx';
+import { ROW_ACTIONS } from './row-actions.ts';
+import { SendTo } from './send-to.tsx';
+
+export interface OpenMenu {
+  /** The alerts as they were when the menu opened. No action takes an alert that joins their group later. */
+  readonly rows: readonly Row[];
+  /** The details of the alert. They are used only if `rows` has a single alert. */
+  readonly details?: AlertDetails | undefined;
+  /** The action that has its own button beside the menu. */
+  readonly main: 'Acknowledge' | 'Take over' | 'Close' | 'Silence' | null;
+  /** The form to show at once, or null to show the menu first. */
+  readonly form: 'ack' | 'forget' | 'note' | 'reassign' | 'silence' | null;
+  readonly anchor: DOMRect;
+}
+
+export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
+  const { anchor, details, main, onClose, rows } = props;
+  const [form, setForm] = useState(props.form);
+  const only = rows.length === 1 ? rows[0]?.alert : undefined;
+  const [open, acks, user] = [unacked(rows), acksOf(rows), knownAuthor()];
+  const own = only && acks.find((ack) => ack.author === user && !ack.held);
+  const firing = rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint));
+  const policies = [...new Set(rows.flatMap(({ alert }) => alert.policies ?? []))];
+  const ackable = own ? firing : open;
+  if (form === 'ack')
+    return (
+      <AckForm
+        alerts={ackable}
+        action={own ? 'edit' : actionFor(rows)}
+        own={own}
+        onClose={onClose}
+      />
+    );
+  if (form === 'forget' && only) return <ForgetDialog alert={only} onClose={onClose} />;
+  if (form === 'note') return <NoteForm alerts={firing} policies={null} onClose={onClose} />;
+  if (form === 'reassign')
+    return <ReassignForm alerts={firing} present={policies} onClose={onClose} />;
+  if (form === 'silence') return <Durations rows={rows} onClose={onClose} />;
+
+  /** Renders an action if it applies to some alerts. If it applies to only a part of `rows`, it says to how many. */
+  const item = (
+    title: string,
+    icon: IconName,
+    { length }: readonly unknown[],
+    action: OpenMenu['form'] | (() => unknown),
+  ) => {
+    if (pastPoint !== null || length === 0 || title === main) return null;
+    const choose = (): void => {
+      if (typeof action !== 'function') return setForm(action);
+      onClose();
+      action();
+    };
+    return (
+      <Button kind="quiet" icon={icon} needs="silence" onClick={choose}>
+        {length < rows.length ? `${title} (${counted(length, 'alert')})` : title}
+      </Button>
+    );
+  };
+  const morning = untilMorning(rows, own);
+  const closable = rows.filter(canClose).map(({ alert }) => alert);
+  // Escalating ends acknowledgements. So if some of the alerts are unanswered, only these alerts are escalated.
+  const escalated = policies.length === 0 ? [] : open.length > 0 ? open : firing;
+  const heading = only ? titleOf(only.labels, only.annotations) : counted(rows.length, 'alert');
+  return (
+    <Dialog title={heading} isMenu anchor={anchor} onClose={onClose}>
+      {item('Acknowledge', 'check', open, () => ROW_ACTIONS.acknowledge(rows))}
+      {item('Silence', 'silences', rows, 'silence')}
+      {item(morning.title, 'moon', ackable, morning.run)}
+      {item(
+        own ? 'Change comment or duration' : 'Acknowledge with comment or duration',
+        'pending',
+        ackable,
+        'ack',
+      )}
+      {item('Take over', 'person', ofColleagues(rows, user), () => ROW_ACTIONS.takeOver(rows))}
+      {item('Unacknowledge', 'refresh', acks, () => ROW_ACTIONS.unacknowledge(rows))}
+      {item('Escalate', 'up', escalated, () => escalate(escalated))}
+      {item('Reassign', 'routing', firing, 'reassign')}
+      {item('Add note', 'edit', firing, 'note')}
+      {main !== 'Close' &&
+        item(
+          only ? 'Close alert' : 'Close alerts',
+          'cross',
+          closable,
+          () => (closing.value = closable),
+        )}
+      {only && details?.noDataSince && item('Forget series', 'cross', firing, 'forget')}
+      {only && (
+        <Button
+          kind="quiet"
+          icon="copy"
+          onClick={() => void copyLink(only.fingerprint).then(onClose)}
+        >
+          Copy link
+        </Button>
+      )}
+      {only && !isPageByHand(only.labels) && <SendTo labels={only.labels} kind="quiet" />}
+    </Dialog>
+  );
+}
+
+async function copyLink(fingerprint: string): Promise<void> {
+  const link = new URL(linkTo(['alerts', fingerprint]), location.href).href;
+  try {
+    await navigator.clipboard.writeText(link);
+    showMessage('The link is copied.');
+  } catch {
+    // Browsers allow clipboard access only over HTTPS. Show the link instead, so that the user can copy it.
+    showMessage(link);
+  }
+}
