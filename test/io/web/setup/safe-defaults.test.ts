@@ -126,3 +126,14 @@ test('a token for a channel that inherits its server is sent to that server, and
     'https://ntfy.sh',
   );
 });
+
+test('a new chat of a receiver hears the whole story, and a stored chat stays as it is', () => {
+  const stored = { slack_configs: [{ channel: '#old' }] };
+  const after = { slack_configs: [...stored.slack_configs, {}] };
+  expect(withUpdatedDefaults('receivers', { before: stored, after, stored }, AROUND)).toEqual({
+    slack_configs: [
+      { channel: '#old' },
+      { send_resolved: true, send_acknowledged: true, username: 'Tocsin' },
+    ],
+  });
+});

@@ -122,9 +122,22 @@ export function isQuietPolicy({ definition }: Item): boolean {
   return definition['urgency'] === 'low';
 }
 
-/** Whether the first steps of two policies notify the same schedules and people. */
+/** Returns the steps of a policy without the team's chats, which are the receivers that step 1 names beside others. */
+export function pagingStepsOf(
+  policy: Item | undefined,
+  receivers: readonly Item[],
+): readonly Step[] {
+  return stepsOf(policy).map((step, i) => {
+    const notify =
+      step.notify?.filter((each) => !receivers.some(({ name }) => name === each)) ?? [];
+    return i === 0 && notify.length > 0 ? { ...step, notify } : step;
+  });
+}
+
+/** Whether the first steps of two policies begin with the same names. One step may have more names, such as a team's chat. */
 export function startsAlike(a: Item | undefined, b: Item | undefined): boolean {
-  return JSON.stringify(stepsOf(a)[0]?.notify) === JSON.stringify(stepsOf(b)[0]?.notify);
+  const [ofA = [], ofB = []] = [a, b].map((each) => stepsOf(each)[0]?.notify);
+  return ofA[0] === ofB[0] && ofA.slice(0, ofB.length).every((name, i) => name === ofB[i]);
 }
 
 export function ownDefinitions<T extends Item>(all: Definitions<T>, target: Target = {}): Own<T> {
@@ -156,7 +169,7 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>, target: Targ
     const points =
       20 * Number(isMarked(each)) +
       14 * Number(leadingTo(each).some(isOfChoice)) +
-      4 * Number(schedules.has(stepsOf(each)[0]?.notify?.[0] ?? '')) +
+      4 * Number(stepsOf(each)[0]?.notify?.some((name) => schedules.has(name)) === true) +
       3 * Number(each.name === POLICY_NAME);
     // A policy without any of these signs, and with subscriptions of its own, was made for other alerts.
     const isForOthers =

@@ -5,7 +5,7 @@ import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
 import { namesText, textsOf } from '../definitions/sentences.ts';
 import type { Cluster } from './cluster.ts';
 import { named, nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
-import { stepsOf, type Step } from './own.ts';
+import { pagingStepsOf, stepsOf, type Step } from './own.ts';
 import {
   lastHandOver,
   POLICY_NAME,
@@ -43,7 +43,7 @@ export interface StoredTeam extends Team {
  */
 export function storedTeam(cluster: Cluster, at: number): StoredTeam | null {
   const { policy, schedules } = cluster;
-  const steps = stepsOf(policy).slice(0, 2);
+  const steps = pagingStepsOf(policy, cluster.receivers).slice(0, 2);
   const wait = steps[0]?.wait;
   if (policy?.owner !== 'api' || wait === undefined) return null;
   const [turns, second] = steps.map(({ notify = [] }) => {
@@ -101,7 +101,7 @@ export function scheduleNames(cluster: Cluster): readonly string[] {
   const { people, policy, receivers, schedules } = cluster;
   return ['primary', 'secondary'].map(
     (wanted, i) =>
-      stepsOf(policy)[i]?.notify?.[0] ??
+      pagingStepsOf(policy, receivers)[i]?.notify?.[0] ??
       unusedName(nameInRun(cluster, wanted), [...people, ...receivers, ...schedules]),
   );
 }
@@ -169,12 +169,12 @@ export async function saveTeam(
     await cluster.write('schedules', spare.name, null, spare).catch(() => null);
 }
 
-/** Returns steps that page the schedules in turn. Later steps stay, and so does a second step's own wait. */
+/** Returns steps that page the schedules in turn. The team's chat, later steps and a second step's own wait stay. */
 function stepsAfter(before: readonly Step[], schedules: readonly string[], wait: string): Step[] {
   const steps = schedules.map((name, i): Step => {
     const stored = before[i];
     return stored === undefined || stored.wait === before[0]?.wait
-      ? { notify: [name], wait }
+      ? { notify: stored?.notify?.includes(name) ? stored.notify : [name], wait }
       : stored;
   });
   return [...steps, ...before.slice(2)];

@@ -15,6 +15,17 @@ type Default = readonly [path: Path, value: unknown];
 
 const TWILIO = 'twilio_configs';
 
+/** The keys of a receiver that list chat rooms. */
+export const CHAT_KEYS = 'slack msteams msteamsv2 discord mattermost rocketchat telegram webex'
+  .split(' ')
+  .map((type) => `${type}_configs`);
+
+/** Returns the values with which a channel under `key` hears who takes an alert, and its end, from a sender named Tocsin. */
+export function chatDefaults(key: string): Definition {
+  const sender = /^(?:slack|mattermost|discord)_/.test(key) && { username: 'Tocsin' };
+  return { send_resolved: true, send_acknowledged: true, ...sender };
+}
+
 /** Returns a new definition with the defaults of the keys that it lacks. */
 export function withSafeDefaults(
   kind: FormKind,
@@ -52,6 +63,7 @@ export function withUpdatedDefaults(
     !listOf(after[TWILIO]).some(takesQuietMessages);
   const mayChange = (path: Path): boolean =>
     stored === null ||
+    (kind === 'receivers' && valueAt(before, path.slice(0, 2)) === undefined) ||
     (losesQuietMessages && path.at(-1) === 'urgency') ||
     (path[0] === TWILIO &&
       !storedChannels.includes(JSON.stringify(valueAt(after, path.slice(0, 2)))));
@@ -76,9 +88,23 @@ function defaultsOf(
   if (kind === 'escalations')
     defaults.push([['ack_timeout'], definition['urgency'] === 'low' ? undefined : '4h']);
   if (kind === 'schedules') defaults.push([['announce', 'people'], true]);
+  if (kind === 'receivers') defaults.push(...receiverDefaults(definition));
   if (kind === 'people')
     defaults.push([['shift_notice'], '12h'], ...twilioDefaults(definition, around));
   return defaults.filter(([path]) => !around.omittedKeys.some((key) => path.includes(key)));
+}
+
+function receiverDefaults(receiver: Definition): readonly Default[] {
+  return CHAT_KEYS.flatMap((key) =>
+    listOf(receiver[key]).flatMap((channel, i) =>
+      Object.entries(chatDefaults(key)).map(([name, value]): Default => {
+        // Tocsin edits a message with buttons to say who has the alert, so a notice would say it twice.
+        const isNeedless =
+          name === 'send_acknowledged' && valueAt(channel, ['interactive']) === true;
+        return [[key, i, name], isNeedless ? undefined : value];
+      }),
+    ),
+  );
 }
 
 function twilioDefaults(person: Definition, around: Surroundings): readonly Default[] {
