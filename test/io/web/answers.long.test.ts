@@ -24,8 +24,9 @@ it.skipIf(CHROMIUM === '')('the page warns for as long as Slack refuses the sock
   const { button, link } = controlsOf(page);
 
   const warning = page.getByRole('region', { name: 'Answers that cannot arrive' });
+  await warning.getByRole('button', { name: 'Details' }).click();
   await textOf(warning).toMatch(
-    /^Answers to team\/slack cannot arrive \(.*invalid_auth.*\)\. Acknowledge here instead\.$/,
+    /acknowledge here\. Details Answers to team\/slack cannot arrive \(.*invalid_auth.*\)\.$/,
   );
   await expectUsableOnScreens(page);
   await visit(page, node.url('/#/notifications?show=receivers&open=team'));

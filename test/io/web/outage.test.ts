@@ -204,7 +204,7 @@ receivers: [{name: team}, {name: 'null'}]
     const { complaints, page } = await openPage(browser, `${node.url}/#/silences`);
     const banner = page.getByRole('region', { name: 'Alerts that reach nobody' });
     const linkOf = (name: string) => banner.getByRole('link', { name }).getAttribute('href');
-    await textOf(banner).toContain('2 alerts reach nobody: <b>Down</b>, KubePodCrashLooping.');
+    await textOf(banner).toContain('2 alerts reach nobody: there is no channel yet.');
     expect(await linkOf('Set up paging')).toBe('#/setup');
     expect(await linkOf('2 alerts reach nobody')).toBe('#/alerts?reaches=nobody');
     expect(await page.getByText('Nobody can be notified yet').count()).toBe(0);
@@ -212,7 +212,8 @@ receivers: [{name: team}, {name: 'null'}]
     await send('PUT', 'tocsin/v1/definitions/receivers/chat', {
       webhook_configs: [{ url: `${sink.url}/chat` }],
     });
-    await textOf(banner).toContain('The receiver team has no channel.');
+    await banner.getByRole('button', { name: 'Details' }).click();
+    await textOf(banner).toContain('<b>Down</b>, KubePodCrashLooping: The receiver team has no channel.');
     await expectUsableOnScreens(page);
     const query = new URLSearchParams((await linkOf('Create a subscription'))?.split('?')[1]);
     expect(query.get('edit')).toBe('subscriptions');
@@ -234,6 +235,7 @@ receivers: [{name: team}, {name: 'null'}]
       matchers: [query.get('matchers')],
       escalation: 'ops',
     });
+    await banner.getByRole('button', { name: 'Details' }).click();
     await textOf(banner).toContain('Nobody is on call in any step of the policy ops.');
     await banner.getByRole('link', { name: '2 alerts reach nobody' }).click();
     const row = page.locator('tbody tr', { hasText: 'KubePodCrashLooping' });

@@ -75,6 +75,7 @@ alerting:
     const page = await pageOf(daemon, '/-/healthy');
     await page.setExtraHTTPHeaders({ authorization: `Bearer ${TOKEN}` });
     await page.goto(daemon.url('/'));
+    await page.getByText('A sender is refused').getByRole('button', { name: 'Details' }).click();
     await page.getByRole('alert').getByText(refusal).waitFor();
     await page.getByText('No alert to show').waitFor();
     expect(await obstacles(page)).toEqual([]);
@@ -124,7 +125,7 @@ it.runIf(CHROMIUM !== '')(
     expect((await ask(c, 'alert', 'ls')).stderr).toContain(removal);
     expect((await fetch(c.url('/-/healthy'))).status).toBe(503);
     const page = await pageOf(c, '/#/cluster');
-    await page.getByRole('alert').getByText(removal).waitFor();
+    await page.getByRole('alert').getByText('This member was removed').waitFor();
     // when
     const d = await member('d', '--join', a.addresses.peer);
     await expect.poll(() => status(a), PATIENT).toContain('3 of 3 voting members are up');
@@ -140,7 +141,7 @@ it.runIf(CHROMIUM !== '')(
     expect((await ask(a, 'snapshot', 'show', 'now')).code).toBe(0);
     expect((await fetch(a.url('/-/healthy'))).status).toBe(200);
     await page.goto(a.url('/'));
-    await page.getByRole('alert').getByText('a has no leader.').waitFor();
+    await page.getByRole('alert').getByText('This member has no leader').waitFor();
     expect(await page.locator('.stale[role=alert]').count()).toBe(1);
     await until(() => /error.*this node has no leader/.test(a.log.join('\n')));
   },

@@ -59,7 +59,7 @@ schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2020-01-01T
 
   await run('check', 'receiver', 'ana');
   const warning = page.getByRole('region', { name: 'People who cannot be reached' });
-  await textOf(warning).toMatch(/^ben cannot be reached by SMS\. Pages still go out by Call\./);
+  await textOf(warning).toMatch(/^ben cannot be reached by SMS\. Details$/);
 });
 
 it.skipIf(CHROMIUM === '')('a revoked token that 19 people hold is one banner', async () => {
@@ -68,8 +68,9 @@ it.skipIf(CHROMIUM === '')('a revoked token that 19 people hold is one banner', 
   onTestFinished(() => browser.close());
   const { page } = await openPage(browser, node.url('/'));
   const banners = page.locator('.unreachable, .undelivered');
+  await banners.getByRole('button', { name: 'Details' }).click();
   await textOf(banners.first()).toBe(
-    '19 people cannot be reached by SMS or Call: Twilio refuses the credentials as wrong or revoked. ' +
+    '19 people cannot be reached by SMS or Call. Details Twilio refuses the credentials as wrong or revoked. ' +
       'To fix it, replace the auth_token or API key in global or in each channel, and send a test. ' +
       'No other channel works for sam. ' +
       'Other channels still reach ana (on call), ben, cem and 15 more. ' +

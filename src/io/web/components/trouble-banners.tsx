@@ -7,15 +7,17 @@ import type { AppliedEvent } from '../../service/api/events.ts';
 import type { TroubleAnswer } from '../../service/api/status.ts';
 import { applied } from '../core/live.ts';
 import { linkTo } from '../core/router.ts';
-import { manualLink, type Place } from './help.tsx';
+import { Details } from './details.tsx';
+import { manualLink } from './help.tsx';
 
-const RUNBOOKS: Readonly<Record<string, Place>> = {
-  'no-leader': { page: 'runbooks', section: 'a-member-has-no-leader' },
-  removed: { page: 'runbooks', section: 'a-member-was-removed' },
-  'etcd-unreachable': { page: 'runbooks', section: 'etcd-is-unreachable' },
-  'etcd-other-cluster': { page: 'runbooks', section: 'etcd-names-another-cluster' },
-  'refused-sender': { page: 'runbooks', section: 'a-sender-is-refused' },
-  'secret-file': { page: 'runbooks', section: 'the-file-of-a-secret-is-unusable' },
+/** For each kind of trouble, the sentence of its banner, and its section in the runbooks. */
+const KINDS: Readonly<Record<string, readonly [sentence: string, section: string]>> = {
+  'no-leader': ['This member has no leader, so pages may not go out.', 'a-member-has-no-leader'],
+  removed: ['This member was removed, so what you see is old.', 'a-member-was-removed'],
+  'etcd-unreachable': ['New members may not find this cluster.', 'etcd-is-unreachable'],
+  'etcd-other-cluster': ['New members may not join this cluster.', 'etcd-names-another-cluster'],
+  'refused-sender': ['A sender is refused, so alerts may be missing.', 'a-sender-is-refused'],
+  'secret-file': ['A secret is unusable, so pages or polls may fail.', 'the-file-of-a-secret-is-unusable'],
 };
 
 export function TroubleBanners() {
@@ -39,12 +41,20 @@ function isAboutCluster({ kind }: TroubleAnswer): boolean {
 function TroubleBanner(trouble: TroubleAnswer) {
   const { consequence, kind, problem, remedy } = trouble;
   const tone = kind.startsWith('etcd') ? ' tone-warn' : '';
+  const [sentence, section] = KINDS[kind] ?? [problem];
   return (
-    <p class={`stale lasting own-trouble${tone}`} role="alert">
-      <bdi>{problem}</bdi> {consequence} <span class="remedy">{remedy}</span>{' '}
-      {isAboutCluster(trouble) && <a href={linkTo(['cluster'])}>Show the members</a>}{' '}
-      <a href={manualLink(RUNBOOKS[kind] ?? { page: 'runbooks' })}>Runbook</a>
-    </p>
+    <div class={`stale lasting${tone}`} role="alert">
+      {sentence}
+      <Details>
+        <p>
+          <bdi>{problem}</bdi> {consequence} {remedy}
+        </p>
+        <p class="bar">
+          {isAboutCluster(trouble) && <a href={linkTo(['cluster'])}>Show the members</a>}
+          <a href={manualLink({ page: 'runbooks', ...(section && { section }) })}>Runbook</a>
+        </p>
+      </Details>
+    </div>
   );
 }
 
@@ -58,7 +68,7 @@ function ClusterBanner({ down = [], leader, member }: Partial<AppliedEvent>) {
   return (
     <p class={leader === null ? 'stale' : 'stale lasting'} role="alert">
       {leader === null &&
-        `${member} is not part of a working cluster. Either it is cut off and what you see is old, or nobody is notified until most members work together again. `}
+        `${member} is not part of a working cluster, so pages may not go out. `}
       {down.length > 0 && (
         <>
           {isOne ? 'Member' : 'Members'} <bdi>{down.join(', ')}</bdi>{' '}

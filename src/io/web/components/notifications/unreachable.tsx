@@ -1,5 +1,6 @@
 /** Shows that a person or receiver has a channel that no message can get through: why, and what to do. */
 
+import { capitalized } from '../../../base/lib/text/capitalized.ts';
 import {
   affectedText,
   byOtherChannels,
@@ -8,8 +9,10 @@ import {
   type SharedCause,
 } from '../../../base/lib/text/shared-causes.ts';
 import type { Unreachable } from '../../../service/api/unreachable.ts';
+import { missingScopeMessage } from '../../core/access.ts';
 import { downConnections, unreachable, watchedLink } from '../../core/attention.ts';
 import { channelName } from '../../core/integrations.ts';
+import { Details } from '../details.tsx';
 import { Icon } from '../icon.tsx';
 import { Mark } from '../mark.tsx';
 import { NameLink } from '../name-link.tsx';
@@ -62,7 +65,7 @@ export function UnreachableMark({ name }: { readonly name: string }) {
 /** The whole explanation for one person or receiver. */
 export function UnreachableNote({ name }: { readonly name: string }) {
   const entry = unreachableOf(name);
-  return entry === undefined ? null : <Note entry={entry} hasFix />;
+  return entry === undefined ? null : <Note entry={entry} isOpen />;
 }
 
 /** A short note for each person who is on call now or next in a schedule. */
@@ -98,7 +101,7 @@ export function UnreachableWarning() {
         <SharedNote key={cause.problem} cause={cause} />
       ))}
       {single.slice(0, NAMED_MAX).map((entry) => (
-        <Note key={entry.name} entry={entry} hasFix />
+        <Note key={entry.name} entry={entry} />
       ))}
       {unnamed > 0 && <a href={watchedLink('people')}>{unnamed} more cannot be reached</a>}
     </section>
@@ -108,26 +111,25 @@ export function UnreachableWarning() {
 function SharedNote({ cause }: { readonly cause: SharedCause<Unreachable> }) {
   const { affected, fix, problem } = cause;
   const { withOther, withoutOther } = byOtherChannels(cause);
+  const channels = affected.flatMap((each) => each.channels);
+  const isAdmin = missingScopeMessage('admin') === null;
   return (
     <div class={`unreachable ${withoutOther.length > 0 ? 'bad' : 'warn'}`}>
       <Icon name="warning" />
       <div>
-        <p>
-          <strong>
-            {affectedText(cause)} cannot be reached by{' '}
-            {channelsText(
-              affected.flatMap(({ channels }) => channels),
-              'or',
-            )}
-            : {problem}.
-          </strong>{' '}
-          To fix it, {fix}.
-        </p>
-        <p>
-          <Names words="No other channel works for" entries={withoutOther} />
-          <Names words="Other channels still reach" entries={withOther} />
-          {areAnswersDown(affected) && ANSWERS_DOWN}
-        </p>
+        <strong>
+          {affectedText(cause)} cannot be reached by {channelsText(channels, 'or')}.
+        </strong>
+        <Details>
+          <p>
+            {capitalized(problem)}. {isAdmin ? 'To fix it,' : 'Ask an administrator to'} {fix}.
+          </p>
+          <p>
+            <Names words="No other channel works for" entries={withoutOther} />
+            <Names words="Other channels still reach" entries={withOther} />
+            {areAnswersDown(affected) && ANSWERS_DOWN}
+          </p>
+        </Details>
       </div>
     </div>
   );
@@ -174,28 +176,30 @@ function areAnswersDown(entries: readonly Unreachable[]): boolean {
   return downConnections.value.some(({ integration }) => hasRefusedLogin(integration, entries));
 }
 
-function Note({
-  entry,
-  hasFix = false,
-}: {
+interface NoteProps {
   readonly entry: Unreachable;
-  readonly hasFix?: boolean;
-}) {
+  /** Whether the cause and the remedy are shown at once, and not behind a button. */
+  readonly isOpen?: boolean;
+}
+
+function Note({ entry, isOpen = false }: NoteProps) {
+  const Body = isOpen ? 'div' : Details;
   const { channels, schedules } = entry;
   // Channels that have the same problem and the same fix share one line.
   const textOf = ({ fix, problem }: (typeof channels)[number]): string =>
-    hasFix ? `${problem}. To fix it, ${fix}.` : `${problem}.`;
+    `${problem}. To fix it, ${fix}.`;
   const duties = schedules.map((each) => `${each.when} in ${each.name}`).join(', ');
   return (
     <div class={`unreachable ${toneOf(entry)}`}>
       <Icon name="warning" />
       <div>
-        <p>
-          <strong>
-            <RecipientLink entry={entry} /> {extentText(entry)}.
-          </strong>{' '}
+<strong>
+<RecipientLink entry={entry} /> {extentText(entry)}.
+</strong>
+<Body>
+<p>
           {othersText(entry)}
-          {hasFix && duties !== '' && <bdi> On call {duties}.</bdi>}
+          {duties !== '' && <bdi> On call {duties}.</bdi>}
         </p>
         {[...new Set(channels.map(textOf))].map((text) => (
           <p key={text}>
@@ -207,7 +211,8 @@ function Note({
             , {text}
           </p>
         ))}
-        {hasFix && areAnswersDown([entry]) && <p>{ANSWERS_DOWN}</p>}
+        {areAnswersDown([entry]) && <p>{ANSWERS_DOWN}</p>}
+</Body>
       </div>
     </div>
   );

@@ -5,34 +5,38 @@
  * events, or a monitor or a Prometheus rule fails.
  */
 
+import { Details } from '../../components/details.tsx';
 import { Icon } from '../../components/icon.tsx';
-import {
-  hasRefusedLogin,
-  UnreachableWarning,
-} from '../../components/notifications/unreachable.tsx';
+import { lazy } from '../../components/lazy.tsx';
 import {
   downConnections,
   expiredAlerts,
   failingIntegrations,
   troubles,
+  unreachable,
   watchedLink,
 } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
-import { channelName, integrationName } from '../../core/integrations.ts';
+import { channelName } from '../../core/integrations.ts';
 import { applied } from '../../core/live.ts';
 import { pastPoint } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 import { failedText } from '../../core/time.ts';
 import './warnings.css';
 
+const UnreachableWarning = lazy(
+  async () => (await import('../../components/notifications/unreachable.tsx')).UnreachableWarning,
+);
+const DownConnections = lazy(async () => (await import('./down-connections.tsx')).DownConnections);
+
 const NAMED_MAX = 3;
 
 export function Warnings({ isMinor }: { readonly isMinor: boolean }) {
   return (
     <>
-      <UnreachableWarning />
+      {unreachable.value !== undefined && <UnreachableWarning />}
       <FailingChannels />
-      <DownConnections />
+      {downConnections.value.length > 0 && <DownConnections />}
       <Deferred />
       <NoLongerReported />
       <Unwatched isMinor={isMinor} />
@@ -63,20 +67,24 @@ function NoLongerReported() {
   return (
     <div class="unwatched" role="status">
       <Icon name="warning" />
-      <p>
+      <div>
         <strong>
           {counted(
             count,
             'alert is no longer reported by its sender',
             'alerts are no longer reported by their sender',
           )}
-          :
-        </strong>{' '}
+          .
+        </strong>
+<Details>
+<p>
         <bdi>{named.join(', ')}</bdi>
         {alerts.count > named.length && ' and others'}.{' '}
         {count === 1 ? 'Its problem' : 'Their problems'} may remain. Check that the sender, such as
         Prometheus, still runs. <a href={linkTo(['history'])}>Show the history</a>
-      </p>
+</p>
+</Details>
+</div>
     </div>
   );
 }
@@ -86,51 +94,33 @@ function FailingChannels() {
   const failing = failingIntegrations.value?.withoutObstacle ?? failingIntegrations.value;
   if (failing === undefined || failing.count === 0) return null;
   const named = failing.first.slice(0, NAMED_MAX);
+  const [first] = named;
   return (
     // This is no live region, because a screen reader would then announce each change of a duration.
     <section class="undelivered" aria-label="Failing channels">
       <Icon name="warning" />
-      <ul>
-        {named.map(({ failingSince, integration, isIdle, reason, receiver }) => (
-          <li key={integration}>
-            <a href={linkTo(['notifications'], { integration })}>
-              <strong>
-                <bdi>{receiver}</bdi>'s {channelName(integration)}{' '}
-                {failedText(failingSince, isIdle)}
-              </strong>{' '}
-              (<bdi>{reason}</bdi>)
+      <div>
+        <strong>
+          {failing.count === 1 && first ? (
+            <bdi>
+              {first.receiver}'s {channelName(first.integration)}
+            </bdi>
+          ) : (
+            counted(failing.count, 'channel')
+          )}{' '}
+          failed to deliver.
+        </strong>
+        <Details>
+          {named.map(({ failingSince, integration, isIdle, reason, receiver }) => (
+            <a key={integration} href={linkTo(['notifications'], { integration })}>
+              <bdi>{receiver}</bdi>'s {channelName(integration)} {failedText(failingSince, isIdle)} (<bdi>{reason}</bdi>)
             </a>
-          </li>
-        ))}
-        {failing.count > named.length && (
-          <li>
+          ))}
+          {failing.count > named.length && (
             <a href={linkTo(['notifications'])}>and {failing.count - named.length} more</a>
-          </li>
-        )}
-      </ul>
-    </section>
-  );
-}
-
-/** A connection whose credentials are refused is left out, because {@link UnreachableWarning} reports it. */
-function DownConnections() {
-  const down = downConnections.value.filter(({ integration }) => !hasRefusedLogin(integration));
-  if (down.length === 0) return null;
-  return (
-    <section class="undelivered" aria-label="Answers that cannot arrive">
-      <Icon name="warning" />
-      <ul>
-        {down.slice(0, NAMED_MAX).map(({ integration, integrations, problem }) => (
-          <li key={integration}>
-            <strong>
-              Answers to <bdi>{integrationName(integration)}</bdi>
-              {integrations > 1 && ` and ${integrations - 1} more`} cannot arrive
-            </strong>{' '}
-            (<bdi>{problem}</bdi>). Acknowledge here instead.
-          </li>
-        ))}
-        {down.length > NAMED_MAX && <li>and {down.length - NAMED_MAX} more connections</li>}
-      </ul>
+          )}
+        </Details>
+      </div>
     </section>
   );
 }
