@@ -311,7 +311,35 @@ const operationsAt = (
 
 export const renameSchema = z.strictObject({ name: z.string().min(1).describe('The new name.') });
 
-const referenceOperations = (kind: DefinitionKind): Named<'rename' | 'dependents'> => ({
+export const plannedChangeSchema = z.strictObject({
+  definition: z
+    .record(z.string(), z.unknown())
+    .nullish()
+    .describe('The definition to store, or null for a deletion.'),
+  name: renameSchema.shape.name.optional(),
+});
+
+export type PlannedChange = z.infer<typeof plannedChangeSchema>;
+
+const changeWarningsSchema = z.object({
+  warnings: stringList.describe('The warnings that the change would cause.'),
+  existing: stringList.describe('The warnings that apply both with and without the change.'),
+  refusal: z.string().optional().describe('Why the change would be refused. Absent if it is valid.'),
+});
+
+export type ChangeWarnings = z.infer<typeof changeWarningsSchema>;
+
+const referenceOperations = (kind: DefinitionKind): Named<'rename' | 'dependents' | 'dryRun'> => ({
+  // This is no parameter of the write, because a member of an earlier release would ignore the parameter, and save.
+  dryRun: {
+    method: 'POST',
+    path: `/definitions/${kind}/{name}/dry-run`,
+    scope: KINDS[kind].scope,
+    summary: 'The warnings about saving, deleting or renaming a definition. Nothing changes.',
+    parameters: [NAME, inHeader('If-None-Match', 'With `*`, a name that is in use is a `refusal`.')],
+    body: json(plannedChangeSchema),
+    answer: json(changeWarningsSchema),
+  },
   rename: {
     method: 'POST',
     path: `/definitions/${kind}/{name}/rename`,

@@ -75,6 +75,7 @@ import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-polici
 import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
 import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
+import { stateAfter } from './dry-run.ts';
 import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
 import {
   deletedCoverWarnings,
@@ -121,6 +122,7 @@ export class DefinitionChanges implements Definitions {
    * because the fold would refuse them.
    */
   readonly #busy = new Map<string, Promise<unknown>>();
+  #lastDryRun: Promise<unknown> = Promise.resolve();
 
   constructor(modules: DefinitionsModules) {
     this.#modules = modules;
@@ -245,12 +247,35 @@ export class DefinitionChanges implements Definitions {
     if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
     if (isDryRun) {
       const changed = withLists(config, changedLists(config, changes));
-      return { ...done, consequences: [], version: 0, state: before, config: changed };
+      const view = node.view();
+      // Only one dry run folds at a time, so that many open forms cannot fill the memory.
+      const folding = this.#lastDryRun.then(async () => {
+        const after = await runInTurns(clock, stateAfter(view, command));
+        return after === null ? [] : this.#consequences(view.state, after, changes, now);
+      });
+      this.#lastDryRun = folding.catch(() => undefined);
+      const consequences = await folding;
+      warnings.unshift(...consequences);
+      return { ...done, consequences, version: 0, state: before, config: changed };
     }
     const proposed = await node.propose([command]);
     if (!proposed.ok) return proposed;
     const { state } = node.view();
     if (!wasDefined(state, command)) return null;
+    const consequences = await this.#consequences(before, state, changes, now);
+    return {
+      ...done,
+      consequences,
+      warnings: [...consequences, ...warnings],
+      version: proposed.index,
+      state,
+      config: configOf(state).command.config,
+    };
+  }
+
+  /** Returns the warnings about what the changes from `before` to `state` do to alerts, pages, tokens and accounts. */
+  async #consequences(before: State, state: State, changes: readonly DefinitionChange[], now: number): Promise<readonly string[]> {
+    const { clock } = this.#modules;
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
@@ -261,15 +286,7 @@ export class DefinitionChanges implements Definitions {
     const ofAccounts = changes.some(isPlainDeletionOfPerson)
       ? await runInTurns(clock, removedPeopleWarnings(before, state, now))
       : [];
-    const consequences = [...lost, ...unrouted, ...moved, ...ofTokens, ...ofAccounts];
-    return {
-      ...done,
-      consequences,
-      warnings: [...consequences, ...warnings],
-      version: proposed.index,
-      state,
-      config: configOf(state).command.config,
-    };
+    return [...lost, ...unrouted, ...moved, ...ofTokens, ...ofAccounts];
   }
 
   async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {

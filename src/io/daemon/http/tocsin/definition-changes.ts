@@ -1,6 +1,6 @@
 /**
  * Serves `PUT` and `DELETE` of a definition, including their `If-Match` and `If-None-Match` preconditions, the rename of
- * a definition, its dependents, and the export of all definitions that the API owns.
+ * a definition, their dry run, the dependents, and the export of all definitions that the API owns.
  */
 
 import type { Context } from 'hono';
@@ -30,8 +30,10 @@ import type {
 } from '../../../base/ports/definitions.ts';
 import {
   KIND_OPERATIONS,
+  plannedChangeSchema,
   REFERENCE_OPERATIONS,
   renameSchema,
+  type ChangeWarnings,
   type Dependents,
 } from '../../../service/api/definitions.ts';
 import { API } from '../../../service/api/operations.ts';
@@ -53,10 +55,15 @@ import { planRename } from './renaming.ts';
 export function definitionChangeRoutes(serve: Serve, modules: HttpModules): void {
   for (const [kind, operations] of KIND_OPERATIONS) {
     serve(operations.put, (c) => put(c, modules, kind));
-    serve(operations.delete, (c) => remove(c, modules, kind));
+    serve(operations.delete, async (c) => done(c, await remove(c, modules, kind)));
   }
   for (const [kind, operations] of REFERENCE_OPERATIONS) {
-    serve(operations.rename, (c) => rename(c, modules, kind));
+    serve(operations.rename, async (c) => {
+      const to = renameSchema.safeParse(c.get('body')).data?.name;
+      if (to === undefined) return problem(c, 400, 'the body must be {"name": "NEW NAME"}');
+      return done(c, await rename(c, modules, { kind, to }));
+    });
+    serve(operations.dryRun, (c) => dryRun(c, modules, kind));
     serve(operations.dependents, async (c) => {
       const name = c.req.param('name') ?? '';
       const found = await dependents(c, modules, { kind, name });
@@ -121,21 +128,59 @@ async function put(
   return jsonText(c, [`${itemText.slice(0, -1)}${more}}`]);
 }
 
-async function remove(
-  c: Context<HttpEnv>,
-  modules: HttpModules,
-  kind: DefinitionKind,
-): Promise<Response> {
+/** The warnings about a change, or the response that refuses the change. */
+type Outcome = readonly string[] | Response;
+
+function done(c: Context<HttpEnv>, warnings: Outcome): Response {
+  if (warnings instanceof Response) return warnings;
+  return c.json({ ok: true, ...(warnings.length > 0 && { warnings }) });
+}
+
+/** An invalid draft gets status 200 and a `refusal`, because a form asks while the user is still typing. */
+async function dryRun(c: Context<HttpEnv>, modules: HttpModules, kind: DefinitionKind): Promise<Response> {
+  const asked = plannedChangeSchema.safeParse(c.get('body')).data;
+  if (asked === undefined)
+    return problem(c, 400, 'the body must be {"definition"?: {…} or null, "name"?: "NEW NAME"}');
+  const [{ definition, name: to }, name] = [asked, c.req.param('name') ?? ''];
+  const trySaving = async (value: object): Promise<Outcome> => {
+    if (lengthOf(value) > DEFINITION_TEXT_MAX) return tooLong(c, kind);
+    const changed = await change(c, modules, { kind, name, value }, true);
+    if (changed instanceof Response) return changed;
+    const ofShards = await c.get('work').steps(definitionWarnings(changed.state, kind));
+    return [...changed.warnings, ...ofShards];
+  };
+  const outcomes = [
+    definition ? await trySaving(definition) : [],
+    definition === null ? await remove(c, modules, kind, true) : [],
+    to === undefined ? [] : await rename(c, modules, { kind, to }, true),
+  ];
+  const refused = outcomes.find((each) => each instanceof Response);
+  if (refused !== undefined && ![400, 404, 409, 412].includes(refused.status)) return refused;
+  const all = outcomes.flatMap((each) => (each instanceof Response ? [] : each));
+  const row = get(modules.node.view().state.definitions, definitionKey(kind, name));
+  const ofStored = row && definition && all.length > 0 ? await trySaving(JSON.parse(row.text) as object) : [];
+  const refusal = refused && { refusal: String(await refused.json()) };
+  return c.json({ ...byCause(all, ofStored instanceof Response ? [] : ofStored), ...refusal }, 200);
+}
+
+/** Separates the warnings that a change causes from the warnings that the stored definition has too. */
+function byCause(all: readonly string[], ofStored: readonly string[]): ChangeWarnings {
+  // A gap that has begun is reported with the present time, so the seconds of two dry runs may differ.
+  const keyOf = (text: string): string => text.replaceAll(/(T\d\d:\d\d):\d\d/g, '$1');
+  const known = new Set(ofStored.map(keyOf));
+  return {
+    warnings: all.filter((text) => !known.has(keyOf(text))),
+    existing: all.filter((text) => known.has(keyOf(text))),
+  };
+}
+
+async function remove(c: Context<HttpEnv>, modules: HttpModules, kind: DefinitionKind, isDryRun = false): Promise<Outcome> {
   const name = c.req.param('name') ?? '';
-  const changed = await change(c, modules, { kind, name, value: null });
+  const changed = await change(c, modules, { kind, name, value: null }, isDryRun);
   if (changed instanceof Response) return changed;
   const before = { ...stateAtTime(modules), state: changed.before };
   // The general warnings know only of policies, and their hints are about the routes of the file.
-  const warnings =
-    kind === 'subscriptions'
-      ? await c.get('work').steps(lossesWithoutSubscription(before, name))
-      : changed.warnings;
-  return c.json({ ok: true, ...(warnings.length > 0 && { warnings }) });
+  return kind === 'subscriptions' ? c.get('work').steps(lossesWithoutSubscription(before, name)) : changed.warnings;
 }
 
 /** Returns null if there is no such definition. */
@@ -168,10 +213,9 @@ function tooLong(c: Context<HttpEnv>, kind: DefinitionKind): Response {
 async function rename(
   c: Context<HttpEnv>,
   { definitions, node, parseMatchers }: HttpModules,
-  kind: DefinitionKind,
-): Promise<Response> {
-  const to = renameSchema.safeParse(c.get('body')).data?.name;
-  if (to === undefined) return problem(c, 400, 'the body must be {"name": "NEW NAME"}');
+  { kind, to }: { readonly kind: DefinitionKind; readonly to: string },
+  isDryRun = false,
+): Promise<Outcome> {
   // No URL can have such a name as a segment, so nobody could read or delete the definition afterwards.
   if (/^\.\.?$|\p{Cs}/u.test(to))
     return problem(c, 400, `name: ${JSON.stringify(to)} cannot be the name of a definition`);
@@ -186,11 +230,11 @@ async function rename(
       return planned.changes;
     },
     principalOf(c, { node }),
+{ isDryRun },
   );
   if ('declined' in changed) return problem(c, 409, changed.declined);
   if (!changed.ok) return refusedChange(c, changed);
-  const warnings = [...changed.consequences, ...ofReferences];
-  return c.json({ ok: true, ...(warnings.length > 0 && { warnings }) });
+  return [...changed.consequences, ...ofReferences];
 }
 
 /** Returns the length of a value as JSON, or Infinity if it is nested too deeply to be serialized. */
@@ -206,6 +250,7 @@ async function change(
   c: Context<HttpEnv>,
   modules: HttpModules,
   wanted: WantedChange,
+  isDryRun = false,
 ): Promise<Extract<DefinitionsChanged, { readonly ok: true }> | Response> {
   const { kind, name } = wanted;
   const changed = await modules.definitions.change<string>(
@@ -219,6 +264,7 @@ async function change(
       return failure === null ? [wanted] : { declined: failure };
     },
     principalOf(c, modules),
+{ isDryRun },
   );
   if ('declined' in changed) return problem(c, 412, changed.declined);
   if (changed.ok) return changed;
