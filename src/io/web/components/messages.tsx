@@ -1,14 +1,14 @@
 /** Shows short, temporary messages about the user's last action, such as "The silence has expired." */
 
 import { signal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
+import { route } from '../core/router.ts';
 import { Icon } from './icon.tsx';
 
 interface Message {
   readonly id: number;
   readonly text: string;
   readonly isProblem?: boolean;
-  /** If true, the message stays until the user closes it. */
-  readonly isLasting?: boolean;
   /** Reverts the action. If this is set, the message has an Undo button. */
   readonly undo?: (() => unknown) | undefined;
 }
@@ -23,9 +23,9 @@ let lastId = 0;
 export function showMessage(text: string, options: Omit<Message, 'id' | 'text'> = {}): void {
   const message = { id: ++lastId, text, ...options };
   // Drop earlier messages that have an Undo button. They stay longer, and on a phone they would pile up over the list.
-  const kept = messages.peek().filter((each) => each.undo === undefined);
+  const kept = messages.peek().filter((each) => each.undo === undefined && each.text !== text);
   messages.value = [...kept, message].slice(-SHOWN_MAX);
-  if (!options.isLasting) setTimeout(() => remove(message.id), options.undo ? UNDO_MS : SHOWN_MS);
+  setTimeout(() => remove(message.id), options.undo ? UNDO_MS : SHOWN_MS);
 }
 
 function remove(id: number): void {
@@ -33,17 +33,16 @@ function remove(id: number): void {
 }
 
 export function Messages() {
+  // An error does not follow the user to another view.
+  useEffect(() => {
+    messages.value = messages.peek().filter(({ isProblem }) => !isProblem);
+  }, [route.value.path[0]]);
   return (
     <div class="messages" role="status">
-      {messages.value.map(({ id, text, isLasting, isProblem, undo }) => (
-        <p key={id}>
+      {messages.value.map(({ id, text, isProblem, undo }) => (
+        <p key={id} class={isProblem ? 'failure' : undefined}>
           <Icon name={isProblem ? 'warning' : 'check'} />
           {text}
-          {isLasting && (
-            <button type="button" class="button plain" onClick={() => remove(id)}>
-              Close
-            </button>
-          )}
           {undo && (
             <button
               type="button"

@@ -13,6 +13,7 @@ import { showError } from '../../components/show-error.ts';
 import { momentText } from '../../core/days.ts';
 import { send } from '../../core/request.ts';
 import { namesText } from '../definitions/sentences.ts';
+import { showLateWarnings } from '../definitions/warnings/warnings.tsx';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
@@ -30,17 +31,15 @@ export function onCallText(people: readonly string[]): string {
   return `${namesText(people)} ${people.length > 1 ? 'are' : 'is'} on call`;
 }
 
-/** The number of the server's warnings that the confirmation shows. More would cover the page. */
-const WARNINGS_MAX = 3;
-
-/** Matches the server's warnings about a person who is away, and about a person who is their own backup. */
-const NEEDS_CONFIRMATION = / is away | page the same person/;
+/** Matches the warning that nobody is on call, which the dialog of an override gives by itself. */
+const GAP = /, so nobody is on call$/;
 
 /**
  * Creates an override, and confirms it in a message that begins with `outcome`. With `replaces`, the server creates as
  * many overrides as it needs to replace only that person.
  *
- * With `hold`, an override that names an absent person or removes the backup is not created, and `hold` gets its preview.
+ * With `hold`, an override with warnings is not created, and `hold` gets its preview. `seen` has the warnings that the
+ * user has confirmed.
  * Resolves to whether the override was created.
  */
 export async function postOverride(
@@ -48,6 +47,7 @@ export async function postOverride(
   { people, ...rest }: NewOverride,
   outcome: string,
   hold?: (preview: AddedOverride) => void,
+  seen: readonly string[] = [],
 ): Promise<boolean> {
   // During an upgrade, a member of an earlier release knows only `person`.
   const who = people.length === 1 ? { person: people[0] } : { people };
@@ -60,21 +60,22 @@ export async function postOverride(
   let answer = await post(hold !== undefined);
   // Only a dry run has no id.
   if (answer?.id === '') {
-    if (answer.warnings?.some((each) => NEEDS_CONFIRMATION.test(each))) {
+    if (answer.warnings?.some((each) => !GAP.test(each))) {
       hold?.(answer);
       return false;
     }
     answer = await post(false);
   }
   const added = answer?.overrides ?? [{ ...rest, id: answer?.id ?? '' }];
-  const caveat = (answer?.warnings ?? []).slice(0, WARNINGS_MAX).join('; and ');
   const [from, until] = [added[0]?.startsAt ?? '', added.at(-1)?.endsAt ?? ''];
   const changed = answer?.backups?.flatMap(({ shifts }) => shifts).find((each) => each.passedOver);
   const backup = changed === undefined ? '' : ` The backup is then ${namesText(changed.people)}.`;
   showMessage(
-    `${outcome} from ${momentText(from)} until ${momentText(until)}${caveat === '' ? '' : `, but ${caveat}`}.${backup}`,
-    { isProblem: caveat !== '', undo: () => cancel(schedule, added) },
+    `${outcome} from ${momentText(from)} until ${momentText(until)}.${backup}`,
+    { undo: () => cancel(schedule, added) },
   );
+  const warnings = answer?.warnings?.filter((each) => !GAP.test(each)) ?? [];
+  void showLateWarnings('Saved, with a warning', { warnings }, seen);
   return true;
 }
 

@@ -9,6 +9,7 @@ import { useData, usePolling } from '../../core/data.ts';
 import { writeItem } from '../definitions/editor/requests.ts';
 import { notifiedBy } from '../definitions/intakes/words.ts';
 import { namesText } from '../definitions/sentences.ts';
+import { writeChecked } from '../definitions/warnings/checked-write.ts';
 import { named } from './names.ts';
 import { ownDefinitions, type Own, type Target } from './own.ts';
 
@@ -94,7 +95,8 @@ export function useCluster(target: Target): { cluster: Cluster | null; problem: 
       onCall,
       ...own,
       refresh: () => parts.forEach(({ refresh }) => refresh()),
-      write: writeItem,
+      // The other kinds are saved in a series of writes, and the step previews the result of the whole series.
+      write: (kind, ...rest) => (kind === 'people' ? writeChecked : writeItem)(kind, ...rest),
     },
   };
 }

@@ -148,15 +148,4 @@ export function useAction(): Action {
   return { isBusy, problem, run };
 }
 
-/** Shows the warnings about a saved definition, without the key that each warning begins with. */
-export function ServerWarnings({ warnings }: { readonly warnings: readonly string[] }) {
-  return (
-    <>
-      {warnings.map((text) => (
-        <Note key={text} tone="warn">
-          {capitalized(text.replace(/^\w+: /, ''))}
-        </Note>
-      ))}
-    </>
-  );
-}
+export { ServerWarnings } from '../definitions/warnings/warnings.tsx';

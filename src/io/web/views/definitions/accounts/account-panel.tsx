@@ -13,9 +13,10 @@ import { Note } from '../../../components/signs.tsx';
 import { signedInName } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
-import { SelectField, ServerWarnings, useAction } from '../../setup/parts.tsx';
+import { SelectField, useAction } from '../../setup/parts.tsx';
 import { request } from '../editor/requests.ts';
 import { isLocalUrl } from '../node-url.ts';
+import { ServerWarnings, showLateWarnings } from '../warnings/warnings.tsx';
 import { addedPerson, useAccounts } from './logins.ts';
 
 type Role = AccountRow['role'];
@@ -61,9 +62,7 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
       { body },
     );
     // An admin who gives up their own role no longer sees this panel.
-    if (isOwn)
-      for (const text of answer.warnings)
-        showMessage(`Warning: ${text}`, { isProblem: true, isLasting: true });
+    if (isOwn) void showLateWarnings('Your account has changed', answer);
     else setWarnings(answer.warnings);
     accounts.refresh();
     return answer;
@@ -90,6 +89,10 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
   }, [hasSingleSignOn]);
   if (accounts.value === null)
     return accounts.problem === null ? <Loading /> : <Problem message={accounts.problem} />;
+  const admins = accounts.value.filter((each) => each.role === 'admin' && each.status === 'active');
+  const lastAdminNote = admins.length === 1 && admins[0] === account && (
+    <Note tone="warn">No other admin can sign in with an account.</Note>
+  );
   const isRoleChanged = account !== undefined && account.role !== role;
   return (
     <div class="travel">
@@ -105,6 +108,7 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
       {isOwn && isRoleChanged && role !== 'admin' && (
         <Note tone="warn">This is your own account. Only an admin can change the role back.</Note>
       )}
+      {isRoleChanged && lastAdminNote}
       <ServerWarnings warnings={warnings} />
       <Problem message={problem} />
       <div class="bar">
@@ -134,6 +138,7 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
             Its password, invitation and sessions stop working at once. <bdi>{person}</bdi> is still
             paged.
           </p>
+          {lastAdminNote}
         </Confirm>
       )}
     </div>

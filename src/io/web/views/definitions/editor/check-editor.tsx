@@ -5,6 +5,7 @@ import { Button } from '../../../components/button.tsx';
 import { messageOf } from '../../../core/data.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { isMap, type Definition } from '../words.ts';
+import { CHECK_FORM, MORE } from './check-form.ts';
 import {
   boundName,
   boundsOf,
@@ -26,22 +27,17 @@ import { NotifyField } from './notify-field.tsx';
 import { hasUnitOfReadings, Preview } from './preview.tsx';
 import { problemsOf } from './problems.ts';
 import { extentOf, useRecorded } from './recorded.ts';
+import { RenameNotice } from './renaming.tsx';
 import { hasStatus } from './requests.ts';
 import { SeriesField } from './series-field.tsx';
 import { SummaryField } from './summary-field.tsx';
 import { TeamField } from './team-field.tsx';
 
-/** The text fields in the "More" section, each with its key, its title and an example. */
-const MORE = [
-  ['severity', 'Severity', 'critical'],
-  ['keep_firing_for', 'Keep firing for', '10m'],
-  ['value', 'Value to judge', 'avg(series, 5m)'],
-  ['when', 'Only when', 'count(series, 5m) > 3'],
-] as const;
 const MORE_KEYS = ['labels', 'annotations', ...MORE.map(([key]) => key)];
 
 export function CheckEditor(subject: Subject) {
-  const editing = useEditing(subject);
+  // The preview shows the warnings that begin with a key.
+  const editing = useEditing({ ...subject, form: CHECK_FORM, ownNotices: /^\S+: / });
   const check = editing.definition;
   const isNew = editing.base === null;
   const [hours, setHours] = useState(24);
@@ -100,6 +96,7 @@ export function CheckEditor(subject: Subject) {
       <div class="halves">
         <fieldset class="card stack" disabled={isLocked} aria-label="Its alerts">
           <KeyField form={form} name="name" title="Name" isRequired />
+          <RenameNotice editing={editing} />
           <TeamField form={form} />
           <SummaryField form={form} />
           <NotifyField form={form} isOfFile={editing.base?.owner === 'file'} />

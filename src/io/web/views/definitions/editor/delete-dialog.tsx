@@ -3,13 +3,14 @@
 import type { DefinitionKind } from '../../../../service/api/definitions.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
-import { Icon } from '../../../components/icon.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { watchedLink } from '../../../core/attention.ts';
 import { useDependents, UserList } from '../dependents.tsx';
 import { KINDS } from '../kinds.ts';
+import { ServerWarnings } from '../warnings/warnings.tsx';
 import type { Editing } from './editing.ts';
-import { sentence } from './problems.ts';
+import { dryRun } from './requests.ts';
+import { useAnswer } from './use-answer.ts';
 
 /** What ends with a definition, whether or not anything fires now. */
 const ENDINGS: Readonly<Partial<Record<DefinitionKind, string>>> = {
@@ -21,13 +22,18 @@ const ENDINGS: Readonly<Partial<Record<DefinitionKind, string>>> = {
   schedules: 'Its calendar links stop working.',
 };
 
+/** Matches the warnings of the dry run that only repeat the `consequences` of the dependents in other words. */
+const REPEATED = /^(?:this change (?:ends|removes the person)|the account of|no admin can) |no cover is left/;
+
 interface DeleteDialogProps {
   readonly editing: Editing;
   readonly onClose: () => void;
 }
 
-export function DeleteDialog({ editing: { kind, name, remove }, onClose }: DeleteDialogProps) {
+export function DeleteDialog({ editing: { base, kind, name, remove }, onClose }: DeleteDialogProps) {
   const { problem, value } = useDependents(kind, name);
+  const found = useAnswer(value && `${value.count}`, 0, () => dryRun(kind, name, { definition: null }, base));
+  const warnings = found.value?.warnings ?? [];
   const { noun } = KINDS[kind];
   const subject = (
     <strong>
@@ -53,7 +59,9 @@ export function DeleteDialog({ editing: { kind, name, remove }, onClose }: Delet
       </Dialog>
     );
   }
-  const isLoading = value === null && problem === null;
+  const isLoading = (value === null && problem === null) || found.isBusy;
+  const consequences = value?.consequences ?? [];
+  const further = warnings.filter((text) => consequences.length === 0 || !REPEATED.test(text));
   return (
     <Dialog title={`Delete this ${noun}?`} onClose={onClose}>
       <div class="deleting">
@@ -62,12 +70,7 @@ export function DeleteDialog({ editing: { kind, name, remove }, onClose }: Delet
         </p>
         {isLoading && <Loading />}
         <Problem message={problem && `What depends on this ${noun} is not known. ${problem}`} />
-        {value?.consequences.map((text) => (
-          <p key={text} class="notice tone-warn">
-            <Icon name="warning" />
-            <bdi>{sentence(text)}</bdi>
-          </p>
-        ))}
+<ServerWarnings warnings={[...consequences, ...further]} />
       </div>
       <div class="actions">
         <Button onClick={onClose}>Cancel</Button>
@@ -75,7 +78,7 @@ export function DeleteDialog({ editing: { kind, name, remove }, onClose }: Delet
           kind="danger"
           disabled={isLoading}
           onClick={() => {
-            remove();
+            remove([...consequences, ...warnings]);
             onClose();
           }}
         >

@@ -7,19 +7,25 @@
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { FormField } from '../../../../service/api/forms.ts';
 import { showMessage } from '../../../components/messages.tsx';
+import { missingScopeMessage } from '../../../core/access.ts';
 import { messageOf } from '../../../core/data.ts';
 import { keepDraftTest, keepTestOfSameChannels } from '../../../core/last-tests.ts';
 import { onChange } from '../../../core/live.ts';
+import { pastPoint } from '../../../core/past.ts';
 import { go, leaving } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
 import { KINDS, linkAfterEditing } from '../kinds.ts';
-import { withOwnTeam } from '../ownership.ts';
+import { isOtherTeam, withOwnTeam } from '../ownership.ts';
+import { confirmWarnings, showLateWarnings } from '../warnings/warnings.tsx';
+import { warningOf } from '../warnings/words.ts';
 import { keysText, type Definition } from '../words.ts';
 import { fieldText } from './draft.ts';
 import { problemsOf, type KeyProblem } from './problems.ts';
 import type { readYaml } from './read-yaml.ts';
-import { hasStatus, readItem, renameItem, requireFreeName, writeItem } from './requests.ts';
+import { dryRun, hasStatus, readItem, renameItem, requireFreeName, writeItem } from './requests.ts';
+import { useAnswer } from './use-answer.ts';
 
 export interface Subject {
   readonly kind: DefinitionKind;
@@ -29,6 +35,12 @@ export interface Subject {
   readonly first: Definition;
   /** Whether the initial draft is a copy of another definition. */
   readonly isCopy?: boolean;
+  /** The fields beside which warnings are shown. */
+  readonly form?: FormField;
+  /** Matches the warnings of the dry run for which the form has its own notices. */
+  readonly ownNotices?: RegExp | undefined;
+  /** Returns the warnings to confirm before saving. By default, these are the `warnings` of the dry run. */
+  readonly review?: (draft: Definition, warnings: readonly string[]) => Promise<readonly string[]>;
   /** Turns the draft into the definition to store. If it rejects, nothing is saved, and the editor shows the error. */
   readonly prepare?: (draft: Definition) => Promise<Definition>;
   /** Is called as soon as the server has stored a draft. `name` is the name under which the editor will leave it. */
@@ -58,18 +70,28 @@ function draftOf(definition: Definition): Draft {
   return { definition, typed: null, unreadable: null, isTouched: false };
 }
 
-/** The number of the server's warnings that are shown after saving. More would cover the page. */
-const WARNINGS_MAX = 3;
-
-function showWarnings(warnings: readonly string[], isLasting: boolean): void {
-  for (const warning of warnings.slice(0, WARNINGS_MAX))
-    showMessage(`Warning: ${warning}`, { isProblem: true, isLasting });
+/** Returns why the user cannot save, or null if they can. */
+function whyNoSaving(kind: DefinitionKind, base: DefinitionItem | null, conflict: Conflict | null): string | null {
+  const { noun, scope } = KINDS[kind];
+  if (pastPoint !== null) return 'This page shows the past, where nothing can be saved.';
+  if (base !== null && (conflict?.theirs ?? base).owner === 'file') {
+    return `The configuration file owns this ${noun}, so it cannot be saved here.`;
+  }
+  const team = (conflict?.theirs ?? base)?.team;
+  if (isOtherTeam(team))
+    return `This ${noun} belongs to the team ${team}. Only its members and admins can change it.`;
+  return missingScopeMessage(scope)?.replace(/^This/, 'Saving') ?? null;
 }
+
+/** How long the editor waits after the last input before it asks for the warnings. */
+const PAUSE_MS = 500;
+const NO_FIELDS: FormField = { type: 'yaml' };
 
 const READING = 'The text is being read.';
 let parser: typeof readYaml | null = null;
 
-export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Subject) {
+export function useEditing(subject: Subject) {
+  const { first, form = NO_FIELDS, isCopy, item, kind, onStored, prepare, review } = subject;
   const [base, setBase] = useState(item);
   const [draft, setDraft] = useState(
     draftOf(item === null ? withOwnTeam(kind, first, isCopy) : first),
@@ -97,6 +119,13 @@ export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Sub
     [definition, base],
   );
   const isWriting = useRef(false);
+  const why = whyNoSaving(kind, base, conflict);
+  const planned = { definition: edits, ...(newName && { name: newName }) };
+  const dryRunKey = why === null ? JSON.stringify([planned, base?.version, refusals]) : null;
+  const found = useAnswer(dryRunKey, PAUSE_MS, () => dryRun(kind, name, planned, base)).value;
+  const warnings = [...new Set([...(found?.warnings ?? []), ...(found?.existing ?? [])])]
+    .filter((text) => !subject.ownNotices?.test(text))
+    .map((text) => ({ ...warningOf(text, form), isExisting: found?.existing.includes(text) }));
 
   useEffect(() => {
     if (base?.owner !== 'api') return undefined;
@@ -119,28 +148,27 @@ export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Sub
     };
   }, [base]);
 
-  /** Saves the draft, or deletes the definition if `next` is null. */
+  /** Saves the draft, or deletes the definition if `next` is null. Returns the server's warnings. */
   const store = async (next: Definition | null, over: DefinitionItem | null, as = name) => {
-    const prepared = next !== null && prepare !== undefined ? await prepare(next) : next;
-    const saved = await writeItem(kind, as, prepared, over);
+    const saved = await writeItem(kind, as, next, over);
     if (next !== null) onStored?.(newName ?? as, next);
     if (saved.version !== undefined && next !== null && over !== null)
       keepTestOfSameChannels(over, next, saved.version);
     if (saved.version !== undefined) keepDraftTest(next, as, saved.version);
-    showWarnings(saved.warnings ?? [], next !== null);
+    return saved.warnings ?? [];
   };
 
   /**
    * Saves the other edits first, and then renames. The fold recognizes a rename by its unchanged content, so in a single
-   * command a running alert or escalation could take the definition for a new one.
+   * command a running alert or escalation could take the definition for a new one. Adds the server's warnings to
+   * `answered`.
    */
-  const storeAndRename = async (over: DefinitionItem, to: string): Promise<void> => {
-    await requireFreeName(kind, to);
+  const storeAndRename = async (next: Definition, over: DefinitionItem, to: string, answered: string[]) => {
     const hasEdits = keysText(edits) !== keysText(over.definition);
-    if (hasEdits) await store(edits, over);
+    if (hasEdits) answered.push(...(await store(next, over)));
     try {
       const isOwnName = kind === 'people' && author.value.toLowerCase() === name.toLowerCase();
-      showWarnings(await renameItem(kind, name, to), true);
+      answered.push(...(await renameItem(kind, name, to)));
       if (isOwnName) author.value = to;
     } catch (error) {
       const stored = hasEdits ? await readItem(kind, name).catch(() => null) : null;
@@ -154,20 +182,43 @@ export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Sub
     }
   };
 
-  const write = async (next: Definition | null, over: DefinitionItem | null): Promise<void> => {
+  /** `seen` has the warnings that the user has already confirmed. */
+  const write = async (next: Definition | null, over: DefinitionItem | null, seen: string[] = []): Promise<void> => {
     if (isWriting.current) return;
     isWriting.current = true;
     setBusy(true);
     setProblems([]);
     const from = location.hash;
     const to = (next === null ? null : newName) ?? name;
+    const answered: string[] = [];
+    const showLate = () =>
+      showLateWarnings(`${next === null ? 'Deleted' : 'Saved'}, with a warning`, { form, warnings: answered }, seen);
+    const resumeEditing = (): void => {
+      setRefusals((count) => count + 1);
+      isWriting.current = false;
+      setBusy(false);
+    };
     try {
       const isRename = to !== name && over !== null;
-      await (isRename ? storeAndRename(over, to) : store(next, over, to));
+      if (isRename) await requireFreeName(kind, to);
+      const wanted = isRename ? edits : next;
+      const prepared = wanted && ((await prepare?.(wanted)) ?? wanted);
+      if (prepared !== null) {
+        // The warnings in the form may be outdated or out of view, so each save has its own dry run.
+        const body = { definition: prepared, ...(isRename && { name: to }) };
+        const { existing, warnings: caused } = await dryRun(kind, isRename ? name : to, body, over);
+        const asked = (await review?.(prepared, caused)) ?? caused;
+        if (asked.length > 0 && location.hash !== from) return;
+        if (!(await confirmWarnings({ form, warnings: asked }))) return resumeEditing();
+        seen.push(...caused, ...existing);
+      }
+      if (isRename && prepared !== null) await storeAndRename(prepared, over, to, answered);
+      else answered.push(...(await store(prepared, over, to)));
       const outcome = next === null ? 'deleted' : isRename ? `saved as ${to}` : 'saved';
       showMessage(`The ${KINDS[kind].noun} ${isRename ? name : to} is ${outcome}.`);
+      if (location.hash === from) leaving.intercept = null;
+      await showLate();
       if (location.hash !== from) return;
-      leaving.intercept = null;
       go(linkAfterEditing(kind, next === null ? undefined : to), { replace: true });
     } catch (error) {
       const isConflict = hasStatus(error, 412) || (over !== null && hasStatus(error, 404));
@@ -183,9 +234,8 @@ export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Sub
           },
         ]);
       else setProblems([{ key: '', text }]);
-      setRefusals((count) => count + 1);
-      isWriting.current = false;
-      setBusy(false);
+      await showLate();
+      resumeEditing();
     }
   };
 
@@ -215,6 +265,8 @@ export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Sub
     isBusy,
     refusals,
     problems,
+    warnings,
+    whyNoSaving: why,
     // For a new definition, a conflict is about its name, so renaming the draft clears the conflict.
     conflict: base === null && conflict?.theirs?.name !== name ? null : conflict,
     /**
@@ -254,7 +306,7 @@ export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Sub
       setProblems(problemsOf(message));
       setRefusals((count) => count + 1);
     },
-    remove: (): void => void write(null, base),
+    remove: (seen: readonly string[]): void => void write(null, base, [...seen]),
     takeTheirs(theirs: DefinitionItem): void {
       setBase(theirs);
       setDraft(draftOf(theirs.definition));

@@ -25,6 +25,7 @@ import { useEditing, type Subject } from './editing.ts';
 import './editor.css';
 import { Frame, TextPanel } from './frame.tsx';
 import { maskIn } from './masks.ts';
+import { RenameNotice } from './renaming.tsx';
 import { readItem } from './requests.ts';
 import { useAnswer } from './use-answer.ts';
 
@@ -136,6 +137,7 @@ function TextEditor(subject: Subject) {
           </>
         )}
       </TextPanel>
+      <RenameNotice editing={editing} />
     </Frame>
   );
 }

@@ -12,37 +12,23 @@ import { Help, HELP_OF_KIND } from '../../../components/help.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { submitWith } from '../../../components/submit.ts';
-import { missingScopeMessage } from '../../../core/access.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { go, leaving, linkTo, route } from '../../../core/router.ts';
 import { editLink, KINDS, linkAfterEditing } from '../kinds.ts';
 import { isOtherTeam } from '../ownership.ts';
+import { FieldWarnings } from '../warnings/field-warnings.tsx';
 import { sectionText, type Definition } from '../words.ts';
 import { Conflict } from './conflict.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
 import type { Editing } from './editing.ts';
 import { FieldErrors } from './fields.tsx';
 import type { KeyProblem } from './problems.ts';
-import { RenameNotice } from './renaming.tsx';
 
 interface FrameProps {
   readonly editing: Editing;
   /** If true, the definition is only shown. Otherwise a user who cannot save may still try changes. */
   readonly isReadOnly?: boolean;
   readonly children: ComponentChildren;
-}
-
-/** Returns why the user cannot save, or null if they can. */
-function whyNoSaving({ base, conflict, kind }: Editing): string | null {
-  const { noun, scope } = KINDS[kind];
-  if (pastPoint !== null) return 'This page shows the past, where nothing can be saved.';
-  if (base !== null && (conflict?.theirs ?? base).owner === 'file') {
-    return `The configuration file owns this ${noun}, so it cannot be saved here.`;
-  }
-  const team = (conflict?.theirs ?? base)?.team;
-  if (isOtherTeam(team))
-    return `This ${noun} belongs to the team ${team}. Only its members and admins can change it.`;
-  return missingScopeMessage(scope)?.replace(/^This/, 'Saving') ?? null;
 }
 
 /**
@@ -68,7 +54,7 @@ export function Frame({
   const [copied, setCopied] = useState<string | null>(null);
   const isUnsaved = isChanged && copied !== editing.text;
   const [heldLink, setHeldLink] = useLeaving(isUnsaved);
-  const why = whyNoSaving(editing);
+  const why = editing.whyNoSaving;
   const back =
     pastPoint === null
       ? linkAfterEditing(kind, base?.name)
@@ -82,7 +68,8 @@ export function Frame({
     if (refusals === 0) return;
     const reason =
       form.current?.querySelector<HTMLElement>('.conflict') ??
-      form.current?.querySelector<HTMLElement>('[aria-invalid=true]:enabled, .at-fault');
+      form.current?.querySelector<HTMLElement>('[aria-invalid=true]:enabled, .at-fault') ??
+ form.current?.querySelector<HTMLElement>('.remark.tone-warn, .notice.tone-warn');
     reason?.focus();
     reason?.scrollIntoView({ block: 'center' });
   }, [refusals]);
@@ -129,8 +116,8 @@ export function Frame({
       )}
       {conflict !== null && <Conflict editing={editing} theirs={conflict.theirs} />}
       {children}
+      <FieldWarnings editing={editing} path={[]} />
       <div class="closing">
-        {why === null && <RenameNotice editing={editing} />}
         {notice}
         {problems.map(({ key, text }) => key === '' && <Problem key={text} message={text} />)}
         <div class="bar">

@@ -14,7 +14,9 @@ import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { keepsUnit } from '../../../core/thresholds.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
+import { ServerWarnings } from '../warnings/warnings.tsx';
 import { isMap, type Definition } from '../words.ts';
+import { CHECK_FORM } from './check-form.ts';
 import { boundsOf, fieldText, inputsOf, withBound, type Extent } from './draft.ts';
 import type { Form } from './fields.tsx';
 import { problemsOf } from './problems.ts';
@@ -115,10 +117,11 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
         message={error ? messageOf(error).replace(/^Check: the/, 'The') : null}
         onRetry={onRefresh}
       />
-      {preview.value?.warnings.map((warning) => (
+      <ServerWarnings form={CHECK_FORM} warnings={preview.value?.warnings.filter(namesKey) ?? []} />
+      {preview.value?.warnings.filter((each) => !namesKey(each)).map((warning) => (
         <p
           key={warning}
-          class={preview.value?.truncated || namesKey(warning) ? 'notice tone-warn' : 'soft small'}
+          class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}
         >
           {warningText(warning)}
         </p>
@@ -147,7 +150,6 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
   );
 }
 
-/** Formats a warning of the server as a sentence, with its times in the user's zone. */
 /** Whether a warning is about a key of the check, and not about the limits of the preview. */
 function namesKey(warning: string): boolean {
   return problemsOf(warning)[0]?.key !== '';

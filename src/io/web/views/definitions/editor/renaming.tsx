@@ -27,8 +27,8 @@ const CONSEQUENCES: Readonly<Record<DefinitionKind, string>> = {
 };
 
 export function RenameNotice({ editing }: { readonly editing: Editing }) {
-  const { definition, kind, name, newName } = editing;
-  if (newName === null || newName === '') return null;
+  const { definition, kind, name, newName, whyNoSaving } = editing;
+  if (newName === null || newName === '' || whyNoSaving !== null) return null;
   const movesPingUrl = kind === 'heartbeats' && !('key' in definition);
   return (
     <p class={movesPingUrl ? 'notice tone-warn' : 'notice tone-info'}>

@@ -1,6 +1,6 @@
 /** The API requests of the editor. They always concern the current definitions, even on a page that shows the past. */
 
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { ChangeWarnings, DefinitionItem, DefinitionKind, PlannedChange } from '../../../../service/api/definitions.ts';
 import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
@@ -101,6 +101,19 @@ export async function writeItem<Written extends Definition | null>(
   const method = definition === null ? 'DELETE' : 'PUT';
   const options = { headers, body: definition ?? undefined };
   return request(method, pathOf(kind, name), options);
+}
+
+/**
+ * Asks for the warnings about a change of the definition `over`, which is null for a new definition. A failed dry run has no
+ * warnings, and must not prevent the write: the answer to the write has the error or the warnings too.
+ */
+export async function dryRun(kind: DefinitionKind, name: string, body: PlannedChange, over: DefinitionItem | null): Promise<ChangeWarnings> {
+  const headers: Headers = over === null ? { 'If-None-Match': '*' } : {};
+  try {
+    return await request('POST', `${pathOf(kind, name)}/dry-run`, { body, headers });
+  } catch {
+    return { warnings: [], existing: [] };
+  }
 }
 
 /** Asks what an unsaved subscription would do. If `onlyFiring` is false, the preview also covers the last day. */

@@ -1,6 +1,6 @@
 /** What all fields of a generated form share: the draft, its errors, and the names that a field may offer. */
 
-import { createContext } from 'preact';
+import { createContext, type ComponentChildren } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { DefinitionKind } from '../../../../service/api/definitions.ts';
 import type { FormField } from '../../../../service/api/forms.ts';
@@ -13,6 +13,8 @@ import { valueAt, withValue, type Path } from './values.ts';
 export interface Draft {
   readonly editing: Editing;
   readonly faults: readonly Fault[];
+  /** The notices to show below the top-level fields, by the key of the field. */
+  readonly notices: Readonly<Record<string, ComponentChildren>>;
   /** The names of the definitions of each kind, with their teams. A kind is absent until its names are loaded. */
   readonly names: Readonly<Partial<Record<DefinitionKind, readonly Owned[]>>>;
   readonly isReadOnly: boolean;

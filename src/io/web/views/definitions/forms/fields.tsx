@@ -1,15 +1,17 @@
 /** Renders the fields of a generated form that contain other fields: groups, lists, maps and channels. */
 
-import type { ComponentChildren } from 'preact';
+import { Fragment, type ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { capitalized } from '../../../../base/lib/text/capitalized.ts';
 import type { FormField } from '../../../../service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
 import { NotifyField } from '../editor/notify-field.tsx';
 import { IntakeNotify } from '../intakes/intake-notify.tsx';
+import { FieldWarnings } from '../warnings/field-warnings.tsx';
 import { isMap, keysText, type Definition } from '../words.ts';
 import { Channels } from './channels.tsx';
 import { focusSoon, useField, type FieldProps } from './draft-context.ts';
+import { isWithin } from './faults.ts';
 import { SingleField, TogetherField } from './inputs.tsx';
 import { Box, Faults, Help } from './parts.tsx';
 import { keptItems, movedUp } from './rotation-order.ts';
@@ -74,7 +76,7 @@ function Part({ children, field, label }: FieldProps & { readonly children: Comp
 
 /** The fields of a group: first the main fields, and then the others, folded away. */
 export function GroupFields({ field, path }: FieldProps) {
-  const { own, value } = useField(path);
+  const { editing, notices, own, value } = useField(path);
   const { fields = [], variants = [] } = field;
   const [variant, chooser] = useVariant(field, path);
   const hidden = variants
@@ -89,7 +91,11 @@ export function GroupFields({ field, path }: FieldProps) {
     fields.every((each) => each.key !== key),
   );
   const render = (each: FormField) => (
-    <Field key={each.key} field={each} path={[...path, each.key ?? '']} />
+<Fragment key={each.key}>
+<Field field={each} path={[...path, each.key ?? '']} />
+<FieldWarnings editing={editing} path={[...path, each.key ?? '']} />
+{path.length === 0 && notices[each.key ?? '']}
+</Fragment>
   );
   const firstOfVariant = main.find(({ key = '' }) => variants.some((it) => it.keys.includes(key)));
   return (
@@ -117,6 +123,7 @@ export function GroupFields({ field, path }: FieldProps) {
               {more.map(render)}
             </Fold>
           )}
+      {typeof path.at(-1) === 'number' && <FieldWarnings editing={editing} path={path} />}
     </>
   );
 }
@@ -169,11 +176,12 @@ interface FoldProps {
   readonly children: ComponentChildren;
 }
 
-/** Folds fields away. Its title names the fields that have a value, and it opens if one of its fields has an error. */
+/** Folds fields away. Its title names the fields that have a value, and it opens if one of its fields has an error or a warning. */
 function Fold({ children, fields, hasOwnFaults, path, title }: FoldProps) {
-  const { value, within } = useField(path);
+  const { editing, value, within } = useField(path);
+  const warned = editing.warnings.filter((each) => isWithin(each.path, path));
   const [wasOpened, setOpened] = useState(false);
-  const hasFault = within.some(
+  const hasFault = [...within, ...warned].some(
     (fault) => hasOwnFaults || fields.some(({ key }) => key === fault.path[path.length]),
   );
   const isOpen = wasOpened || hasFault;

@@ -21,10 +21,12 @@ import { fieldText, routesOf } from '../editor/draft.ts';
 import { useEditing, type Editing } from '../editor/editing.ts';
 import { Frame, TextPanel } from '../editor/frame.tsx';
 import { isMask, maskIn } from '../editor/masks.ts';
+import { RenameNotice } from '../editor/renaming.tsx';
 import { BodyPanel, useBodyPreview } from '../intakes/body-preview.tsx';
 import { rememberKey } from '../intakes/new-keys.ts';
 import { splitQuietRoute } from '../intakes/severities.ts';
 import { mayNeedMapping, type Tool } from '../intakes/tools.ts';
+import { NewlyPaging } from '../newly-paging.tsx';
 import { isOtherTeam } from '../ownership.ts';
 import { PingCommand } from '../ping-command.tsx';
 import { channelsOf, textsOf } from '../sentences.ts';
@@ -34,17 +36,27 @@ import { faultOf } from './faults.ts';
 import './forms.css';
 import { GroupFields } from './fields.tsx';
 import { ownLogin } from './own-login.ts';
-import { RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
+import { DeferralChoice, RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
 import { withSafeDefaults, withUpdatedDefaults } from './safe-defaults.ts';
 import { ShiftsPreview } from './shifts-preview.tsx';
 import { newSubscription } from './subscription-draft.ts';
 import {
+  LOSS,
   PreviewContext,
   PreviewPanel,
+  reviewSubscription,
   SubscriptionNotices,
   useSubscriptionPreview,
 } from './subscription-preview.tsx';
 import { proposalOf } from './values.ts';
+
+/** Matches the warnings of the dry run that `RenameNotice`, `RunningShiftNotice` or `SubscriptionNotices` shows. */
+const OWN_NOTICES: Partial<Record<FormKind, RegExp>> = {
+  heartbeats: /^the heartbeat has no key/,
+  schedules: /moves the running shift|" is their own backup|" is away /,
+  time_intervals: /moves the running shift/,
+  subscriptions: LOSS,
+};
 
 interface FormEditorProps {
   readonly kind: FormKind;
@@ -92,6 +104,9 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     item,
     first,
     isCopy: copy !== undefined,
+    form,
+    ownNotices: OWN_NOTICES[kind],
+    ...(kind === 'subscriptions' && { review: reviewSubscription(item) }),
     prepare: (edited) => shift.prepare(edited),
     onStored: (name, { key }) => {
       if (kind === 'people' && item === null && !isOwnPerson && managesAccounts())
@@ -116,6 +131,12 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     faults: (problems.length > 0 ? problems : body.problems).map((each) =>
       faultOf(form, definition, each),
     ),
+    notices: {
+      name: <RenameNotice editing={editing} />,
+      rotations: <RunningShiftNotice shift={shift} />,
+      time_intervals: <RunningShiftNotice shift={shift} />,
+      matchers: <SubscriptionNotices editing={editing} preview={preview} />,
+    },
     names: useNames(form, kind),
     isReadOnly,
   };
@@ -126,8 +147,9 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
       outcome={shift.outcome}
       notice={
         <>
-          <RunningShiftNotice shift={shift} />
-          <SubscriptionNotices editing={editing} preview={preview} />
+<DeferralChoice shift={shift} />
+{/* A running escalation keeps its step under another policy, so an edit may page nobody. */}
+{editing.base === null && <NewlyPaging preview={preview.value} />}
         </>
       }
     >
@@ -157,7 +179,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
             )}
           <Trial editing={editing} />
           <TextPanel editing={editing} problems={isTyped ? problems : []} isReadOnly={isReadOnly}>
-            The form and this text are the same definition, with the keys of the configuration file.
+            Edit either the form or this text.
             {maskIn(text) !== undefined && !isReadOnly && (
               <>
                 {' '}

@@ -3,7 +3,7 @@
  * shift, and by default it applies a new list of people from the next change of shifts.
  */
 
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { FormKind, MovedShift, OnCallPreview } from '../../../../service/api/forms.ts';
 import type { BackupOffer } from '../../../../service/api/schedules.ts';
@@ -15,6 +15,7 @@ import type { Editing } from '../editor/editing.ts';
 import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer } from '../editor/use-answer.ts';
 import { namesText } from '../sentences.ts';
+import { ServerWarnings } from '../warnings/warnings.tsx';
 import type { Definition } from '../words.ts';
 import { keptItems } from './rotation-order.ts';
 import { withoutBlanks } from './shifts-preview.tsx';
@@ -58,8 +59,6 @@ export function useRunningShift(editing: Editing) {
   const { base, edits: definition, isChanged, kind, name, refusals } = editing;
   const [isDeferring, setDeferring] = useState(true);
   const [addedKeys, setAddedKeys] = useState(0);
-  /** The warning with which the last save was held back. Saving again confirms that warning. */
-  const confirmed = useRef('');
   const canMove = base !== null && (kind === 'schedules' || kind === 'time_intervals');
   const draft = kind === 'schedules' ? withoutBlanks(definition) : definition;
   // A refused save asks again, because a shift may have ended since the last answer.
@@ -88,16 +87,11 @@ export function useRunningShift(editing: Editing) {
     /** The definition that saving would store. Until the server's first answer, it is the stored definition. */
     outcome:
       deferred?.definition ?? (isBusy && value === null ? base?.definition : null) ?? definition,
-    /** Returns the definition to store. Rejects if it would move a shift about which the form has not warned. */
+    /** Returns the definition to store. */
     prepare: async (edited: Definition): Promise<Definition> => {
       if (!canMove) return edited;
       const preview = await askPreview({ kind, name, definition: edited });
-      const chosen = (isDeferring && preview.deferred) || { ...preview, definition: edited };
-      const shown = new Set(moved.map(movedText));
-      const unseen = chosen.movedShifts.map(movedText).find((text) => !shown.has(text));
-      if (unseen === undefined || unseen === confirmed.current) return chosen.definition;
-      confirmed.current = unseen;
-      throw new Error(`Not saved yet. ${unseen} Save again if you want that.`);
+      return (isDeferring && preview.deferred?.definition) || edited;
     },
   };
 }
@@ -106,12 +100,11 @@ function movedText({ from, schedule, to }: MovedShift): string {
   return `Saving moves the running shift of ${schedule} from ${namesText(from)} to ${namesText(to)}.`;
 }
 
-/** Says what saving does to the running shift, and lets the user apply a new list of people at once. */
-export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) {
-  const { deferredFrom, isDeferring, moved, setDeferring } = shift;
+/** Lets the user apply a new list of people at once. */
+export function DeferralChoice({ shift }: { readonly shift: RunningShift }) {
+  const { deferredFrom, isDeferring, setDeferring } = shift;
+  if (deferredFrom === undefined) return null;
   return (
-    <>
-      {deferredFrom !== undefined && (
         <label class="notice tone-info deferral">
           <input
             type="checkbox"
@@ -120,10 +113,16 @@ export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) 
           />
           <span>
             Apply the new list of people from the next change of shifts, {momentText(deferredFrom)}.
-            {isDeferring && ' The rotation ends then, and the turns go on in a second rotation.'}
           </span>
         </label>
-      )}
+);
+}
+
+/** Says what saving does to the running shift, to absent people and to the backup. */
+export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) {
+  const { deferredFrom, isDeferring, moved } = shift;
+  return (
+    <>
       {moved.length > 0 && (
         <p class="notice tone-warn" role="status">
           <Icon name="warning" />
@@ -131,17 +130,12 @@ export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) 
             {moved.slice(0, NAMED_MAX).map(movedText).join(' ')}{' '}
             {moved.length > NAMED_MAX && `In all, the shifts of ${moved.length} schedules move. `}
             {deferredFrom !== undefined && !isDeferring
-              ? 'To avoid that, tick the box above.'
+              ? 'To avoid that, tick the box above Save.'
               : 'To avoid that, first add an override, or make this change when the shift has ended.'}
           </span>
         </p>
       )}
-      {shift.absenceWarnings.map((text) => (
-        <p key={text} class="notice tone-warn" role="status">
-          <Icon name="warning" />
-          <bdi>{text}</bdi>
-        </p>
-      ))}
+<ServerWarnings warnings={shift.absenceWarnings} />
       <OwnBackupNotice shift={shift} />
     </>
   );

@@ -1,6 +1,7 @@
 /** Shows which alerts of the last day a subscription would have taken, and who would have been notified. */
 
 import { createContext } from 'preact';
+import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { Labels } from '../../../components/labels.tsx';
@@ -9,15 +10,19 @@ import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
-import type { Editing } from '../editor/editing.ts';
+import type { Editing, Subject } from '../editor/editing.ts';
 import { hasStatus, previewSubscription } from '../editor/requests.ts';
 import { useAnswer, type Answer } from '../editor/use-answer.ts';
 import { editLink } from '../kinds.ts';
-import { NewlyPaging } from '../newly-paging.tsx';
+import { ServerWarnings } from '../warnings/warnings.tsx';
 import { filtersIn, withFilters } from './subscription-draft.ts';
 import { listOf } from './values.ts';
 import './subscription.css';
 
+const ENDLESS = 'all the time on purpose, so this subscription would notify without end.';
+const DROPPED = 'are dropped on purpose, but this subscription would notify of them.';
+
+const TIMEOUT_MS = 30_000;
 const PAUSE_MS = 300;
 /** The number of alerts that are listed. */
 const LISTED_MAX = 6;
@@ -144,6 +149,28 @@ function Found(preview: SubscriptionPreview) {
   );
 }
 
+/** Matches the warnings of the dry run that the `losses` of the preview say more exactly. */
+export const LOSS = /^after this change, no (?:policy escalates|route uses) /;
+
+/** Returns a function that adds the findings of the preview to the warnings that the user confirms before saving. */
+export function reviewSubscription(stored: DefinitionItem | null): NonNullable<Subject['review']> {
+  const ask = (definition: object) =>
+    previewSubscription({ ...definition, name: stored?.name }, AbortSignal.timeout(TIMEOUT_MS)).catch(() => null);
+  const unwanted = (preview: SubscriptionPreview | null): readonly string[] => [
+    ...(preview?.alwaysFiring ?? []).map((name) => `matchers: the alert ${name} fires ${ENDLESS}`),
+    ...(preview?.dropped ?? []).map(({ route }) => `matchers: alerts with ${route} ${DROPPED}`),
+  ];
+  return async (draft, warnings) => {
+    const [before, after] = await Promise.all([stored && ask(stored.definition), ask(draft)]);
+    const losses = after?.losses ?? [];
+    return [
+      ...losses,
+      ...unwanted(after).filter((text) => !unwanted(before).includes(text)),
+      ...warnings.filter((text) => losses.length === 0 || !LOSS.test(text)),
+    ];
+  };
+}
+
 /** What the user must know before pressing Save. */
 export function SubscriptionNotices({ editing, preview: { value } }: PanelProps) {
   if (value === null || editing.base?.owner === 'file') return null;
@@ -164,8 +191,7 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
       {alwaysFiring.length > 0 && (
         <p class="notice tone-warn">
           <span>
-            <bdi>{alwaysFiring.join(', ')}</bdi> {alwaysFiring.length === 1 ? 'fires' : 'fire'} all
-            the time on purpose, so this subscription would notify without end.
+            <bdi>{alwaysFiring.join(', ')}</bdi> {alwaysFiring.length === 1 ? 'fires' : 'fire'} {ENDLESS}
           </span>
           <Button
             onClick={() =>
@@ -183,8 +209,7 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
       {dropped.length > 0 && (
         <p class="notice tone-warn">
           <span>
-            Alerts with <bdi>{dropped.map(({ route }) => route).join(' or ')}</bdi> are dropped on
-            purpose, but this subscription would notify of them.
+            Alerts with <bdi>{dropped.map(({ route }) => route).join(' or ')}</bdi> {DROPPED}
           </span>
           {exclusions.length > 0 && (
             <Button onClick={() => exclude(exclusions)}>Leave them out</Button>
@@ -219,13 +244,8 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
           </span>
         </p>
       )}
-      {warnings.map((warning) => (
-        <p key={warning} class="notice tone-warn">
-          Warning: {warning.replace(/^\w+: /, '')}
-        </p>
-      ))}
-      {/* A running escalation keeps its step under another policy, so an edit may page nobody. */}
-      {editing.base === null && <NewlyPaging preview={value} />}
+      {/* A user who cannot save gets no dry run, which would have these warnings. */}
+      {editing.whyNoSaving !== null && <ServerWarnings warnings={warnings} />}
     </>
   );
 }

@@ -10,6 +10,7 @@ import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { request } from '../../definitions/editor/requests.ts';
 import { randomKey } from '../../definitions/forms/values.ts';
@@ -31,6 +32,10 @@ interface ChannelDialogProps {
 
 function isPhone({ type }: Pick<OwnChannel, 'type'>): boolean {
   return type === 'sms' || type === 'call';
+}
+
+function takesQuietMessages({ after, urgency }: Pick<OwnChannel, 'after' | 'urgency'>, title: string): boolean {
+  return !after && urgency !== 'high' && title !== TYPES.call.title;
 }
 
 function newTopic(): string {
@@ -68,6 +73,10 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
   );
   const moved = others.map((each) => (sharing.includes(each) ? { ...each, to: draft.to } : each));
   const { field, help, title } = TYPES[draft.type];
+  const quiet = integrations.filter((each) => takesQuietMessages(each, each.title));
+  const lastQuietNote = quiet.length === 1 && quiet[0]?.integration === integration && (
+    <Note tone="warn">Quiet messages will no longer reach you: no other channel of yours takes them.</Note>
+  );
   const isKnown = [stored, ...others].some((each) => each?.to === draft.to);
   return (
     <Dialog title={stored ? `Change ${title}` : 'Add a channel'} onClose={onClose}>
@@ -127,6 +136,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
           ]}
           onInput={(urgency) => change({ urgency: urgency || null })}
         />
+        {!takesQuietMessages(draft, title) && lastQuietNote}
         {/* The place of an error is an index in the request, which means nothing to the user. */}
         <Problem message={problem?.replace(/^channels\[\d+\]\.to:/i, 'This') ?? null} />
         <div class="actions">
@@ -148,6 +158,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
           onClose={() => setRemoving(false)}
         >
           <p>Pages no longer reach you through this channel.</p>
+{lastQuietNote}
         </Confirm>
       )}
     </Dialog>

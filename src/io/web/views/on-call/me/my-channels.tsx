@@ -21,6 +21,7 @@ import { linkTo } from '../../../core/router.ts';
 import { now } from '../../../core/time.ts';
 import { request } from '../../definitions/editor/requests.ts';
 import { editLink } from '../../definitions/kinds.ts';
+import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
 import { useAction } from '../../setup/parts.tsx';
 import { ChannelDialog } from './channel-dialog.tsx';
 import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
@@ -50,11 +51,7 @@ export function MyChannels() {
       </div>
       <Problem message={problem} />
       {pending && <CodeForm key={pending.endsAt} pending={pending} onSaved={onSaved} />}
-      {warnings.map((text) => (
-        <Note key={text} tone="warn">
-          {text}
-        </Note>
-      ))}
+<ServerWarnings warnings={warnings} />
       {integrations.length === 0 && (
         <Note tone="info">You have no channel, so Tocsin cannot page you.</Note>
       )}

@@ -4,12 +4,11 @@ import { useState } from 'preact/hooks';
 import type { ResultingCalendar } from '../../../../service/api/people/absences.ts';
 import type { AddedOverride, OnCallAnswer } from '../../../../service/api/schedules.ts';
 import { Button } from '../../../components/button.tsx';
-import { Note } from '../../../components/signs.tsx';
 import { spanOf, Week } from '../../../components/time/week.tsx';
 import { dayOf, daysAfter, mondayOf, startOf } from '../../../core/days.ts';
 import { zoneName } from '../../../core/time.ts';
 import { BackupButton } from '../../definitions/backup-button.tsx';
-import { sentence } from '../../definitions/editor/problems.ts';
+import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
 import './people.css';
 
 /** How long the dialogs wait after the last input before they ask for a preview. */
@@ -68,25 +67,16 @@ interface WarningsProps extends Pick<AddedOverride, 'backupOffers' | 'warnings'>
   readonly onKeyAdded: () => void;
 }
 
-/** Shows the server's warnings, each with its hint as a second sentence. A button replaces the hint to add `backs_up`. */
+/** Shows the server's warnings. A button replaces the hint to add `backs_up`. */
 export function Warnings({ backupOffers = [], onKeyAdded, warnings = [] }: WarningsProps) {
   return (
     <>
-      {warnings.map((warning) => (
-        <Note key={warning} tone="warn">
-          <bdi>{warningText(warning.replace(/ \(hint: add `backs_up.*/s, ''))}</bdi>
-        </Note>
-      ))}
+<ServerWarnings warnings={warnings.map((text) => text.replace(/ \(hint: add `backs_up.*/s, ''))} />
       {backupOffers.map((offer) => (
         <BackupButton key={offer.schedule} offer={offer} onAdded={onKeyAdded} />
       ))}
     </>
   );
-}
-
-export function warningText(warning: string): string {
-  const [, text = warning, hint] = /^(.*) \(hint: (.*)\)$/s.exec(warning) ?? [];
-  return [text, hint ?? []].flat().map(sentence).join(' ');
 }
 
 interface CalendarsProps {

@@ -9,9 +9,9 @@ import { showError } from '../../../components/show-error.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { useData, usePolling } from '../../../core/data.ts';
 import { send } from '../../../core/request.ts';
+import { showLateWarnings } from '../../definitions/warnings/warnings.tsx';
 import { PeopleLinks } from '../names.tsx';
 import { useShowMore } from '../show-more.tsx';
-import { warningText } from './preview.tsx';
 
 /** Shows nothing while nobody is signed in, as in an installation without logins. Only an admin may load it. */
 export function Sessions() {
@@ -23,9 +23,8 @@ export function Sessions() {
   const end = (user: string): void => {
     send<EndedSessions>('DELETE', `tocsin/v1/sessions/${encodeURIComponent(user)}`).then(
       (answer) => {
-        const [warning] = answer?.warnings ?? [];
-        const caveat = warning === undefined ? '' : ` ${warningText(warning)}`;
-        showMessage(`${user} is signed out.${caveat}`, { isProblem: caveat !== '' });
+showMessage(`${user} is signed out.`);
+void showLateWarnings('Signed out, with a warning', { warnings: answer?.warnings ?? [] });
         refresh();
       },
       showError,

@@ -1,0 +1,17 @@
+/** Saves one definition outside the editor, and asks first if the change causes warnings. */
+
+import type { FormField } from '../../../../service/api/forms.ts';
+import { read, RequestError } from '../../../core/request.ts';
+import { dryRun, writeItem } from '../editor/requests.ts';
+import { confirmWarnings, showLateWarnings } from './warnings.tsx';
+
+/** Works like `writeItem`, but rejects if the user declines to save. */
+export const writeChecked: typeof writeItem = async (kind, name, definition, over) => {
+  const { existing, warnings } = await dryRun(kind, name, { definition }, over);
+  const form =
+    warnings.length === 0 ? undefined : await read<FormField>(`tocsin/v1/forms/${kind}`).catch(() => undefined);
+  if (!(await confirmWarnings({ form, warnings }))) throw new RequestError(400, 'Not saved.');
+  const saved = await writeItem(kind, name, definition, over);
+  await showLateWarnings('Saved, with a warning', { form, warnings: saved.warnings ?? [] }, [...warnings, ...existing]);
+  return saved;
+};
