@@ -121,7 +121,7 @@ people: [{name: ben, login: ben, twilio_configs: [{to: '+15005550010'}]}]`;
   const ofFile = await openAs('ben');
   await ofFile.getByText('Ask an administrator to change them there.').waitFor();
   const withoutPerson = await openAs('shared');
-  await withoutPerson.getByText('Ask an administrator to enter shared in your person').waitFor();
+  await withoutPerson.getByText('Ask an administrator to enter shared in your profile').waitFor();
 });
 
 it.skipIf(CHROMIUM === '')(
@@ -140,7 +140,7 @@ it.skipIf(CHROMIUM === '')(
     const httpCredentials = { username: 'root', password: 'secret' };
     const { page } = await openPage(browser, daemon.url('/#/setup/phone'), { httpCredentials });
     const { button, field, link, look } = userOf(page, '');
-    const login = page.getByLabel('User name of a password');
+    const login = page.getByLabel('User name for signing in');
 
     await link('Choose another channel').click();
     await button('Save').waitFor();

@@ -66,13 +66,12 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       name: { title: 'Name', placeholder: 'e.g. ana', help: UNIQUE },
       email: {
         title: 'E-mail address for signing in',
-        help: 'Whoever signs in with this address is this person. Nothing is sent to it.',
+        help: 'Single sign-on recognizes the person by this address. Nothing is sent to it.',
         placeholder: 'e.g. ana@example.com',
       },
       ...CHANNEL_HINTS,
       shift_notice: {
         title: 'Notice before a shift',
-        help: 'The person is reminded this long before each of their shifts.',
         placeholder: 'e.g. 12h',
         isFolded: true,
       },
@@ -82,8 +81,8 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         isFolded: true,
       },
       login: {
-        title: 'User name of a password',
-        help: 'Whoever gives the password of this user of basic_auth_users is this person.',
+        title: 'User name for signing in',
+        help: 'Only for a user from the web configuration file. An invited person needs none.',
         isFolded: true,
       },
       slack_id: {
@@ -204,11 +203,11 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       rotations: {
         title: 'Rotations',
         noun: 'rotation',
-        help: 'If several rotations have somebody on shift, the first of them decides, along with the rotations that are on call together with it. During an empty turn, the later rotations apply.',
+        help: 'The first rotation that has somebody on shift decides who is on call.',
         keys: {
           together: {
             title: 'On call together with the rotation before it',
-            help: 'The people of both rotations are paged. The rotations stay together when you move them.',
+            help: 'The people of both rotations are paged.',
           },
           people: { title: 'People, in turn', noun: 'person' },
           start: { title: 'First shift begins', type: 'local-time' },
@@ -251,7 +250,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       steps: {
         title: 'Steps',
         noun: 'step',
-        help: 'Until somebody acknowledges, each step is followed by the next. After the last step, the first begins again.',
+        help: 'The steps run in order, and repeat until somebody acknowledges.',
         keys: {
           notify: { title: 'Notify', noun: 'recipient' },
           wait: { title: 'Then wait', proposal: '10m' },
@@ -264,12 +263,12 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       },
       ack_hold: {
         title: 'Hold similar alerts for',
-        help: 'For this long, an acknowledgement also covers new alerts of its group that report the same problem on another host or pod. They cause only a quiet message. If this field is empty, each new alert pages.',
+        help: 'After an acknowledgement, the same problem on another host or pod sends only a quiet message. If this is empty, each new alert pages.',
         proposal: '1h',
       },
       ack_timeout: {
         title: 'An acknowledgement lasts at most',
-        help: 'If the alert still fires after this time, it pages again. If this field is empty, the ack_timeout of the file applies. If the file has none, an acknowledgement lasts until the alert resolves.',
+        help: 'An alert that still fires then pages again. If this is empty, only the configuration file can set a limit.',
         placeholder: 'e.g. 4h',
       },
       setup: null,
@@ -319,10 +318,10 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       people: {
         title: 'Members',
         noun: 'person',
-        help: 'Only members and admins can change what the team owns. To change it, a member also needs the scope define.',
+        help: 'Members with the role editor can change what the team owns. So can admins.',
       },
       groups: {
-        title: 'Groups of the sign-in',
+        title: 'Single sign-on groups',
         noun: 'group',
         help: 'Whoever signs in with one of these groups is a member too.',
         placeholder: 'e.g. payments-sre',

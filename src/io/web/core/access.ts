@@ -36,7 +36,7 @@ export async function loadAccess(): Promise<void> {
 export function missingScopeMessage(scope: Scope | undefined): string | null {
   const { value } = access;
   if (scope === undefined || value === null || value.scopes.includes(scope)) return null;
-  if (value.role) return `This needs the role ${LOWEST_ROLES[scope] ?? 'admin'}.`;
   const { kind, name } = value.actor;
+  if (kind !== 'token') return `This needs the role ${LOWEST_ROLES[scope] ?? 'admin'}.`;
   return `This needs the scope ${scope}, which ${kind} ${name} does not have.`;
 }

@@ -108,7 +108,7 @@ export function waitingCode(
 ): ChannelCode | string {
   const code = get(state.channelCodes, name);
   if (code?.user !== c.get('actor').name) return 'no code waits for you';
-  if (code.version !== version) return 'your person has changed since the code was sent';
+  if (code.version !== version) return 'your profile has changed since the code was sent';
   if (code.endsAt <= clientTime(node)) return 'the code has expired';
   return code.attempts.length < CODE_TRIES_MAX ? code : `the code has had ${CODE_TRIES_MAX} tries`;
 }

@@ -12,6 +12,9 @@ import { showMessage } from '../messages.tsx';
 import { Problem } from '../notices.tsx';
 import { accountRequest, PasswordField, PasswordForm } from './password-form.tsx';
 
+/** The role that matches the highest scope of a user who has no account. */
+const ROLES = [['admin', 'admin'], ['define', 'editor'], ['silence', 'responder'], ['read', 'viewer']] as const;
+
 /** How long a sign-out waits for the server. */
 const TIMEOUT_MS = 15_000;
 
@@ -36,6 +39,7 @@ export function Account({ onClose }: { readonly onClose: () => void }) {
       (error) => setProblem(`You are still signed in. ${messageOf(error)}`),
     );
   };
+  const shownRole = role ?? ROLES.find(([scope]) => scopes.includes(scope))?.[1];
   return (
     <>
       {isChanging && (
@@ -61,13 +65,13 @@ export function Account({ onClose }: { readonly onClose: () => void }) {
           <div class="token-form">
             <p>
               You are signed in as <bdi>{actor.name}</bdi>, with{' '}
-              {role === undefined ? `the scopes ${scopes.join(', ')}` : `the role ${role}`}.
+              {shownRole === undefined ? `the scopes ${scopes.join(', ')}` : `the role ${shownRole}`}.
             </p>
             {signedIn.person === null ? (
               <p>
-                Tocsin cannot tell which person you are, so it shows no shifts or channels of yours.{' '}
+                Your sign-in is not linked to a profile, so you see no shifts or channels of your own.{' '}
                 {scopes.includes('admin') ? 'Enter' : 'Ask an administrator to enter'} your verified
-                address as <code>email</code> in your person, under On call.
+                e-mail address in your profile, under On call, People.
               </p>
             ) : (
               role === undefined && (

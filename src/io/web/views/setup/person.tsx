@@ -149,7 +149,7 @@ export function PersonForm({
         {asksForLogin && (
           <TextField
             isOptional
-            label="User name of a password"
+            label="User name for signing in"
             value={login}
             onInput={setLogin}
             help={

@@ -141,7 +141,7 @@ describe('a code', () => {
 
     await defineAna({ twilio_configs: [{ to: OLD }], shift_notice: '1h' });
 
-    expect((await verify(codeTo(NEW))).text).toContain('your person has changed');
+    expect((await verify(codeTo(NEW))).text).toContain('your profile has changed');
   });
 
   it('is sent five times an hour, and its row is gone an hour after the last', async () => {

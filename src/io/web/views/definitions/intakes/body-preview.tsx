@@ -80,7 +80,7 @@ export function BodyPanel({ preview }: { readonly preview: BodyPreview }) {
   if (!isAdmin) {
     return (
       <p class="card soft">
-        Only a user with the scope admin sees the last body that came, and the alert that it would
+        Only an admin sees the last body that came, and the alert that it would
         give, because a body may hold secrets.
       </p>
     );

@@ -64,7 +64,7 @@ export function notifiedText(definition: Definition): string {
   if (names.length > 0) return names.join(' and ');
   return mapsOf(definition['routes']).length > 0
     ? 'the default receiver'
-    : 'whom the routing tree chooses';
+    : 'the default recipients for each alert’s labels';
 }
 
 /** Returns the link to the open alerts of an intake. */

@@ -94,24 +94,18 @@ function NoPerson({ named }: { readonly named: string | null }) {
     <section class="card parts">
       <h2>My channels</h2>
       <Note tone="info">
-        <p>Tocsin cannot tell which person you are, so it cannot show your channels here.</p>
         {signedIn !== undefined ? (
           <p>
-            You are signed in as <bdi>{actor?.name}</bdi>. {who} your e-mail address in your person,
-            under “E-mail address for signing in”. Your sign-in must have verified that address.
+Your sign-in <bdi>{actor?.name}</bdi> is not linked to a profile. {who} your verified address in your profile, under “E-mail address for signing in”.
           </p>
         ) : actor?.kind === 'user' ? (
           <p>
-            {who} <code>{actor.name}</code> in your person, under “User name of a password”. If
-            others share this password, you need a user of your own first.
+Your sign-in is not linked to a profile. {who} <code>{actor.name}</code> in your profile, under “User name for signing in”, unless others share this password.
           </p>
         ) : actor?.kind === 'token' ? (
-          <p>
-            A token is no person. Use single sign-on or your own password
-            {isAdmin ? '.' : ', or ask an administrator for either.'}
-          </p>
+<p>You are using a token. Sign in as yourself to see your channels.</p>
         ) : (
-          <p>Nobody has to sign in here, so you can change your channels in your person.</p>
+          <p>Your channels are in your profile, under People.</p>
         )}
       </Note>
       <div class="bar">
@@ -119,12 +113,12 @@ function NoPerson({ named }: { readonly named: string | null }) {
           <ButtonLink
             href={named === null ? watchedLink('people') : editLink('people', { name: named })}
           >
-            {named === null ? 'Open the people' : 'Edit my person'}
+            {named === null ? 'Open People' : 'Edit my profile'}
           </ButtonLink>
         )}
         {signedIn === undefined && (
           <Button onClick={() => (waitingForAuthor.value = () => undefined)}>
-            {named === null ? 'Choose my name, to see my shifts' : 'I am somebody else'}
+            {named === null ? 'Choose my name' : 'I am somebody else'}
           </Button>
         )}
       </div>
@@ -142,7 +136,7 @@ function MyCalendar({ person, schedules }: MyCalendarProps) {
   return (
     <section class="card parts">
       <h2>My calendar</h2>
-      <p class="soft">A link puts your shifts of one schedule into your calendar app.</p>
+      <p class="soft">See your shifts in your calendar app.</p>
       <div class="bar">
         {schedules.map((schedule) => (
           <Button key={schedule.name} icon="link" onClick={() => setOpen(schedule)}>

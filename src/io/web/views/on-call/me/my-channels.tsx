@@ -196,7 +196,7 @@ function WhoCanChange({ integrations, isOfFile, person, types }: OwnOverview) {
     <p class="soft small">
       Ask an administrator to change your {fixed.join(' or ')} channel.
       {types.length === 0 &&
-        ' You can add channels yourself once an administrator has entered a provider, such as Twilio or ntfy, for everybody.'}
+        ' You can add channels once a provider, such as Twilio, is set up.'}
     </p>
   );
 }
