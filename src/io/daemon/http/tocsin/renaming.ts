@@ -111,25 +111,25 @@ export function* planRename(
 
 /**
  * Returns the changes that delete the person `leaver`, and put `successor` in their place in every definition but teams.
- * The successor exists already, so the fold sees no rename.
+ * The successor exists already, so the fold sees no rename. Without a successor, only teams may name the leaver.
  */
 export function* planSuccession(
   state: State,
   leaver: string,
-  successor: string,
+  successor: string | undefined,
 ): Interruptible<readonly WantedChange[] | Declined<string>> {
   const key = definitionKey('people', leaver);
-  const changes: WantedChange[] = [{ kind: 'people', name: leaver, value: null, successor }];
+  const changes: WantedChange[] = [{ kind: 'people', name: leaver, value: null, ...(successor !== undefined && { successor }) }];
   for (const [, { attachment, kind, name, text, uses }] of entries(state.definitions)) {
     yield;
     if (!uses.some((use) => use.endsWith(leaver) && keysOfUse(use).includes(key))) continue;
     const stored: unknown = JSON.parse(text);
     const replace = (each: string, path: string): string =>
-      each === leaver && kindsNamedAt(kind, path).includes('people') ? successor : each;
+      each === leaver && kindsNamedAt(kind, path).includes('people') ? (successor ?? each) : each;
     const value =
       kind === 'teams'
         ? withoutMember(stored as { readonly people: unknown }, leaver)
-        : withNameOnce(withTexts(stored, '', replace), successor);
+        : withNameOnce(withTexts(stored, '', replace), successor ?? leaver);
     changes.push({ kind, name, value, attachment });
     if (changes.length <= REFERRERS_MAX + 1) continue;
     const users = `more than ${REFERRERS_MAX} definitions`;

@@ -58,7 +58,7 @@ export const awaySchema = z.object({
 export type AwayAnswer = z.infer<typeof awaySchema>;
 
 export const postedLeaveSchema = z.object({
-  successor: z.string().describe('The person who takes the place of the leaver.'),
+  successor: z.string().optional().describe('The person who takes the place of the leaver. It is needed if the leaver has a turn, a step, an override or an open page.'),
   dryRun,
 });
 

@@ -75,6 +75,20 @@ describe('a person who leaves', () => {
     });
   });
 
+  it('needs no successor without duties, and still loses acknowledgements and sessions', async () => {
+    const company = await Company.open();
+    const { harness } = company;
+    await company.put('people/gus', person('gus', { email: 'gus@example.com' }));
+    await company.put('teams/search', { people: ['ana', 'gus'] });
+    signIn(company, 'of-gus', 'gus@example.com');
+    await company.ok('POST', 'pages', { to: 'ana', summary: 'Help', author: 'ben' });
+    await company.ok('POST', 'acks', { filter: ['alertname="TocsinPage"'], author: 'gus' });
+    const answer = await company.ok('POST', 'people/gus/leave', {});
+    expect(answer).toMatchObject({ ended: { acknowledgements: 1, sessions: 1 } });
+    expect(await company.definition('teams/search')).toMatchObject({ people: ['ana'] });
+    expect([harness.node.view().state.acks.size, sessionsOf(company)]).toEqual([0, []]);
+  });
+
   it('leaves their teams, which the successor does not join', async () => {
     const company = await Company.open();
     await company.put('teams/search', { people: ['ana', 'ben'] });
@@ -221,7 +235,7 @@ describe('a person who leaves', () => {
       `write the successor's name in the schedule "filed" of the file`,
     ],
     ['eve', { successor: 'dan' }, 404, 'unknown person "eve"'],
-    ['ben', {}, 400, 'successor must be a text'],
+    ['ben', {}, 400, 'name a successor'],
     ['ben', { successor: 'ben' }, 400, 'successor is the person who leaves'],
     ['ben', { successor: 'primary' }, 400, 'successor: unknown person "primary"'],
     ['ben', { successor: 'dan', dry_run: true }, 400, 'unknown key "dry_run"'],

@@ -4,6 +4,8 @@
  */
 
 import type { Context } from 'hono';
+import type { Actor } from '../../../../../commands/actor.ts';
+import type { Command } from '../../../../../commands/command.ts';
 import type { Config } from '../../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../../commands/config/definitions.ts';
 import {
@@ -70,6 +72,7 @@ import { silenceWarnings } from './leaver-silences.ts';
 import { sessionsWhere } from './sessions.ts';
 
 const FORM = 'write {"successor": NAME, "dryRun"?: true}';
+const NOT_ENDED = 'the person is deleted, but their acknowledgements and calendar links may remain (hint: take over their alerts, and revoke their links)';
 /** How far ahead the answer shows the resulting shifts. */
 const CALENDAR_MS = 12 * 7 * DAY_MS;
 /** The most definitions of the file that a refusal names. */
@@ -77,7 +80,7 @@ const NAMED_MAX = 10;
 
 interface Leaving {
   readonly leaver: string;
-  readonly successor: string;
+  readonly successor: string | undefined;
 }
 
 interface Rejection {
@@ -95,25 +98,31 @@ export async function postLeave(
   if (!parsed.success) return problem(c, 400, `${bodyProblem(parsed.error)}; ${FORM}`);
   const leaving = { leaver: c.req.param('name') ?? '', successor: parsed.data.successor };
   const work = c.get('work');
+  const principal = principalOf(c, modules);
   let wanted: readonly WantedChange[] = [];
   const changed = await modules.definitions.change<Rejection>(
     async (state) => {
-      const planned = await work.steps(planLeaving(state, leaving));
+      const planned = await work.steps(planLeaving(state, leaving, logTimeNow(modules.node)));
       if (!('declined' in planned)) wanted = planned;
       return planned;
     },
-    principalOf(c, modules),
+    principal,
     { isDryRun: parsed.data.dryRun === true },
   );
   if ('declined' in changed) return problem(c, changed.declined.status, changed.declined.message);
   if (!changed.ok) return refusedChange(c, changed);
   const change = { ...leaving, wanted, before: changed.before, after: changed.config };
-  return c.json(await work.steps(answerOf(change, modules, settings)));
+  const answer = await work.steps(answerOf(change, modules, settings));
+  if (leaving.successor !== undefined || parsed.data.dryRun === true) return c.json(answer);
+  const endings = await work.steps(endingCommands(changed.state, leaving.leaver, logTimeNow(modules.node), principal.actor));
+  const hasEnded = endings.length === 0 || (await modules.node.propose(endings)).ok;
+  return c.json(hasEnded ? answer : { ...answer, warnings: [NOT_ENDED, ...answer.warnings] });
 }
 
 function* planLeaving(
   state: State,
   { leaver, successor }: Leaving,
+  now: number,
 ): Interruptible<readonly WantedChange[] | Declined<Rejection>> {
   const decline = (status: Rejection['status'], message: string): Declined<Rejection> => ({
     declined: { status, message },
@@ -138,10 +147,41 @@ function* planLeaving(
   }
   if (successor === leaver)
     return decline(400, 'successor is the person who leaves: name somebody else');
-  if (!hasPerson(state, successor))
+  if (successor === undefined && (yield* hasDuties(state, leaver, now)))
+    return decline(400, `${titleOf('people', leaver)} has a turn, a step, an override or an open page: name a successor`);
+  if (successor !== undefined && !hasPerson(state, successor))
     return decline(400, `successor: ${unknownName('person', successor, peopleOf(state))}`);
   const planned = yield* planSuccession(state, leaver, successor);
   return 'declined' in planned ? decline(409, planned.declined) : planned;
+}
+
+/** Whether the leaver has anything that a successor must take. */
+function* hasDuties(state: State, leaver: string, now: number): Interruptible<boolean> {
+  for (const [, { list }] of entries(state.overrides)) {
+    yield;
+    if (list.some((each) => isOverrideOf(leaver, each, now))) return true;
+  }
+  for (const [, alert] of entries(state.alerts)) {
+    yield;
+    if (isPageTo(state, leaver, alert)) return true;
+  }
+  const users = yield* referrersOf(state, definitionKey('people', leaver));
+  return users.some(({ kind }) => kind !== 'teams');
+}
+
+/** Returns the commands that end the leaver's acknowledgements and calendar links. The fold ends them only if there is a successor. */
+function* endingCommands(state: State, leaver: string, now: number, actor: Actor | undefined): Interruptible<Command[]> {
+  const commands: Command[] = [];
+  for (const [fingerprint, { dip }] of entries(state.alerts)) {
+    yield;
+    const ack = get(state.acks, fingerprint) ?? suspendedAck(dip, now);
+    if (isLeaversName(state, leaver, ack?.author)) commands.push({ kind: 'unack', alerts: [fingerprint], actor });
+  }
+  for (const [id, link] of entries(state.calendarLinks)) {
+    yield;
+    if (isCalendarLinkOf(leaver, link)) commands.push({ kind: 'revokeCalendarLink', id, actor });
+  }
+  return commands;
 }
 
 interface Change extends Leaving {
@@ -227,6 +267,7 @@ function* calendarsOf(
   schedules: readonly string[],
   { node }: HttpModules,
 ): Interruptible<Pick<LeaveAnswer, 'backupOffers' | 'schedules' | 'warnings'>> {
+  if (successor === undefined) return { schedules: [], warnings: [] };
   const from = clientTime(node);
   const stored = withReplacedPeople(storedIn(before), (name) =>
     name === leaver ? successor : name,

@@ -41,18 +41,19 @@ export function DeleteDialog({ editing: { base, kind, name, remove }, onClose }:
     </strong>
   );
   if (value !== null && value.count > 0) {
+    const isOnlyInTeams = value.usedBy.every((each) => each.kind === 'teams');
     return (
       <Dialog title={`This ${noun} is still in use`} onClose={onClose}>
         <div class="deleting">
           <p>Before you can delete {subject}, remove the name from:</p>
           <UserList {...value} />
-          {kind === 'people' && <p>Or choose a successor, who takes all of this in one step.</p>}
+          {kind === 'people' && !isOnlyInTeams && <p>Or choose a successor, who takes all of this in one step.</p>}
         </div>
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           {kind === 'people' && (
             <ButtonLink kind="primary" href={`${watchedLink(kind, name)}&leave=now`}>
-              Choose a successor
+{isOnlyInTeams ? 'Remove from teams and delete' : 'Choose a successor'}
             </ButtonLink>
           )}
         </div>

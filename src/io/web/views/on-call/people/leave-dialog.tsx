@@ -12,9 +12,11 @@ import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
 import { send } from '../../../core/request.ts';
 import { go } from '../../../core/router.ts';
+import { useDependents } from '../../definitions/dependents.tsx';
 import { request } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
+import { showLateWarnings } from '../../definitions/warnings/warnings.tsx';
 import { useOnCall } from '../data.ts';
 import { ColleagueField, PAUSE_MS, personPath, ResultingCalendars, Warnings } from './preview.tsx';
 
@@ -30,15 +32,20 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const [problem, setProblem] = useState<string | null>(null);
   const path = personPath(person, 'leave');
   const [addedKeys, setAddedKeys] = useState(0);
-  const key = successor === '' ? null : `${addedKeys} ${successor}`;
+  const isOnlyInTeams = useDependents('people', person).value?.usedBy.every(({ kind }) => kind === 'teams');
+  const body = successor === '' ? {} : { successor };
+  const key = successor === '' && !isOnlyInTeams ? null : `${addedKeys} ${successor}`;
   const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
-    request<LeaveAnswer>('POST', path, { body: { successor, dryRun: true }, signal }),
+    request<LeaveAnswer>('POST', path, { body: { ...body, dryRun: true }, signal }),
   );
+  // The server also asks for a successor if the person is a cover, or has an open page.
+  const needsSuccessor = isOnlyInTeams !== true || successor !== '' || Boolean(error);
   const save = (): void => {
     setSaving(true);
-    send('POST', path, { successor }).then(
-      () => {
-        showMessage(`${person} has left, and ${successor} has taken over.`);
+    send<LeaveAnswer>('POST', path, body).then(
+      (answer) => {
+        showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
+void showLateWarnings(`${person} has left`, { warnings: answer?.warnings ?? [] }, value?.warnings);
         onClose();
         go(watchedLink('people'));
       },
@@ -52,16 +59,16 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
     <Dialog title={`${person} leaves`} onClose={onClose}>
       <div class="travel absence">
         <p>
-          <bdi>{person}</bdi> is deleted at once, and a successor takes their turns. Nobody else's
-          shifts move. This cannot be undone.
+          <bdi>{person}</bdi> is deleted at once. This cannot be undone.
+{needsSuccessor && " A successor takes their turns, and nobody else's shifts move."}
         </p>
-        <ColleagueField
+{needsSuccessor && <ColleagueField
           title="Who is the successor?"
           person={person}
           onCall={onCall.value}
           value={successor}
           onChange={setSuccessor}
-        />
+        />}
         {value !== null && (
           <div class="travel" aria-busy={isBusy} aria-live="polite">
             <ul class="effects">
@@ -85,7 +92,7 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
             disabled={value === null || isBusy || isSaving}
             onClick={save}
           >
-            Hand over
+{needsSuccessor ? 'Hand over' : 'Delete'}
           </Button>
         </div>
       </div>
@@ -113,7 +120,7 @@ function effectsOf(
       ...counted(handedOver.overrides, 'override'),
       ...counted(handedOver.pages, 'open page by hand', 'open pages by hand'),
     ]),
-    ...sentence(`${person} leaves`, titles(true), `. The teams of ${successor} stay as they are`),
+    ...sentence(`${person} leaves`, titles(true), successor && `. The teams of ${successor} stay as they are`),
     ...counted(ended.acknowledgements, 'acknowledged alert pages', 'acknowledged alerts page').map(
       (text) => `${text} again.`,
     ),
