@@ -201,7 +201,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     const calendar = page.getByRole('region', { name: 'Calendar' });
     const deferral = page.getByRole('checkbox', { name: /from the next change of shifts/ });
     await deferral.uncheck();
-    await textOf(page.locator('.closing')).toContain('running shift of primary from ben to ana');
+    await textOf(page.getByRole('main')).toContain('running shift of primary from ben to ana');
     await textOf(calendar).toContain('ana is on call now');
     await expectUsableOnScreens(page);
     await deferral.check();
@@ -223,9 +223,10 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
       await new Promise((resolve) => setTimeout(resolve));
       input.form.requestSubmit();
     })()`);
-    await page.getByText('from ben to ana. Save again').waitFor();
+    await page.getByRole('dialog').getByText('from "ben" to "ana"').waitFor();
     expect(await stored('schedules/primary')).toMatchObject({ rotations });
-    await save('from "ben" to "ana"');
+    await button('Save anyway').click();
+await expect.poll(() => stored('schedules/primary')).not.toMatchObject({ rotations });
   });
 
   it('propose a hold for a new policy, and add none to an existing policy', async () => {
