@@ -226,7 +226,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await page.getByRole('dialog').getByText('from "ben" to "ana"').waitFor();
     expect(await stored('schedules/primary')).toMatchObject({ rotations });
     await button('Save anyway').click();
-await expect.poll(() => stored('schedules/primary')).not.toMatchObject({ rotations });
+    await expect.poll(() => stored('schedules/primary')).not.toMatchObject({ rotations });
   });
 
   it('propose a hold for a new policy, and add none to an existing policy', async () => {

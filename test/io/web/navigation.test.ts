@@ -212,8 +212,8 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     await field('Name').fill('export');
     await page.getByText('Its ping URL changes').waitFor();
     await button('Save').click();
-await page.getByRole('dialog').getByText('its URL changes to /ping/export').waitFor();
-await button('Save anyway').click();
+    await page.getByRole('dialog').getByText('its URL changes to /ping/export').waitFor();
+    await button('Save anyway').click();
     await expectMessage(page, 'The heartbeat job is saved as export.');
     expect((await fetch(`${node.url}/ping/export`)).status).toBe(200);
   });

@@ -213,7 +213,9 @@ receivers: [{name: team}, {name: 'null'}]
       webhook_configs: [{ url: `${sink.url}/chat` }],
     });
     await banner.getByRole('button', { name: 'Details' }).click();
-    await textOf(banner).toContain('<b>Down</b>, KubePodCrashLooping: The receiver team has no channel.');
+    await textOf(banner).toContain(
+      '<b>Down</b>, KubePodCrashLooping: The receiver team has no channel.',
+    );
     await expectUsableOnScreens(page);
     const query = new URLSearchParams((await linkOf('Create a subscription'))?.split('?')[1]);
     expect(query.get('edit')).toBe('subscriptions');

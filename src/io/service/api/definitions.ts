@@ -324,7 +324,10 @@ export type PlannedChange = z.infer<typeof plannedChangeSchema>;
 const changeWarningsSchema = z.object({
   warnings: stringList.describe('The warnings that the change would cause.'),
   existing: stringList.describe('The warnings that apply both with and without the change.'),
-  refusal: z.string().optional().describe('Why the change would be refused. Absent if it is valid.'),
+  refusal: z
+    .string()
+    .optional()
+    .describe('Why the change would be refused. Absent if it is valid.'),
 });
 
 export type ChangeWarnings = z.infer<typeof changeWarningsSchema>;
@@ -336,7 +339,10 @@ const referenceOperations = (kind: DefinitionKind): Named<'rename' | 'dependents
     path: `/definitions/${kind}/{name}/dry-run`,
     scope: KINDS[kind].scope,
     summary: 'The warnings about saving, deleting or renaming a definition. Nothing changes.',
-    parameters: [NAME, inHeader('If-None-Match', 'With `*`, a name that is in use is a `refusal`.')],
+    parameters: [
+      NAME,
+      inHeader('If-None-Match', 'With `*`, a name that is in use is a `refusal`.'),
+    ],
     body: json(plannedChangeSchema),
     answer: json(changeWarningsSchema),
   },

@@ -9,7 +9,12 @@ export function Details({ children }: { readonly children: ComponentChildren }) 
   return (
     <>
       {' '}
-      <button type="button" class="disclose" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      <button
+        type="button"
+        class="disclose"
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
         Details
       </button>
       {isOpen && <div class="disclosed">{children}</div>}

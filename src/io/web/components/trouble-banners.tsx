@@ -17,7 +17,10 @@ const KINDS: Readonly<Record<string, readonly [sentence: string, section: string
   'etcd-unreachable': ['New members may not find this cluster.', 'etcd-is-unreachable'],
   'etcd-other-cluster': ['New members may not join this cluster.', 'etcd-names-another-cluster'],
   'refused-sender': ['A sender is refused, so alerts may be missing.', 'a-sender-is-refused'],
-  'secret-file': ['A secret is unusable, so pages or polls may fail.', 'the-file-of-a-secret-is-unusable'],
+  'secret-file': [
+    'A secret is unusable, so pages or polls may fail.',
+    'the-file-of-a-secret-is-unusable',
+  ],
 };
 
 export function TroubleBanners() {
@@ -67,8 +70,7 @@ function ClusterBanner({ down = [], leader, member }: Partial<AppliedEvent>) {
   const isOne = down.length === 1;
   return (
     <p class={leader === null ? 'stale' : 'stale lasting'} role="alert">
-      {leader === null &&
-        `${member} is not part of a working cluster, so pages may not go out. `}
+      {leader === null && `${member} is not part of a working cluster, so pages may not go out. `}
       {down.length > 0 && (
         <>
           {isOne ? 'Member' : 'Members'} <bdi>{down.join(', ')}</bdi>{' '}

@@ -274,7 +274,12 @@ export class DefinitionChanges implements Definitions {
   }
 
   /** Returns the warnings about what the changes from `before` to `state` do to alerts, pages, tokens and accounts. */
-  async #consequences(before: State, state: State, changes: readonly DefinitionChange[], now: number): Promise<readonly string[]> {
+  async #consequences(
+    before: State,
+    state: State,
+    changes: readonly DefinitionChange[],
+    now: number,
+  ): Promise<readonly string[]> {
     const { clock } = this.#modules;
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));

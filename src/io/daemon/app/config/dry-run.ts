@@ -2,7 +2,10 @@
 
 import type { Define } from '../../../../commands/config/definitions.ts';
 import { Projection } from '../../../../projections/fold/projection.ts';
-import { seriesIdsOf, seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
+import {
+  seriesIdsOf,
+  seriesTotal,
+} from '../../../../projections/fold/sources/series/series-ids.ts';
 import { THIS_BUILD } from '../../../../projections/fold/state/reducers.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
@@ -12,7 +15,10 @@ import type { View } from '../../../base/ports/node.ts';
 const ROWS_MAX = 50_000;
 
 /** Returns the state after the command, or null if the state is too large. The state of the node does not change. */
-export function* stateAfter({ at, index, state }: View, command: Define): Interruptible<State | null> {
+export function* stateAfter(
+  { at, index, state }: View,
+  command: Define,
+): Interruptible<State | null> {
   if (seriesTotal(state.facts) + state.alerts.size > ROWS_MAX) return null;
   const projection = new Projection(state, THIS_BUILD, yield* seriesIdsOf(state));
   yield* projection.foldInterruptibly(index + 1, { at, commands: [command] });

@@ -137,7 +137,11 @@ function done(c: Context<HttpEnv>, warnings: Outcome): Response {
 }
 
 /** An invalid draft gets status 200 and a `refusal`, because a form asks while the user is still typing. */
-async function dryRun(c: Context<HttpEnv>, modules: HttpModules, kind: DefinitionKind): Promise<Response> {
+async function dryRun(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  kind: DefinitionKind,
+): Promise<Response> {
   const asked = plannedChangeSchema.safeParse(c.get('body')).data;
   if (asked === undefined)
     return problem(c, 400, 'the body must be {"definition"?: {…} or null, "name"?: "NEW NAME"}');
@@ -158,7 +162,8 @@ async function dryRun(c: Context<HttpEnv>, modules: HttpModules, kind: Definitio
   if (refused !== undefined && ![400, 404, 409, 412].includes(refused.status)) return refused;
   const all = outcomes.flatMap((each) => (each instanceof Response ? [] : each));
   const row = get(modules.node.view().state.definitions, definitionKey(kind, name));
-  const ofStored = row && definition && all.length > 0 ? await trySaving(JSON.parse(row.text) as object) : [];
+  const ofStored =
+    row && definition && all.length > 0 ? await trySaving(JSON.parse(row.text) as object) : [];
   const refusal = refused && { refusal: String(await refused.json()) };
   return c.json({ ...byCause(all, ofStored instanceof Response ? [] : ofStored), ...refusal }, 200);
 }
@@ -174,13 +179,20 @@ function byCause(all: readonly string[], ofStored: readonly string[]): ChangeWar
   };
 }
 
-async function remove(c: Context<HttpEnv>, modules: HttpModules, kind: DefinitionKind, isDryRun = false): Promise<Outcome> {
+async function remove(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  kind: DefinitionKind,
+  isDryRun = false,
+): Promise<Outcome> {
   const name = c.req.param('name') ?? '';
   const changed = await change(c, modules, { kind, name, value: null }, isDryRun);
   if (changed instanceof Response) return changed;
   const before = { ...stateAtTime(modules), state: changed.before };
   // The general warnings know only of policies, and their hints are about the routes of the file.
-  return kind === 'subscriptions' ? c.get('work').steps(lossesWithoutSubscription(before, name)) : changed.warnings;
+  return kind === 'subscriptions'
+    ? c.get('work').steps(lossesWithoutSubscription(before, name))
+    : changed.warnings;
 }
 
 /** Returns null if there is no such definition. */
@@ -230,7 +242,7 @@ async function rename(
       return planned.changes;
     },
     principalOf(c, { node }),
-{ isDryRun },
+    { isDryRun },
   );
   if ('declined' in changed) return problem(c, 409, changed.declined);
   if (!changed.ok) return refusedChange(c, changed);
@@ -264,7 +276,7 @@ async function change(
       return failure === null ? [wanted] : { declined: failure };
     },
     principalOf(c, modules),
-{ isDryRun },
+    { isDryRun },
   );
   if ('declined' in changed) return problem(c, 412, changed.declined);
   if (changed.ok) return changed;

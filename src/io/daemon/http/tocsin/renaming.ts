@@ -119,7 +119,9 @@ export function* planSuccession(
   successor: string | undefined,
 ): Interruptible<readonly WantedChange[] | Declined<string>> {
   const key = definitionKey('people', leaver);
-  const changes: WantedChange[] = [{ kind: 'people', name: leaver, value: null, ...(successor !== undefined && { successor }) }];
+  const changes: WantedChange[] = [
+    { kind: 'people', name: leaver, value: null, ...(successor !== undefined && { successor }) },
+  ];
   for (const [, { attachment, kind, name, text, uses }] of entries(state.definitions)) {
     yield;
     if (!uses.some((use) => use.endsWith(leaver) && keysOfUse(use).includes(key))) continue;

@@ -58,7 +58,12 @@ export const awaySchema = z.object({
 export type AwayAnswer = z.infer<typeof awaySchema>;
 
 export const postedLeaveSchema = z.object({
-  successor: z.string().optional().describe('The person who takes the place of the leaver. It is needed if the leaver has a turn, a step, an override or an open page.'),
+  successor: z
+    .string()
+    .optional()
+    .describe(
+      'The person who takes the place of the leaver. It is needed if the leaver has a turn, a step, an override or an open page.',
+    ),
   dryRun,
 });
 

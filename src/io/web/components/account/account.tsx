@@ -13,7 +13,12 @@ import { Problem } from '../notices.tsx';
 import { accountRequest, PasswordField, PasswordForm } from './password-form.tsx';
 
 /** The role that matches the highest scope of a user who has no account. */
-const ROLES = [['admin', 'admin'], ['define', 'editor'], ['silence', 'responder'], ['read', 'viewer']] as const;
+const ROLES = [
+  ['admin', 'admin'],
+  ['define', 'editor'],
+  ['silence', 'responder'],
+  ['read', 'viewer'],
+] as const;
 
 /** How long a sign-out waits for the server. */
 const TIMEOUT_MS = 15_000;
@@ -65,13 +70,16 @@ export function Account({ onClose }: { readonly onClose: () => void }) {
           <div class="token-form">
             <p>
               You are signed in as <bdi>{actor.name}</bdi>, with{' '}
-              {shownRole === undefined ? `the scopes ${scopes.join(', ')}` : `the role ${shownRole}`}.
+              {shownRole === undefined
+                ? `the scopes ${scopes.join(', ')}`
+                : `the role ${shownRole}`}
+              .
             </p>
             {signedIn.person === null ? (
               <p>
-                Your sign-in is not linked to a profile, so you see no shifts or channels of your own.{' '}
-                {scopes.includes('admin') ? 'Enter' : 'Ask an administrator to enter'} your verified
-                e-mail address in your profile, under On call, People.
+                Your sign-in is not linked to a profile, so you see no shifts or channels of your
+                own. {scopes.includes('admin') ? 'Enter' : 'Ask an administrator to enter'} your
+                verified e-mail address in your profile, under On call, People.
               </p>
             ) : (
               role === undefined && (

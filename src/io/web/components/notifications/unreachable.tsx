@@ -193,26 +193,26 @@ function Note({ entry, isOpen = false }: NoteProps) {
     <div class={`unreachable ${toneOf(entry)}`}>
       <Icon name="warning" />
       <div>
-<strong>
-<RecipientLink entry={entry} /> {extentText(entry)}.
-</strong>
-<Body>
-<p>
-          {othersText(entry)}
-          {duties !== '' && <bdi> On call {duties}.</bdi>}
-        </p>
-        {[...new Set(channels.map(textOf))].map((text) => (
-          <p key={text}>
-            On{' '}
-            {channelsText(
-              channels.filter((each) => textOf(each) === text),
-              'and',
-            )}
-            , {text}
+        <strong>
+          <RecipientLink entry={entry} /> {extentText(entry)}.
+        </strong>
+        <Body>
+          <p>
+            {othersText(entry)}
+            {duties !== '' && <bdi> On call {duties}.</bdi>}
           </p>
-        ))}
-        {areAnswersDown([entry]) && <p>{ANSWERS_DOWN}</p>}
-</Body>
+          {[...new Set(channels.map(textOf))].map((text) => (
+            <p key={text}>
+              On{' '}
+              {channelsText(
+                channels.filter((each) => textOf(each) === text),
+                'and',
+              )}
+              , {text}
+            </p>
+          ))}
+          {areAnswersDown([entry]) && <p>{ANSWERS_DOWN}</p>}
+        </Body>
       </div>
     </div>
   );

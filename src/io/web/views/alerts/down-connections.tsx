@@ -13,18 +13,18 @@ export function DownConnections() {
   return (
     <section class="undelivered" aria-label="Answers that cannot arrive">
       <Icon name="warning" />
-<div>
-<strong>Some channels take no answers, so acknowledge here.</strong>
-<Details>
-{down.map(({ integration, integrations, problem }) => (
-<p key={integration}>
-Answers to <bdi>{integrationName(integration)}</bdi>
-{integrations > 1 && ` and ${integrations - 1} more`} cannot arrive (<bdi>{problem}</bdi>).
-</p>
-))}
-</Details>
-</div>
+      <div>
+        <strong>Some channels take no answers, so acknowledge here.</strong>
+        <Details>
+          {down.map(({ integration, integrations, problem }) => (
+            <p key={integration}>
+              Answers to <bdi>{integrationName(integration)}</bdi>
+              {integrations > 1 && ` and ${integrations - 1} more`} cannot arrive (
+              <bdi>{problem}</bdi>).
+            </p>
+          ))}
+        </Details>
+      </div>
     </section>
   );
 }
-

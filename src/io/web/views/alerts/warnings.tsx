@@ -76,15 +76,15 @@ function NoLongerReported() {
           )}
           .
         </strong>
-<Details>
-<p>
-        <bdi>{named.join(', ')}</bdi>
-        {alerts.count > named.length && ' and others'}.{' '}
-        {count === 1 ? 'Its problem' : 'Their problems'} may remain. Check that the sender, such as
-        Prometheus, still runs. <a href={linkTo(['history'])}>Show the history</a>
-</p>
-</Details>
-</div>
+        <Details>
+          <p>
+            <bdi>{named.join(', ')}</bdi>
+            {alerts.count > named.length && ' and others'}.{' '}
+            {count === 1 ? 'Its problem' : 'Their problems'} may remain. Check that the sender, such
+            as Prometheus, still runs. <a href={linkTo(['history'])}>Show the history</a>
+          </p>
+        </Details>
+      </div>
     </div>
   );
 }
@@ -113,7 +113,8 @@ function FailingChannels() {
         <Details>
           {named.map(({ failingSince, integration, isIdle, reason, receiver }) => (
             <a key={integration} href={linkTo(['notifications'], { integration })}>
-              <bdi>{receiver}</bdi>'s {channelName(integration)} {failedText(failingSince, isIdle)} (<bdi>{reason}</bdi>)
+              <bdi>{receiver}</bdi>'s {channelName(integration)} {failedText(failingSince, isIdle)}{' '}
+              (<bdi>{reason}</bdi>)
             </a>
           ))}
           {failing.count > named.length && (

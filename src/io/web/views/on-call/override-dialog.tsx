@@ -98,7 +98,13 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
       const only = replaced === null ? {} : { replaces: replaced };
       const posted = { people: takers, ...times, ...only, author, comment };
       const hold = (preview: AddedOverride): void => setHeld({ choice, preview, takers });
-      postOverride(schedule, posted, outcome, isConfirmed ? undefined : hold, held?.preview.warnings).then(
+      postOverride(
+        schedule,
+        posted,
+        outcome,
+        isConfirmed ? undefined : hold,
+        held?.preview.warnings,
+      ).then(
         (isCreated) => (isCreated ? onClose() : setBusy(false)),
         (error) => {
           setProblem(messageOf(error));

@@ -70,10 +70,9 @@ export async function postOverride(
   const [from, until] = [added[0]?.startsAt ?? '', added.at(-1)?.endsAt ?? ''];
   const changed = answer?.backups?.flatMap(({ shifts }) => shifts).find((each) => each.passedOver);
   const backup = changed === undefined ? '' : ` The backup is then ${namesText(changed.people)}.`;
-  showMessage(
-    `${outcome} from ${momentText(from)} until ${momentText(until)}.${backup}`,
-    { undo: () => cancel(schedule, added) },
-  );
+  showMessage(`${outcome} from ${momentText(from)} until ${momentText(until)}.${backup}`, {
+    undo: () => cancel(schedule, added),
+  });
   const warnings = answer?.warnings?.filter((each) => !GAP.test(each)) ?? [];
   void showLateWarnings('Saved, with a warning', { warnings }, seen);
   return true;

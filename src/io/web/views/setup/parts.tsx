@@ -2,10 +2,8 @@
 
 import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
-import { capitalized } from '../../../base/lib/text/capitalized.ts';
 import type { DefinitionKind } from '../../../service/api/definitions.ts';
 import { ButtonLink } from '../../components/button.tsx';
-import { Note } from '../../components/signs.tsx';
 import { messageOf } from '../../core/data.ts';
 import { editLink, setupLink, setupTarget } from '../definitions/kinds.ts';
 

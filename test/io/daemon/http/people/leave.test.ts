@@ -82,7 +82,7 @@ describe('a person who leaves', () => {
     await company.put('teams/search', { people: ['ana', 'gus'] });
     signIn(company, 'of-gus', 'gus@example.com');
     await company.ok('POST', 'pages', { to: 'ana', summary: 'Help', author: 'ben' });
-    await company.ok('POST', 'acks', { filter: ['alertname="TocsinPage"'], author: 'gus' });
+    await company.ok('POST', 'acks', { filter: 'alertname="TocsinPage"', author: 'gus' });
     const answer = await company.ok('POST', 'people/gus/leave', {});
     expect(answer).toMatchObject({ ended: { acknowledgements: 1, sessions: 1 } });
     expect(await company.definition('teams/search')).toMatchObject({ people: ['ana'] });

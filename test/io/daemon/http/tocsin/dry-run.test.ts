@@ -18,23 +18,34 @@ it('gives the warnings of the write, also about firing alerts, and changes nothi
   const before = JSON.stringify(company.harness.node.view());
   const definition = { urgency: 'low', steps: [{ notify: ['ben'] }] };
   const { warnings } = await dryRun(company, 'escalations/db', { definition, name: 'data' });
-  expect((await dryRun(company, 'subscriptions/db', { definition: null })).warnings).not.toEqual([]);
+  expect((await dryRun(company, 'subscriptions/db', { definition: null })).warnings).not.toEqual(
+    [],
+  );
   expect(JSON.stringify(company.harness.node.view())).toBe(before);
-  expect(warnings.map((each) => warningOf(each, formOf('escalations')).title)).toEqual(['Urgency', 'Step 1']);
-  expect(await company.ok('PUT', 'definitions/escalations/db', definition)).toMatchObject({ warnings });
+  expect(warnings.map((each) => warningOf(each, formOf('escalations')).title)).toEqual([
+    'Urgency',
+    'Step 1',
+  ]);
+  expect(await company.ok('PUT', 'definitions/escalations/db', definition)).toMatchObject({
+    warnings,
+  });
 });
 
 it('does not blame a change for a warning that the stored definition has too', async () => {
   const company = await Company.open();
   await company.put('heartbeats/job', { cron: '* 3 * * *', grace: '1m' });
-  expect(await dryRun(company, 'heartbeats/job', { definition: { cron: '* 3 * * *', grace: '2m' } })).toEqual({
+  expect(
+    await dryRun(company, 'heartbeats/job', { definition: { cron: '* 3 * * *', grace: '2m' } }),
+  ).toEqual({
     warnings: [],
     existing: [expect.stringContaining('every minute')],
   });
 });
 
 it('says why a draft would be refused', async () => {
-  const answer = await dryRun(await Company.open(), 'schedules/new', { definition: weekly('nobody') });
+  const answer = await dryRun(await Company.open(), 'schedules/new', {
+    definition: weekly('nobody'),
+  });
   expect(answer.refusal).toContain('"nobody"');
 });
 
@@ -44,15 +55,37 @@ const url = 'http://127.0.0.1:1/';
 it.each([
   ['heartbeats', { cron: '* 3 * * *', grace: '1m' }, 'Cron line', 'Use 0 3 * * *'],
   ['people', person('new', { login: 'x' }), 'User name for signing in', undefined],
-  ['people', { webhook_configs: [{ url }, { url, after: '5m', urgency: 'low' }] }, 'Webhook 2, Only for urgency', 'Clear this field'],
-  ['schedules', { rotations: [rotation, { ...rotation, people: ['ben'] }] }, 'Rotation 2', undefined],
-  ['subscriptions', { matchers: ['a="b"'], escalation: 'db' }, 'Alerts with these labels', undefined],
-] as const)('a warning about %s names its field, and no key (%#)', async (kind, definition, title, button) => {
-  const company = await Company.open();
-  await company.put('escalations/db', { steps: [{ notify: ['ana'] }] });
-  await company.put('subscriptions/rest', { matchers: ['a!=""'], escalation: 'db', otherwise: true });
-  const { warnings } = await dryRun(company, `${kind}/new`, { definition });
-  const shown = warningOf(warnings[0] ?? '', formOf(kind));
-  expect([shown.title, shown.remedy?.label]).toEqual([title, button]);
-  expect(shown.text).not.toMatch(/_|otherwise|hint|: (?:true|low)/);
-});
+  [
+    'people',
+    { webhook_configs: [{ url }, { url, after: '5m', urgency: 'low' }] },
+    'Webhook 2, Only for urgency',
+    'Clear this field',
+  ],
+  [
+    'schedules',
+    { rotations: [rotation, { ...rotation, people: ['ben'] }] },
+    'Rotation 2',
+    undefined,
+  ],
+  [
+    'subscriptions',
+    { matchers: ['a="b"'], escalation: 'db' },
+    'Alerts with these labels',
+    undefined,
+  ],
+] as const)(
+  'a warning about %s names its field, and no key (%#)',
+  async (kind, definition, title, button) => {
+    const company = await Company.open();
+    await company.put('escalations/db', { steps: [{ notify: ['ana'] }] });
+    await company.put('subscriptions/rest', {
+      matchers: ['a!=""'],
+      escalation: 'db',
+      otherwise: true,
+    });
+    const { warnings } = await dryRun(company, `${kind}/new`, { definition });
+    const shown = warningOf(warnings[0] ?? '', formOf(kind));
+    expect([shown.title, shown.remedy?.label]).toEqual([title, button]);
+    expect(shown.text).not.toMatch(/_|otherwise|hint|: (?:true|low)/);
+  },
+);

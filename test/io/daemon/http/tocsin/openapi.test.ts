@@ -211,7 +211,10 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
         `POST /definitions/${kind}/{name}/rename`,
         { path: `/definitions/${kind}/own/rename`, body: { name: 'renamed' } },
       ],
-      [`POST /definitions/${kind}/{name}/dry-run`, { path: `/definitions/${kind}/own/dry-run`, body: { definition: body } }],
+      [
+        `POST /definitions/${kind}/{name}/dry-run`,
+        { path: `/definitions/${kind}/own/dry-run`, body: { definition: body } },
+      ],
       [
         `GET /definitions/${kind}/{name}/dependents`,
         { path: `/definitions/${kind}/own/dependents` },
@@ -311,7 +314,8 @@ describe('/tocsin/v1/openapi.json', () => {
       const harness = await busyHarness();
       const put = OPERATIONS.find(
         ({ method, path }) =>
-          method === 'PUT' && path === operation.path.replace(/\/(?:rename|dependents|dry-run)$/, ''),
+          method === 'PUT' &&
+          path === operation.path.replace(/\/(?:rename|dependents|dry-run)$/, ''),
       );
       if (put !== undefined) expect(await ask(harness, put)).toMatchObject({ status: 201 });
       if (operation.path.endsWith('/withdraw')) await ask(harness, API.acks.note);

@@ -72,7 +72,8 @@ import { silenceWarnings } from './leaver-silences.ts';
 import { sessionsWhere } from './sessions.ts';
 
 const FORM = 'write {"successor": NAME, "dryRun"?: true}';
-const NOT_ENDED = 'the person is deleted, but their acknowledgements and calendar links may remain (hint: take over their alerts, and revoke their links)';
+const NOT_ENDED =
+  'the person is deleted, but their acknowledgements and calendar links may remain (hint: take over their alerts, and revoke their links)';
 /** How far ahead the answer shows the resulting shifts. */
 const CALENDAR_MS = 12 * 7 * DAY_MS;
 /** The most definitions of the file that a refusal names. */
@@ -114,7 +115,9 @@ export async function postLeave(
   const change = { ...leaving, wanted, before: changed.before, after: changed.config };
   const answer = await work.steps(answerOf(change, modules, settings));
   if (leaving.successor !== undefined || parsed.data.dryRun === true) return c.json(answer);
-  const endings = await work.steps(endingCommands(changed.state, leaving.leaver, logTimeNow(modules.node), principal.actor));
+  const endings = await work.steps(
+    endingCommands(changed.state, leaving.leaver, logTimeNow(modules.node), principal.actor),
+  );
   const hasEnded = endings.length === 0 || (await modules.node.propose(endings)).ok;
   return c.json(hasEnded ? answer : { ...answer, warnings: [NOT_ENDED, ...answer.warnings] });
 }
@@ -148,7 +151,10 @@ function* planLeaving(
   if (successor === leaver)
     return decline(400, 'successor is the person who leaves: name somebody else');
   if (successor === undefined && (yield* hasDuties(state, leaver, now)))
-    return decline(400, `${titleOf('people', leaver)} has a turn, a step, an override or an open page: name a successor`);
+    return decline(
+      400,
+      `${titleOf('people', leaver)} has a turn, a step, an override or an open page: name a successor`,
+    );
   if (successor !== undefined && !hasPerson(state, successor))
     return decline(400, `successor: ${unknownName('person', successor, peopleOf(state))}`);
   const planned = yield* planSuccession(state, leaver, successor);
@@ -170,12 +176,18 @@ function* hasDuties(state: State, leaver: string, now: number): Interruptible<bo
 }
 
 /** Returns the commands that end the leaver's acknowledgements and calendar links. The fold ends them only if there is a successor. */
-function* endingCommands(state: State, leaver: string, now: number, actor: Actor | undefined): Interruptible<Command[]> {
+function* endingCommands(
+  state: State,
+  leaver: string,
+  now: number,
+  actor: Actor | undefined,
+): Interruptible<Command[]> {
   const commands: Command[] = [];
   for (const [fingerprint, { dip }] of entries(state.alerts)) {
     yield;
     const ack = get(state.acks, fingerprint) ?? suspendedAck(dip, now);
-    if (isLeaversName(state, leaver, ack?.author)) commands.push({ kind: 'unack', alerts: [fingerprint], actor });
+    if (isLeaversName(state, leaver, ack?.author))
+      commands.push({ kind: 'unack', alerts: [fingerprint], actor });
   }
   for (const [id, link] of entries(state.calendarLinks)) {
     yield;

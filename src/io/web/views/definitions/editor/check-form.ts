@@ -15,5 +15,9 @@ const OTHERS = { series: 'Series', routes: 'Notify', labels: 'Labels', annotatio
 /** The fields that a warning about a check can name. */
 export const CHECK_FORM: FormField = {
   type: 'group',
-  fields: [...MORE, ...Object.entries(OTHERS)].map(([key, title]) => ({ key, title, type: 'text' })),
+  fields: [...MORE, ...Object.entries(OTHERS)].map(([key, title]) => ({
+    key,
+    title,
+    type: 'text',
+  })),
 };

@@ -23,16 +23,22 @@ const ENDINGS: Readonly<Partial<Record<DefinitionKind, string>>> = {
 };
 
 /** Matches the warnings of the dry run that only repeat the `consequences` of the dependents in other words. */
-const REPEATED = /^(?:this change (?:ends|removes the person)|the account of|no admin can) |no cover is left/;
+const REPEATED =
+  /^(?:this change (?:ends|removes the person)|the account of|no admin can) |no cover is left/;
 
 interface DeleteDialogProps {
   readonly editing: Editing;
   readonly onClose: () => void;
 }
 
-export function DeleteDialog({ editing: { base, kind, name, remove }, onClose }: DeleteDialogProps) {
+export function DeleteDialog({
+  editing: { base, kind, name, remove },
+  onClose,
+}: DeleteDialogProps) {
   const { problem, value } = useDependents(kind, name);
-  const found = useAnswer(value && `${value.count}`, 0, () => dryRun(kind, name, { definition: null }, base));
+  const found = useAnswer(value && `${value.count}`, 0, () =>
+    dryRun(kind, name, { definition: null }, base),
+  );
   const warnings = found.value?.warnings ?? [];
   const { noun } = KINDS[kind];
   const subject = (
@@ -47,13 +53,15 @@ export function DeleteDialog({ editing: { base, kind, name, remove }, onClose }:
         <div class="deleting">
           <p>Before you can delete {subject}, remove the name from:</p>
           <UserList {...value} />
-          {kind === 'people' && !isOnlyInTeams && <p>Or choose a successor, who takes all of this in one step.</p>}
+          {kind === 'people' && !isOnlyInTeams && (
+            <p>Or choose a successor, who takes all of this in one step.</p>
+          )}
         </div>
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           {kind === 'people' && (
             <ButtonLink kind="primary" href={`${watchedLink(kind, name)}&leave=now`}>
-{isOnlyInTeams ? 'Remove from teams and delete' : 'Choose a successor'}
+              {isOnlyInTeams ? 'Remove from teams and delete' : 'Choose a successor'}
             </ButtonLink>
           )}
         </div>
@@ -71,7 +79,7 @@ export function DeleteDialog({ editing: { base, kind, name, remove }, onClose }:
         </p>
         {isLoading && <Loading />}
         <Problem message={problem && `What depends on this ${noun} is not known. ${problem}`} />
-<ServerWarnings warnings={[...consequences, ...further]} />
+        <ServerWarnings warnings={[...consequences, ...further]} />
       </div>
       <div class="actions">
         <Button onClick={onClose}>Cancel</Button>

@@ -71,7 +71,11 @@ function draftOf(definition: Definition): Draft {
 }
 
 /** Returns why the user cannot save, or null if they can. */
-function whyNoSaving(kind: DefinitionKind, base: DefinitionItem | null, conflict: Conflict | null): string | null {
+function whyNoSaving(
+  kind: DefinitionKind,
+  base: DefinitionItem | null,
+  conflict: Conflict | null,
+): string | null {
   const { noun, scope } = KINDS[kind];
   if (pastPoint !== null) return 'This page shows the past, where nothing can be saved.';
   if (base !== null && (conflict?.theirs ?? base).owner === 'file') {
@@ -163,7 +167,12 @@ export function useEditing(subject: Subject) {
    * command a running alert or escalation could take the definition for a new one. Adds the server's warnings to
    * `answered`.
    */
-  const storeAndRename = async (next: Definition, over: DefinitionItem, to: string, answered: string[]) => {
+  const storeAndRename = async (
+    next: Definition,
+    over: DefinitionItem,
+    to: string,
+    answered: string[],
+  ) => {
     const hasEdits = keysText(edits) !== keysText(over.definition);
     if (hasEdits) answered.push(...(await store(next, over)));
     try {
@@ -183,7 +192,11 @@ export function useEditing(subject: Subject) {
   };
 
   /** `seen` has the warnings that the user has already confirmed. */
-  const write = async (next: Definition | null, over: DefinitionItem | null, seen: string[] = []): Promise<void> => {
+  const write = async (
+    next: Definition | null,
+    over: DefinitionItem | null,
+    seen: string[] = [],
+  ): Promise<void> => {
     if (isWriting.current) return;
     isWriting.current = true;
     setBusy(true);
@@ -192,7 +205,11 @@ export function useEditing(subject: Subject) {
     const to = (next === null ? null : newName) ?? name;
     const answered: string[] = [];
     const showLate = () =>
-      showLateWarnings(`${next === null ? 'Deleted' : 'Saved'}, with a warning`, { form, warnings: answered }, seen);
+      showLateWarnings(
+        `${next === null ? 'Deleted' : 'Saved'}, with a warning`,
+        { form, warnings: answered },
+        seen,
+      );
     const resumeEditing = (): void => {
       setRefusals((count) => count + 1);
       isWriting.current = false;

@@ -69,7 +69,7 @@ export function Frame({
     const reason =
       form.current?.querySelector<HTMLElement>('.conflict') ??
       form.current?.querySelector<HTMLElement>('[aria-invalid=true]:enabled, .at-fault') ??
- form.current?.querySelector<HTMLElement>('.remark.tone-warn, .notice.tone-warn');
+      form.current?.querySelector<HTMLElement>('.remark.tone-warn, .notice.tone-warn');
     reason?.focus();
     reason?.scrollIntoView({ block: 'center' });
   }, [refusals]);

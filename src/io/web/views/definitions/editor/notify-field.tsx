@@ -114,7 +114,9 @@ export function NotifyField({
         }}
       >
         <option value="">
-          {routes.length === 0 ? 'Default: by the labels of the alert' : 'Add a receiver or a policy…'}
+          {routes.length === 0
+            ? 'Default: by the labels of the alert'
+            : 'Add a receiver or a policy…'}
         </option>
         {groups.map(([key, title, items = [], chosenBy]) => {
           const chosen = new Set(routes.map(chosenBy));

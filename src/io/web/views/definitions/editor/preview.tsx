@@ -118,14 +118,13 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
         onRetry={onRefresh}
       />
       <ServerWarnings form={CHECK_FORM} warnings={preview.value?.warnings.filter(namesKey) ?? []} />
-      {preview.value?.warnings.filter((each) => !namesKey(each)).map((warning) => (
-        <p
-          key={warning}
-          class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}
-        >
-          {warningText(warning)}
-        </p>
-      ))}
+      {preview.value?.warnings
+        .filter((each) => !namesKey(each))
+        .map((warning) => (
+          <p key={warning} class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}>
+            {warningText(warning)}
+          </p>
+        ))}
       {hasPlot && isComputed && (
         <p class="soft small">
           The plot shows the value that the check compares:{' '}

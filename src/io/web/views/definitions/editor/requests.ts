@@ -1,6 +1,11 @@
 /** The API requests of the editor. They always concern the current definitions, even on a page that shows the past. */
 
-import type { ChangeWarnings, DefinitionItem, DefinitionKind, PlannedChange } from '../../../../service/api/definitions.ts';
+import type {
+  ChangeWarnings,
+  DefinitionItem,
+  DefinitionKind,
+  PlannedChange,
+} from '../../../../service/api/definitions.ts';
 import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
@@ -107,7 +112,12 @@ export async function writeItem<Written extends Definition | null>(
  * Asks for the warnings about a change of the definition `over`, which is null for a new definition. A failed dry run has no
  * warnings, and must not prevent the write: the answer to the write has the error or the warnings too.
  */
-export async function dryRun(kind: DefinitionKind, name: string, body: PlannedChange, over: DefinitionItem | null): Promise<ChangeWarnings> {
+export async function dryRun(
+  kind: DefinitionKind,
+  name: string,
+  body: PlannedChange,
+  over: DefinitionItem | null,
+): Promise<ChangeWarnings> {
   const headers: Headers = over === null ? { 'If-None-Match': '*' } : {};
   try {
     return await request('POST', `${pathOf(kind, name)}/dry-run`, { body, headers });

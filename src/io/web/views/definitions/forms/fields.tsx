@@ -91,11 +91,11 @@ export function GroupFields({ field, path }: FieldProps) {
     fields.every((each) => each.key !== key),
   );
   const render = (each: FormField) => (
-<Fragment key={each.key}>
-<Field field={each} path={[...path, each.key ?? '']} />
-<FieldWarnings editing={editing} path={[...path, each.key ?? '']} />
-{path.length === 0 && notices[each.key ?? '']}
-</Fragment>
+    <Fragment key={each.key}>
+      <Field field={each} path={[...path, each.key ?? '']} />
+      <FieldWarnings editing={editing} path={[...path, each.key ?? '']} />
+      {path.length === 0 && notices[each.key ?? '']}
+    </Fragment>
   );
   const firstOfVariant = main.find(({ key = '' }) => variants.some((it) => it.keys.includes(key)));
   return (

@@ -36,7 +36,12 @@ import { faultOf } from './faults.ts';
 import './forms.css';
 import { GroupFields } from './fields.tsx';
 import { ownLogin } from './own-login.ts';
-import { DeferralChoice, RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
+import {
+  DeferralChoice,
+  RunningShiftNotice,
+  useRunningShift,
+  useWithoutEndedRotations,
+} from './running-shift.tsx';
 import { withSafeDefaults, withUpdatedDefaults } from './safe-defaults.ts';
 import { ShiftsPreview } from './shifts-preview.tsx';
 import { newSubscription } from './subscription-draft.ts';
@@ -147,9 +152,9 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
       outcome={shift.outcome}
       notice={
         <>
-<DeferralChoice shift={shift} />
-{/* A running escalation keeps its step under another policy, so an edit may page nobody. */}
-{editing.base === null && <NewlyPaging preview={preview.value} />}
+          <DeferralChoice shift={shift} />
+          {/* A running escalation keeps its step under another policy, so an edit may page nobody. */}
+          {editing.base === null && <NewlyPaging preview={preview.value} />}
         </>
       }
     >

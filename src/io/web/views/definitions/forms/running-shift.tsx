@@ -105,17 +105,17 @@ export function DeferralChoice({ shift }: { readonly shift: RunningShift }) {
   const { deferredFrom, isDeferring, setDeferring } = shift;
   if (deferredFrom === undefined) return null;
   return (
-        <label class="notice tone-info deferral">
-          <input
-            type="checkbox"
-            checked={isDeferring}
-            onChange={({ currentTarget }) => setDeferring(currentTarget.checked)}
-          />
-          <span>
-            Apply the new list of people from the next change of shifts, {momentText(deferredFrom)}.
-          </span>
-        </label>
-);
+    <label class="notice tone-info deferral">
+      <input
+        type="checkbox"
+        checked={isDeferring}
+        onChange={({ currentTarget }) => setDeferring(currentTarget.checked)}
+      />
+      <span>
+        Apply the new list of people from the next change of shifts, {momentText(deferredFrom)}.
+      </span>
+    </label>
+  );
 }
 
 /** Says what saving does to the running shift, to absent people and to the backup. */
@@ -135,7 +135,7 @@ export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) 
           </span>
         </p>
       )}
-<ServerWarnings warnings={shift.absenceWarnings} />
+      <ServerWarnings warnings={shift.absenceWarnings} />
       <OwnBackupNotice shift={shift} />
     </>
   );

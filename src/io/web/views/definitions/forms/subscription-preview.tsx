@@ -155,7 +155,10 @@ export const LOSS = /^after this change, no (?:policy escalates|route uses) /;
 /** Returns a function that adds the findings of the preview to the warnings that the user confirms before saving. */
 export function reviewSubscription(stored: DefinitionItem | null): NonNullable<Subject['review']> {
   const ask = (definition: object) =>
-    previewSubscription({ ...definition, name: stored?.name }, AbortSignal.timeout(TIMEOUT_MS)).catch(() => null);
+    previewSubscription(
+      { ...definition, name: stored?.name },
+      AbortSignal.timeout(TIMEOUT_MS),
+    ).catch(() => null);
   const unwanted = (preview: SubscriptionPreview | null): readonly string[] => [
     ...(preview?.alwaysFiring ?? []).map((name) => `matchers: the alert ${name} fires ${ENDLESS}`),
     ...(preview?.dropped ?? []).map(({ route }) => `matchers: alerts with ${route} ${DROPPED}`),
@@ -191,7 +194,8 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
       {alwaysFiring.length > 0 && (
         <p class="notice tone-warn">
           <span>
-            <bdi>{alwaysFiring.join(', ')}</bdi> {alwaysFiring.length === 1 ? 'fires' : 'fire'} {ENDLESS}
+            <bdi>{alwaysFiring.join(', ')}</bdi> {alwaysFiring.length === 1 ? 'fires' : 'fire'}{' '}
+            {ENDLESS}
           </span>
           <Button
             onClick={() =>

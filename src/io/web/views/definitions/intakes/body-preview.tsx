@@ -80,8 +80,8 @@ export function BodyPanel({ preview }: { readonly preview: BodyPreview }) {
   if (!isAdmin) {
     return (
       <p class="card soft">
-        Only an admin sees the last body that came, and the alert that it would
-        give, because a body may hold secrets.
+        Only an admin sees the last body that came, and the alert that it would give, because a body
+        may hold secrets.
       </p>
     );
   }

@@ -9,9 +9,14 @@ import { confirmWarnings, showLateWarnings } from './warnings.tsx';
 export const writeChecked: typeof writeItem = async (kind, name, definition, over) => {
   const { existing, warnings } = await dryRun(kind, name, { definition }, over);
   const form =
-    warnings.length === 0 ? undefined : await read<FormField>(`tocsin/v1/forms/${kind}`).catch(() => undefined);
+    warnings.length === 0
+      ? undefined
+      : await read<FormField>(`tocsin/v1/forms/${kind}`).catch(() => undefined);
   if (!(await confirmWarnings({ form, warnings }))) throw new RequestError(400, 'Not saved.');
   const saved = await writeItem(kind, name, definition, over);
-  await showLateWarnings('Saved, with a warning', { form, warnings: saved.warnings ?? [] }, [...warnings, ...existing]);
+  await showLateWarnings('Saved, with a warning', { form, warnings: saved.warnings ?? [] }, [
+    ...warnings,
+    ...existing,
+  ]);
   return saved;
 };

@@ -14,7 +14,8 @@ interface FieldWarningsProps {
 }
 
 export function FieldWarnings({ editing: { change, warnings }, path }: FieldWarningsProps) {
-  const set = (value: unknown): void => change((draft) => withValue(draft, path, value) as Definition);
+  const set = (value: unknown): void =>
+    change((draft) => withValue(draft, path, value) as Definition);
   const own = warnings.filter((each) => each.path.join() === path.join());
   return (
     <>

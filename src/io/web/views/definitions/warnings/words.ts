@@ -23,10 +23,16 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/^after this change, only quiet /, 'urgency: $&'],
   [/^nobody is on call in the schedule /, 'rotations: $&'],
   [/^the group ".*" never matches/, 'groups: $&'],
-  [/^the heartbeat has no key, so its URL is now/, 'name: the heartbeat has no key, so its URL changes to'],
+  [
+    /^the heartbeat has no key, so its URL is now/,
+    'name: the heartbeat has no key, so its URL changes to',
+  ],
   [/^login of the person ".*?": /, 'login: '],
   [/basic_auth_users of this node has no user/, 'the web configuration file has no user'],
-  [/basic_auth_scopes does not list that user .*/s, 'the web configuration file does not limit what that user may do'],
+  [
+    /basic_auth_scopes does not list that user .*/s,
+    'the web configuration file does not limit what that user may do',
+  ],
   [/basic_auth_users and basic_auth_scopes, in /, ''],
   [/the file of --web-config/, 'the web configuration file'],
   [/ in \w+\.grants/, ' in the web configuration file'],
@@ -35,10 +41,16 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/a subscription with "otherwise"/, 'a catch-all'],
   [/narrow the matchers/, 'add a label'],
   [/no route uses the polic/, 'no alert leads to the polic'],
-  [/add `backs_up: (.*)` to the schedule (".*"), so/, 'make the schedule $2 the backup of "$1", so'],
+  [
+    /add `backs_up: (.*)` to the schedule (".*"), so/,
+    'make the schedule $2 the backup of "$1", so',
+  ],
   [/keep the old rotation with end: .*/s, 'add an override, or wait until the shift has ended)'],
   [/add together: true/, 'tick “On call together with the rotation before it”'],
-  [/write location: (\S+) in the time interval, or location:/, 'set the time zone of the time interval to $1, or to'],
+  [
+    /write location: (\S+) in the time interval, or location:/,
+    'set the time zone of the time interval to $1, or to',
+  ],
   [/end_time is not included/, 'the time under “Until” is not included'],
   [/rotations\[\d+\] has an empty turn/, 'a rotation has an empty turn'],
   [/the year of start/, 'the year under “First shift begins”'],
@@ -48,7 +60,10 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/that has no after/, 'that has no delay'],
   [/channel with after \(hint: remove urgency: low/, 'channel with a delay (hint: remove it'],
   [/same number as from(.*) \(hint: .*/, 'same number as the sender$1'],
-  [/http_config, but no api_url(.*), which is \w+ in global .*/, 'HTTP settings, but names no server$1 (hint: enter the server that you mean)'],
+  [
+    /http_config, but no api_url(.*), which is \w+ in global .*/,
+    'HTTP settings, but names no server$1 (hint: enter the server that you mean)',
+  ],
   [/; take it over with `tocsin alert ack.*/, ')'],
   [/find their user with `tocsin session list.*/, 'end their sessions under People)'],
 ];
@@ -77,7 +92,9 @@ export function warningOf(written: string, form?: FormField): Warning {
   const rest = worded.slice(prefix.length).replace(/^(?:is|has|expects|uses|can|may) /, 'this $&');
   const [, message = rest, hint] = /^(.*) \(hint: (.*)\)$/s.exec(rest) ?? [];
   const value = /(?:^|, )write '([^']+)'$/.exec(hint ?? '')?.[1];
-  const remedy = value ? { label: `Use ${value}`, value } : hint === 'remove it' && { label: 'Clear this field' };
+  const remedy = value
+    ? { label: `Use ${value}`, value }
+    : hint === 'remove it' && { label: 'Clear this field' };
   // In YAML, the user finds the cause only by its key.
   const isOnlyInYaml = form !== undefined && path.length === 0 && written.startsWith(prefix);
   return {

@@ -34,7 +34,10 @@ function isPhone({ type }: Pick<OwnChannel, 'type'>): boolean {
   return type === 'sms' || type === 'call';
 }
 
-function takesQuietMessages({ after, urgency }: Pick<OwnChannel, 'after' | 'urgency'>, title: string): boolean {
+function takesQuietMessages(
+  { after, urgency }: Pick<OwnChannel, 'after' | 'urgency'>,
+  title: string,
+): boolean {
   return !after && urgency !== 'high' && title !== TYPES.call.title;
 }
 
@@ -75,7 +78,9 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
   const { field, help, title } = TYPES[draft.type];
   const quiet = integrations.filter((each) => takesQuietMessages(each, each.title));
   const lastQuietNote = quiet.length === 1 && quiet[0]?.integration === integration && (
-    <Note tone="warn">Quiet messages will no longer reach you: no other channel of yours takes them.</Note>
+    <Note tone="warn">
+      Quiet messages will no longer reach you: no other channel of yours takes them.
+    </Note>
   );
   const isKnown = [stored, ...others].some((each) => each?.to === draft.to);
   return (
@@ -158,7 +163,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
           onClose={() => setRemoving(false)}
         >
           <p>Pages no longer reach you through this channel.</p>
-{lastQuietNote}
+          {lastQuietNote}
         </Confirm>
       )}
     </Dialog>

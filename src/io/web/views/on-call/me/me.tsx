@@ -96,14 +96,16 @@ function NoPerson({ named }: { readonly named: string | null }) {
       <Note tone="info">
         {signedIn !== undefined ? (
           <p>
-Your sign-in <bdi>{actor?.name}</bdi> is not linked to a profile. {who} your verified address in your profile, under “E-mail address for signing in”.
+            Your sign-in <bdi>{actor?.name}</bdi> is not linked to a profile. {who} your verified
+            address in your profile, under “E-mail address for signing in”.
           </p>
         ) : actor?.kind === 'user' ? (
           <p>
-Your sign-in is not linked to a profile. {who} <code>{actor.name}</code> in your profile, under “User name for signing in”, unless others share this password.
+            Your sign-in is not linked to a profile. {who} <code>{actor.name}</code> in your
+            profile, under “User name for signing in”, unless others share this password.
           </p>
         ) : actor?.kind === 'token' ? (
-<p>You are using a token. Sign in as yourself to see your channels.</p>
+          <p>You are using a token. Sign in as yourself to see your channels.</p>
         ) : (
           <p>Your channels are in your profile, under People.</p>
         )}

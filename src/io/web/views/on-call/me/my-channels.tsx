@@ -51,7 +51,7 @@ export function MyChannels() {
       </div>
       <Problem message={problem} />
       {pending && <CodeForm key={pending.endsAt} pending={pending} onSaved={onSaved} />}
-<ServerWarnings warnings={warnings} />
+      <ServerWarnings warnings={warnings} />
       {integrations.length === 0 && (
         <Note tone="info">You have no channel, so Tocsin cannot page you.</Note>
       )}
@@ -195,8 +195,7 @@ function WhoCanChange({ integrations, isOfFile, person, types }: OwnOverview) {
   return (
     <p class="soft small">
       Ask an administrator to change your {fixed.join(' or ')} channel.
-      {types.length === 0 &&
-        ' You can add channels once a provider, such as Twilio, is set up.'}
+      {types.length === 0 && ' You can add channels once a provider, such as Twilio, is set up.'}
     </p>
   );
 }

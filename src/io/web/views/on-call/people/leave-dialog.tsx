@@ -32,7 +32,9 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const [problem, setProblem] = useState<string | null>(null);
   const path = personPath(person, 'leave');
   const [addedKeys, setAddedKeys] = useState(0);
-  const isOnlyInTeams = useDependents('people', person).value?.usedBy.every(({ kind }) => kind === 'teams');
+  const isOnlyInTeams = useDependents('people', person).value?.usedBy.every(
+    ({ kind }) => kind === 'teams',
+  );
   const body = successor === '' ? {} : { successor };
   const key = successor === '' && !isOnlyInTeams ? null : `${addedKeys} ${successor}`;
   const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
@@ -45,7 +47,11 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
     send<LeaveAnswer>('POST', path, body).then(
       (answer) => {
         showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
-void showLateWarnings(`${person} has left`, { warnings: answer?.warnings ?? [] }, value?.warnings);
+        void showLateWarnings(
+          `${person} has left`,
+          { warnings: answer?.warnings ?? [] },
+          value?.warnings,
+        );
         onClose();
         go(watchedLink('people'));
       },
@@ -60,15 +66,17 @@ void showLateWarnings(`${person} has left`, { warnings: answer?.warnings ?? [] }
       <div class="travel absence">
         <p>
           <bdi>{person}</bdi> is deleted at once. This cannot be undone.
-{needsSuccessor && " A successor takes their turns, and nobody else's shifts move."}
+          {needsSuccessor && " A successor takes their turns, and nobody else's shifts move."}
         </p>
-{needsSuccessor && <ColleagueField
-          title="Who is the successor?"
-          person={person}
-          onCall={onCall.value}
-          value={successor}
-          onChange={setSuccessor}
-        />}
+        {needsSuccessor && (
+          <ColleagueField
+            title="Who is the successor?"
+            person={person}
+            onCall={onCall.value}
+            value={successor}
+            onChange={setSuccessor}
+          />
+        )}
         {value !== null && (
           <div class="travel" aria-busy={isBusy} aria-live="polite">
             <ul class="effects">
@@ -92,7 +100,7 @@ void showLateWarnings(`${person} has left`, { warnings: answer?.warnings ?? [] }
             disabled={value === null || isBusy || isSaving}
             onClick={save}
           >
-{needsSuccessor ? 'Hand over' : 'Delete'}
+            {needsSuccessor ? 'Hand over' : 'Delete'}
           </Button>
         </div>
       </div>
@@ -120,7 +128,11 @@ function effectsOf(
       ...counted(handedOver.overrides, 'override'),
       ...counted(handedOver.pages, 'open page by hand', 'open pages by hand'),
     ]),
-    ...sentence(`${person} leaves`, titles(true), successor && `. The teams of ${successor} stay as they are`),
+    ...sentence(
+      `${person} leaves`,
+      titles(true),
+      successor && `. The teams of ${successor} stay as they are`,
+    ),
     ...counted(ended.acknowledgements, 'acknowledged alert pages', 'acknowledged alerts page').map(
       (text) => `${text} again.`,
     ),

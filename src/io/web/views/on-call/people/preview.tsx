@@ -71,7 +71,9 @@ interface WarningsProps extends Pick<AddedOverride, 'backupOffers' | 'warnings'>
 export function Warnings({ backupOffers = [], onKeyAdded, warnings = [] }: WarningsProps) {
   return (
     <>
-<ServerWarnings warnings={warnings.map((text) => text.replace(/ \(hint: add `backs_up.*/s, ''))} />
+      <ServerWarnings
+        warnings={warnings.map((text) => text.replace(/ \(hint: add `backs_up.*/s, ''))}
+      />
       {backupOffers.map((offer) => (
         <BackupButton key={offer.schedule} offer={offer} onAdded={onKeyAdded} />
       ))}

@@ -23,8 +23,8 @@ export function Sessions() {
   const end = (user: string): void => {
     send<EndedSessions>('DELETE', `tocsin/v1/sessions/${encodeURIComponent(user)}`).then(
       (answer) => {
-showMessage(`${user} is signed out.`);
-void showLateWarnings('Signed out, with a warning', { warnings: answer?.warnings ?? [] });
+        showMessage(`${user} is signed out.`);
+        void showLateWarnings('Signed out, with a warning', { warnings: answer?.warnings ?? [] });
         refresh();
       },
       showError,
