@@ -23,32 +23,48 @@ const stamp = path.join(webFolder, '.built-from');
 /** Smaller files gain nothing. */
 const COMPRESSED_MIN_BYTES = 512;
 
+/** The entry point and the Alerts view, which a visit shows first. */
+const FIRST_ROWS = /[\\/]web[\\/](?:main|views[\\/]alerts[\\/]alerts)\.tsx$/;
+
 /**
  * Puts the libraries, the frame and the shared modules that every visit loads into one file. The bundler would otherwise split them
- * into several small files, which compress worse. `list/rows.ts` is shared by the list of alerts and its actions.
+ * into several small files, which compress worse. `list/needs.ts` and `list/rows.ts` are shared by the list of alerts and its actions.
  */
 const SHARED_CHUNK = {
   debugName: 'shared',
-  name: (id, modules) => (isInFirstVisit(id, modules) ? 'shared' : null),
-  test: /node_modules|[\\/]web[\\/](?:core|components)[\\/]|[\\/](?:list[\\/]rows\.ts|web[\\/]app\.tsx)$/,
+  name: (id, modules) => (isImportedBy(FIRST_ROWS, id, modules) ? 'shared' : null),
+  test: /node_modules|[\\/]web[\\/](?:core|components)[\\/]|[\\/](?:list[\\/](?:needs|rows)\.ts|web[\\/]app\.tsx)$/,
+};
+
+/**
+ * Keeps the shared modules that the Alerts view needs after its first rows out of the helpers. A single such module among the
+ * helpers would make every visit load all helpers.
+ */
+const COMMON_CHUNK = {
+  debugName: 'common',
+  name: (id, modules) =>
+    isImportedBy(/(?:after-rows\.ts|nobody-banner\.tsx)$/, id, modules) ? 'common' : null,
+  test: /[\\/]web[\\/](?:core|components|views[\\/]alerts[\\/]actions)[\\/]|[\\/]lib[\\/]text[\\/]/,
+  minShareCount: 2,
 };
 
 /**
  * Puts the small helpers that several views load on demand into one file. Each helper would otherwise cost a request,
- * and its file name would be listed in the first load. `core/diff.ts` stays out, because few visits need its library.
+ * and its file name would be listed in the first load. `core/diff.ts` and `alert-title.ts` stay out, because they import
+ * much code that few visits need.
  */
 const HELPERS_CHUNK = {
   name: 'helpers',
-  test: /[\\/]web[\\/](?:core[\\/](?!diff).*|components[\\/].*|views[\\/]definitions[\\/]\w+)\.ts$|[\\/]components[\\/](?:name-link|options)\.tsx$/,
+  test: /[\\/]web[\\/](?:core[\\/](?!diff).*|components[\\/](?!.*alert-title).*|views[\\/]definitions[\\/]\w+)\.ts$|[\\/]components[\\/](?:name-link|options)\.tsx$/,
   minShareCount: 2,
 };
 
-/** Whether the entry point or the Alerts view, which a visit shows first, imports this module at once and not on demand. */
-function isInFirstVisit(id, modules) {
+/** Whether a file that matches `importers` imports the module `id` at once and not on demand, directly or through other modules. */
+function isImportedBy(importers, id, modules) {
   const reached = new Set([id]);
   // This loop also visits the importers that it adds.
   for (const each of reached) {
-    if (/[\\/]web[\\/](?:main|views[\\/]alerts[\\/]alerts)\.tsx$/.test(each)) return true;
+    if (importers.test(each)) return true;
     for (const importer of modules.getModuleInfo(each)?.importers ?? []) reached.add(importer);
   }
   return false;
@@ -86,7 +102,9 @@ export async function buildWeb() {
       assetsInlineLimit: 0,
       modulePreload: { polyfill: false, resolveDependencies: preloadsOf },
       reportCompressedSize: false,
-      rolldownOptions: { output: { codeSplitting: { groups: [SHARED_CHUNK, HELPERS_CHUNK] } } },
+      rolldownOptions: {
+        output: { codeSplitting: { groups: [SHARED_CHUNK, COMMON_CHUNK, HELPERS_CHUNK] } },
+      },
     },
   });
   writeDocumentOfRoot();

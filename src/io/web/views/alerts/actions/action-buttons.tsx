@@ -14,7 +14,10 @@ import { canClose, isUnacked, type Row } from '../list/rows.ts';
 import type { OpenMenu } from './action-menu.tsx';
 import type { ROW_ACTIONS } from './row-actions.ts';
 
-const ActionMenu = lazy(async () => (await import('./action-menu.tsx')).ActionMenu);
+const loadMenu = async () => (await import('./action-menu.tsx')).ActionMenu;
+const ActionMenu = lazy(loadMenu);
+const showNotLoaded = () =>
+  showMessage('That has not worked: reload the page.', { isProblem: true });
 
 const openMenu = signal<OpenMenu | null>(null);
 const closeMenu = (): void => void (openMenu.value = null);
@@ -27,10 +30,7 @@ export function ActionDialogs() {
 
 /** Runs an action on rows. The view loads the code of the actions right after its first rows, so nobody waits for it. */
 export function runAction(action: keyof typeof ROW_ACTIONS, rows: readonly Row[]): void {
-  import('../after-rows.ts').then(
-    (loaded) => loaded.ROW_ACTIONS[action](rows),
-    () => showMessage('That has not worked: reload the page.', { isProblem: true }),
-  );
+  import('../after-rows.ts').then((loaded) => loaded.ROW_ACTIONS[action](rows), showNotLoaded);
 }
 
 /** Returns the main action, and the number of alerts that it acts on. Silenced alerts need no action. */
@@ -55,7 +55,7 @@ export function ActionButtons({ children, details, isShort, rows }: ActionButton
   const what = isOne ? 'this alert' : counted(count, 'alert');
   const open = ({ currentTarget }: MouseEvent, form: OpenMenu['form']): void => {
     const anchor = (currentTarget as Element).getBoundingClientRect();
-    openMenu.value = { anchor, details, form, main, rows };
+    loadMenu().then(() => (openMenu.value = { anchor, details, form, main, rows }), showNotLoaded);
   };
   const runMain = (event: MouseEvent): void => {
     // The first click of a double click may have changed the main action already.
