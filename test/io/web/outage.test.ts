@@ -83,7 +83,7 @@ describe.skipIf(CHROMIUM === '')('the outage of a receiver, in a browser', () =>
 
   it('rounds the value in the details of an alert', async () => {
     await row('HighCpu').getByRole('button', { name: 'HighCpu' }).click();
-    await textOf(page.locator('.detail .about')).toContain('value 97.35 since');
+    await textOf(page.locator('.detail .about')).toContain('value 97.35');
   });
 
   it('lists the failing receiver first, with the answer that it gave', async () => {

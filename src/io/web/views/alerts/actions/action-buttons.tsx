@@ -64,8 +64,10 @@ export function ActionButtons({ children, details, isShort, rows }: ActionButton
     else if (main === 'Close') closing.value = rows.map(({ alert }) => alert);
     else runAction(main === 'Take over' ? 'takeOver' : 'acknowledge', rows);
   };
+  // On the open alert, Close alone would seem to close the panel.
+  const title = main === 'Close' ? 'Close alert' : main;
   const looks = !isShort
-    ? ({ kind: 'primary', children: isOne ? main : `${main} ${count}` } as const)
+    ? ({ kind: 'primary', children: isOne ? title : `${main} ${count}` } as const)
     : main === 'Acknowledge'
       ? { name: `Ack: acknowledge ${what}`, children: 'Ack' }
       : ({ kind: 'quiet', name: `${main} ${what}`, children: main } as const);

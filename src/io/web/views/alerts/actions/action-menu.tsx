@@ -69,7 +69,9 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
     action: OpenMenu['form'] | (() => unknown),
   ) => {
     if (pastPoint !== null || length === 0 || title === main) return null;
-    const choose = (): void => {
+    const choose = ({ detail }: MouseEvent): void => {
+      // The menu can open under the finger, so the second tap of a double tap must choose nothing.
+      if (detail > 1) return;
       if (typeof action !== 'function') return setForm(action);
       onClose();
       action();
