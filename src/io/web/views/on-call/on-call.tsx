@@ -176,7 +176,7 @@ function Now({ path, query }: Route) {
                     schedules={shown}
                     people={value?.people ?? []}
                     chosen={chosen}
-                    offersCover={shown.some((each) => each === chosen || own.includes(each))}
+                    offersCover={teams.length === 1 || shown.some((each) => own.includes(each))}
                   />
                 </div>
               )

@@ -38,7 +38,12 @@ function routesTo(policies: readonly DefinitionItem[], { routes }: TeamProps['ro
   );
 }
 
-export function PagedFor({ cluster, policies, routing, team }: TeamProps) {
+export function PagedFor({ cluster, policies, routing, schedules, team }: TeamProps) {
+  const isOwn = (name: string) =>
+    schedules.some((each) => each.name === name && each.team === team.name);
+  const otherPolicies = routing.escalations.filter(
+    (each) => each.team !== team.name && each.steps.some(({ notify }) => notify.some(isOwn)),
+  );
   const routes = routesTo(policies, routing);
   const [shown, more] = useShowMore(routes, 6, 'route');
   // The setup's step changes the subscriptions for pages, warnings and gaps together.
@@ -87,6 +92,12 @@ export function PagedFor({ cluster, policies, routing, team }: TeamProps) {
         },
       )}
       {more}
+      {otherPolicies.map(({ name }) => (
+        <p key={name}>
+          The policy <NameLink kind="escalations" name={name} />, which the team does not own,
+          notifies a schedule of the team.
+        </p>
+      ))}
       {routes.some(({ otherwise, selector }) => otherwise && selector.length === 0) && (
         <p>
           As the catch-all, the team also gets such alerts while their own team can wake nobody.

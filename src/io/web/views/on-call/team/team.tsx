@@ -23,6 +23,7 @@ import { PageButton } from '../pages.tsx';
 import { ReadinessMarks } from '../people.tsx';
 import { PolicySteps } from '../policies.tsx';
 import { ScheduleCards } from '../schedule-cards.tsx';
+import { TeamChat } from './chat.tsx';
 import { OpenAlerts } from './open-alerts.tsx';
 import { editorLink, Section, singleStepLink, type TeamProps } from './parts.tsx';
 import { PagedFor, Sources } from './sources.tsx';
@@ -75,7 +76,12 @@ export function TeamPage({ name }: { readonly name: string }) {
             ) : (
               <ScheduleCards label="Schedules" schedules={schedules} people={people} offersCover />
             )}
-            {maySave('schedules', name) && <TurnsButtons {...props} />}
+            <div class="bar">
+              {schedules[0] && (
+                <ButtonLink href={linkTo(['on-call', schedules[0].name])}>Later shifts</ButtonLink>
+              )}
+              {maySave('schedules', name) && <TurnsButtons {...props} />}
+            </div>
           </Section>
           <OpenAlerts team={name} />
           <People {...props} />
@@ -84,6 +90,9 @@ export function TeamPage({ name }: { readonly name: string }) {
           <Policies {...props} />
           <PagedFor {...props} />
           <Sources {...props} />
+          <Section title="Chat">
+            <TeamChat team={name} />
+          </Section>
         </div>
       </div>
       {!maySave('schedules', name) && (
@@ -109,7 +118,7 @@ function TurnsButtons({ cluster, schedules, team }: TeamProps) {
     (each) => !inTurns.includes(each.name) && maySave('schedules', each.team),
   );
   return (
-    <div class="bar">
+    <>
       {hasTurns && <ButtonLink href={singleStepLink(team, 'team')}>Change the turns</ButtonLink>}
       {others.map(({ name }) => (
         <a key={name} href={editorLink(team, 'schedules', { name })}>
@@ -127,12 +136,13 @@ function TurnsButtons({ cluster, schedules, team }: TeamProps) {
           Set up turns
         </ButtonLink>
       )}
-    </div>
+    </>
   );
 }
 
 /** Lists the members, and everybody else whom the team's policies and own schedules name. */
-function People({ cluster: { isAdmin, people, progress }, policies, schedules, team }: TeamProps) {
+function People({ cluster, policies, schedules, team }: TeamProps) {
+  const { isAdmin, people, progress } = cluster;
   const deliveries = useDeliveries();
   const loginOf = useLogins(progress);
   const members = textsOf(team.definition['people']);
@@ -164,9 +174,14 @@ function People({ cluster: { isAdmin, people, progress }, policies, schedules, t
         ))}
       </ul>
       {isAdmin ? (
-        <ButtonLink href={editorLink(team, 'teams', { name: team.name })}>
-          Change the members or the name
-        </ButtonLink>
+        <div class="bar">
+          {storedTeam(cluster, Date.now()) && (
+            <ButtonLink href={singleStepLink(team, 'team')}>Add a colleague</ButtonLink>
+          )}
+          <ButtonLink href={editorLink(team, 'teams', { name: team.name })}>
+            Change the members or the name
+          </ButtonLink>
+        </div>
       ) : (
         <p class="soft">An admin can change the members, and see who cannot sign in yet.</p>
       )}
