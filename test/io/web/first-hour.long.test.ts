@@ -51,12 +51,12 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
     const ana = await user.connectPhone('ana');
     await click(link('Continue'));
 
-    await textOf(step).toContain('Acknowledge button will not work on your phone');
+    await textOf(step).toContain('Phones cannot reach Tocsin yet');
     expect(await node.logged('work only on this machine')).toContain('--external-url');
     await click(button('Send the test page'));
     await textOf(step).toContain('Delivered to ntfy');
     await pressAcknowledge((await pagesOf(ntfy, ana))[0]);
-    await textOf(step).toContain('ana acknowledged the page from its message');
+    await textOf(step).toContain('ana has acknowledged a page from its message');
     await click(link('Continue'));
 
     const ben = await user.addColleague('ben');

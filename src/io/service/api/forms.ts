@@ -143,6 +143,11 @@ const signsSchema = z.object({
     })
     .nullable()
     .describe('The newest acknowledgement of a page by hand that the audit still has, or null.'),
+  answeredPages: z
+    .array(z.object({ person: z.string(), index: z.number() }))
+    .describe(
+      'For each person, the log index of the newest acknowledgement of a page by hand to that person that the audit still has.',
+    ),
   answersInMessages: z
     .array(z.object({ author: z.string(), index: z.number() }))
     .describe(

@@ -23,7 +23,7 @@ export function* setupSigns(state: State): Interruptible<SetupSigns> {
   return {
     isDemo: monitors.some(({ settings, type }) => type === 'host' && settings.includes('"demo"')),
     pagesCritical: yield* pagesCritical(state),
-    answeredPage: yield* answeredPage(state),
+    ...(yield* answeredPages(state)),
     answersInMessages: yield* answersInMessages(state),
     channelChanges: yield* channelChanges(state),
     pushedAlert: yield* pushedAlert(state),
@@ -40,15 +40,24 @@ function* pagesCritical(state: State): Interruptible<boolean> {
 }
 
 /** The audit still knows of an acknowledgement when its page has been closed. */
-function* answeredPage({ audit }: State): Interruptible<SetupSigns['answeredPage']> {
-  let newest: SetupSigns['answeredPage'] = null;
-  for (const [, { action, actor, createdBy, index, subject }] of rowsOf(audit)) {
+function* answeredPages(
+  state: State,
+): Interruptible<Pick<SetupSigns, 'answeredPage' | 'answeredPages'>> {
+  let answeredPage: SetupSigns['answeredPage'] = null;
+  // The key is the quoted value of the page's label `to`.
+  const newest = new Map<string | undefined, number>();
+  for (const [, { action, actor, createdBy, index, subject }] of rowsOf(state.audit)) {
     if (action === 'acknowledge' && subject.startsWith(PAGE_LABELS)) {
-      newest = { author: createdBy ?? '', index, isInMessage: isInMessage(actor) };
+      answeredPage = { author: createdBy ?? '', index, isInMessage: isInMessage(actor) };
+      newest.set(/, to=(".*")\}$/.exec(subject)?.[1], index);
     }
     yield;
   }
-  return newest;
+  const ofPeople = configOf(state).command.config.receivers.flatMap(({ isPerson, name }) => {
+    const index = isPerson === true ? newest.get(JSON.stringify(name)) : undefined;
+    return index === undefined ? [] : { person: name, index };
+  });
+  return { answeredPage, answeredPages: ofPeople };
 }
 
 function* answersInMessages({ audit }: State): Interruptible<SetupSigns['answersInMessages']> {

@@ -61,7 +61,7 @@ async function setUpFirstTeam(company: Company, ana: User): Promise<void> {
   await button('Send the test page').click();
   await expect.poll(() => company.pagesOf('ana')).toHaveLength(1);
   await pressAcknowledge(company.pagesOf('ana')[0]);
-  await textOf(step).toContain('ana acknowledged the page from its message');
+  await textOf(step).toContain('ana has acknowledged a page from its message');
   await link('Continue').click();
   await addColleague(company, ana, 'ben');
   await saveRotation(ana);

@@ -84,7 +84,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await button('Send the test page').waitFor();
     await visit(page, page.url().replace(/#.*/, '#/setup/team'));
     const ben = await addColleague('ben');
-    await textOf(step).toContain('No acknowledgement from the phones of ana and ben is on record');
+    await textOf(step).toContain('Pages may not reach ana and ben:');
     await button('Phone of ben').click();
     await button('Send a test page').click();
     await textOf(page.getByRole('dialog')).toContain('Delivered to ntfy.');
@@ -94,12 +94,13 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
       'ben has acknowledged a page from its message.',
     );
     await button('Done').click();
-    await textOf(step).toContain('No acknowledgement from the phone of ana is on record');
+    await textOf(step).toContain('Pages may not reach ana:');
+    await textOf(page.getByRole('navigation', { name: 'Steps' })).not.toMatch(/Test page ?\(done/);
     await look('untested');
     await button('Save the rotation').click();
     await button('Turn on paging').waitFor();
     await visit(page, page.url().replace(/#.*/, '#/setup/done'));
-    await textOf(step).toContain('No acknowledgement from the phone of ana is on record');
+    await textOf(step).toContain('Pages may not reach ana:');
   });
 
   it('says that a dead Prometheus has left alerts behind, and offers a watch that pages for it', async () => {
@@ -159,14 +160,16 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await look('code');
     await link('Continue').click();
 
-    await textOf(step).toMatch(/will not work on your phone.*--http :\d+ --external-url http:/);
-    await textOf(step).toMatch(/lock the phone and mute it.*ntfy: on Android/);
+    await textOf(step).toMatch(/Phones cannot reach Tocsin.*--http :\d+ --external-url http:/);
+    await textOf(step).toContain('Lock and mute your phone');
     await look('test');
     await button('Send the test page').click();
     await textOf(step).toContain('Delivered to ntfy. Waiting for Acknowledge');
+    await page.getByText('No sound, or no button?').click();
+    await textOf(step).toContain('ntfy: on Android');
     await look('sent');
     await pressAcknowledge(ntfy.pagesOf(ana)[0]);
-    await textOf(step).toContain('ana acknowledged the page from its message.');
+    await textOf(step).toContain('ana has acknowledged a page from its message.');
     expect(await api('tocsin/v1/pages')).toMatchObject({ pages: [] });
     await link('Continue').click();
 
@@ -354,11 +357,12 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await button('Send the test page').click();
     await expect.poll(() => ntfy.pagesOf(topic)).toHaveLength(1);
     await pressAcknowledge(ntfy.pagesOf(topic)[0]);
-    await textOf(step).toContain('ana acknowledged the page');
+    await textOf(step).toContain('ana has acknowledged a page');
 
     const ntfy_configs = [{ api_url: `${ntfy.url}/`, topic: 'replaced' }];
     await api('tocsin/v1/definitions/people/ana', 'PUT', { ntfy_configs });
-    await textOf(step).toContain('The last test does not count');
+    await button('Send the test page').waitFor();
+    await textOf(step).not.toMatch(/Delivered|has acknowledged/);
     await page.getByRole('link', { name: 'Phone' }).click();
     await textOf(step).toContain('its code cannot be shown again');
   });
@@ -443,6 +447,42 @@ receivers:
     expect(await defined('escalations')).toHaveLength(3);
   });
 
+  it('keeps a failed SMS on the screen after the push is acknowledged, until a test passes', async () => {
+    const twilio = await new TwilioMock().start();
+    onTestFinished(() => twilio.stop());
+    twilio.intercept = () => [401, { code: 20003, message: 'Authenticate' }];
+    const keys = twilio.keys('+15005550009');
+    const { ntfy, open } = await start(
+      'starter.yml',
+      (url) => `
+route: {receiver: default}
+receivers: [{name: default}]
+people:
+  - name: ana
+    ntfy_configs: [{api_url: '${url}', topic: ana-topic}]
+    twilio_configs: [{${keys}}, {${keys}, type: call, after: 5m}]
+`,
+    );
+    const { button, link, look, page, step } = await open('#/setup/test');
+    const steps = page.getByRole('navigation', { name: 'Steps' });
+    await button('Send the test page').click();
+    await textOf(step).toMatch(/Not delivered to SMS.*Delivered to ntfy/);
+    await pressAcknowledge(ntfy.pagesOf('ana-topic')[0]);
+    await button('Send another').waitFor();
+    await page.reload();
+    await textOf(step).toMatch(/Not delivered to SMS.*Delivered to ntfy.*ana has acknowledged/);
+    await textOf(steps).not.toMatch(/Test page ?\(done/);
+    await look('failed-sms');
+
+    twilio.intercept = () => undefined;
+    await button('Send another').click();
+    await textOf(step).toMatch(/SMS: sent|Delivered to SMS/);
+    await button('Acknowledge here instead').click();
+    await link('Continue').waitFor();
+    await textOf(step).toContain('Call: not tried yet.');
+    await textOf(steps).toMatch(/Test page ?\(done/);
+  });
+
   longIt('asks only for a number once the file has the providers', async () => {
     const twilio = new TwilioMock(Date.now);
     await twilio.start();
@@ -486,7 +526,7 @@ receivers:
     await button('Phone of ben').click();
     await field('Mobile number').fill('+15005550010');
     await button('Add the number').click();
-    await textOf(page.getByRole('dialog')).toContain('A call can ring through');
+    await button('Add the number').waitFor({ state: 'detached' });
     expect(await defined('people/ben')).toMatchObject({
       definition: { twilio_configs: [{ urgency: 'high' }, { type: 'call' }] },
     });

@@ -122,24 +122,13 @@ export function onCallText({ onCall }: Cluster, schedule: string | undefined): s
 }
 
 /** Returns a log index after which the channels of a person have not changed. */
-function channelsVersion(
+export function channelsVersion(
   { channelChanges }: SetupProgress,
   { name, owner }: DefinitionItem,
 ): number {
   const key = owner === 'api' ? name : null;
   // A change that has left the audit is older than every acknowledgement in the audit.
   return channelChanges.find(({ person }) => person === key)?.index ?? 0;
-}
-
-/** Whether the last answered page still says something, because its person's channels have not changed since. */
-export function isTestCurrent({ me, people, progress }: Cluster): boolean {
-  const { answeredPage } = progress;
-  const person = named(people, answeredPage?.author) ?? me;
-  return (
-    answeredPage !== null &&
-    person !== undefined &&
-    channelsVersion(progress, person) < answeredPage.index
-  );
 }
 
 /** Whether the first run of the setup finds policies, but none that it has made or could take as its own. */
@@ -164,8 +153,7 @@ export function untestedText(cluster: Cluster, names: readonly string[]): string
     .filter((person) => names.includes(person.name) && !isPhoneTested(cluster, person))
     .map(({ name }) => name);
   if (untested.length === 0) return null;
-  const whose = `${untested.length === 1 ? 'phone' : 'phones'} of ${namesText(untested)}`;
-  return `No acknowledgement from the ${whose} is on record since their channels last changed, so a page may not arrive there.`;
+  return `Pages may not reach ${namesText(untested)}: no current test is on record.`;
 }
 
 interface Channel {

@@ -6,7 +6,6 @@ import type { SetupProgress } from '../../../service/api/forms.ts';
 import { Help } from '../../components/help.tsx';
 import { Note } from '../../components/signs.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
-import { isSample } from '../../core/setup.ts';
 import { openingFlags } from './addresses.ts';
 import { channelsOf } from './cluster.ts';
 import { SelectField } from './parts.tsx';
@@ -22,69 +21,50 @@ export function needsAddress(person: DefinitionItem): boolean {
 interface LinkProblemProps {
   readonly progress: SetupProgress;
   readonly person: DefinitionItem;
+  /** Whether the instructions for the restart are unfolded at first. */
+  readonly isOpen: boolean;
 }
 
-export function LinkProblem({ person, progress }: LinkProblemProps) {
-  const { reach, started } = progress;
+export function LinkProblem({ isOpen, person, progress }: LinkProblemProps) {
+  const { reach } = progress;
   const [machine, setMachine] = useState<string>();
   if (reach === undefined || !needsAddress(person)) return null;
-  const url = <code>{reach.externalUrl}</code>;
   if (reach.linkProblem === null) {
     return (
-      <Note tone="good">
-        <strong>The button Acknowledge is not limited to this machine.</strong> It calls {url}. Your
-        phone must reach that address wherever you are on call, so also try it without the Wi-Fi of
-        your office.
-      </Note>
-    );
-  }
-  const problem = (
-    <p>
-      <strong>A page can arrive, but its Acknowledge button will not work on your phone.</strong>{' '}
-      {reach.linkProblem === 'url' ? (
-        <>It leads to {url}, which on a phone is the phone itself.</>
-      ) : (
-        <>It leads to {url}, but Tocsin accepts connections only from its own machine.</>
-      )}
-    </p>
-  );
-  if (missingScopeMessage('admin') !== null)
-    return (
-      <Note tone="warn">
-        {problem}
-        <p>Tell an administrator.</p>
-      </Note>
-    );
-  const restart = <Restart flags={openingFlags(reach, machine)} progress={progress} />;
-  if (isSample(started)) {
-    return (
-      <Note tone="warn">
-        {problem}
-        {restart}
-      </Note>
+      <p class="soft">
+        Also test without Wi-Fi: to acknowledge, the phone must reach{' '}
+        <code>{reach.externalUrl}</code>.
+      </p>
     );
   }
   return (
     <Note tone="warn">
-      {problem}
-      {reach.linkProblem === 'url' && reach.machines.length > 1 && (
-        <SelectField
-          label="The address of this machine that your phone can reach"
-          value={machine ?? reach.machine ?? ''}
-          options={reach.machines.map((each) => [each, each])}
-          onInput={setMachine}
-        />
+      <p>
+        <strong>Phones cannot reach Tocsin yet, so Acknowledge fails there.</strong>
+      </p>
+      {missingScopeMessage('admin') !== null ? (
+        <p>Tell an administrator.</p>
+      ) : (
+        <details open={isOpen}>
+          <summary>Open Tocsin to your network</summary>
+          {reach.linkProblem === 'url' && reach.machines.length > 1 && (
+            <SelectField
+              label="The address that phones can reach"
+              value={machine ?? reach.machine ?? ''}
+              options={reach.machines.map((each) => [each, each])}
+              onInput={setMachine}
+            />
+          )}
+          <Restart flags={openingFlags(reach, machine)} progress={progress} />
+          <p>
+            Phones outside your network need a VPN or{' '}
+            <Help page="first-hour" section="make-the-button-work-on-a-phone">
+              a proxy
+            </Help>
+            .
+          </p>
+        </details>
       )}
-      {restart}
-      <p>
-        That works while the phone can open this address, as in the same network or VPN. From
-        anywhere else, the phone needs a proxy that passes on <code>/ack/</code>, with its URL as{' '}
-        <code>--external-url</code>.
-      </p>
-      <p>
-        Slack, Telegram, SMS and Pushover can <Help page="answers">take answers</Help> without any
-        address of Tocsin.
-      </p>
     </Note>
   );
 }

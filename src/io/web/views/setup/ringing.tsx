@@ -1,7 +1,6 @@
-/** Asks for a locked and muted phone before the test page, and says which of a person's channels can ring through. */
+/** The help for a test page that made no sound, or showed no button. It says which channels can ring on a muted phone. */
 
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import { Note } from '../../components/signs.tsx';
 import { channelKindsOf } from './cluster.ts';
 
 /** For each kind of channel that can make a sound on a muted phone, the setting of the phone that allows it. */
@@ -17,17 +16,19 @@ export function Ringing({ person }: { readonly person: DefinitionItem }) {
   const kinds = channelKindsOf(person);
   const others = kinds.filter((kind) => ADVICE[kind] === undefined);
   return (
-    <Note tone="info">
+    <details>
+      <summary>No sound, or no button?</summary>
+      <p>If you see no button, expand the notification or hold your finger on it.</p>
       <p>
-        <strong>First lock the phone and mute it, as at night.</strong> If the test page makes no
-        sound, a real page will not wake <bdi>{person.name}</bdi> either. If you read this on that
-        phone, lock it right after you have sent the page.
+        <strong>
+          If the test page made no sound, a real page will not wake <bdi>{person.name}</bdi> either.
+        </strong>
       </p>
       {kinds.map((kind) => ADVICE[kind] && <p key={kind}>{ADVICE[kind]}</p>)}
       {others.length > 0 && <p>Do not rely on {others.join(' or ')} to ring on a muted phone.</p>}
       {!kinds.includes('call') && !kinds.includes('pushover') && (
         <p>A call or Pushover is the surest way to wake somebody, so add one of them if you can.</p>
       )}
-    </Note>
+    </details>
   );
 }

@@ -17,7 +17,7 @@ import { pastPoint } from '../../core/past.ts';
 import { go, type Route } from '../../core/router.ts';
 import { setupTarget, teamLink } from '../definitions/kinds.ts';
 import { AlertsStep, TeamAlertsStep } from './alerts-step.tsx';
-import { hasChannels, isPaging, isTestCurrent, useCluster, type Cluster } from './cluster.ts';
+import { hasChannels, isPaging, useCluster, type Cluster } from './cluster.ts';
 import { CatchAllStep, isCatchAllDone } from './new-team/catch-all-step.tsx';
 import { NameStep } from './new-team/name-step.tsx';
 import type { Target } from './own.ts';
@@ -26,6 +26,7 @@ import { PhoneStep } from './phone-step.tsx';
 import './setup.css';
 import { Summary } from './summary.tsx';
 import { TeamStep } from './team-step.tsx';
+import { useTestResult, type TestResult } from './test-result.tsx';
 import { TestStep } from './test-step.tsx';
 
 interface Step {
@@ -33,7 +34,7 @@ interface Step {
   /** The short name in the list of steps. */
   readonly label: string;
   readonly title: string;
-  readonly isDone: (cluster: Cluster) => boolean;
+  readonly isDone: (cluster: Cluster, ownTest: TestResult) => boolean;
   readonly Body: ComponentType<{ readonly cluster: Cluster }>;
 }
 
@@ -49,7 +50,7 @@ const STEPS: readonly Step[] = [
     name: 'test',
     label: 'Test page',
     title: 'Acknowledge a test page',
-    isDone: isTestCurrent,
+    isDone: (_, ownTest) => ownTest.isPassed,
     Body: TestStep,
   },
   {
@@ -159,15 +160,17 @@ function missingText({ policy, target, team }: Cluster): string | null {
 
 function Steps({ asked, flow: { steps, title }, target }: StepsProps) {
   const { cluster, problem } = useCluster(target);
+  const ownTest = useTestResult(cluster?.progress, steps === STEPS ? cluster?.me : undefined);
+  const isLoaded = cluster !== null && !ownTest.isLoading;
   const heading = useRef<HTMLHeadingElement>(null);
   const step = [...steps, END].find(({ name }) => name === asked);
   useEffect(() => {
-    if (step !== undefined || cluster === null) return;
+    if (step !== undefined || !isLoaded) return;
     // Continue after the last step that is done, so that a skipped step does not come back by itself.
-    const next = steps[steps.findLastIndex(({ isDone }) => isDone(cluster)) + 1] ?? END;
+    const next = steps[steps.findLastIndex(({ isDone }) => isDone(cluster, ownTest)) + 1] ?? END;
     const first = steps.length === 1 || cluster.me === undefined ? steps[0] : undefined;
     go(stepLink((first ?? next).name), { replace: true });
-  }, [step, cluster === null]);
+  }, [step, isLoaded]);
   useEffect(() => {
     scrollTo(0, 0);
     heading.current?.focus({ preventScroll: true });
@@ -195,7 +198,8 @@ function Steps({ asked, flow: { steps, title }, target }: StepsProps) {
         <nav aria-label="Steps">
           <ol class="stepper">
             {steps.map(({ isDone, label, name }, i) => {
-              const isChecked = !isUnnamed && isDone(cluster) && !(name === 'alerts' && isRefusing);
+              const isChecked =
+                !isUnnamed && isDone(cluster, ownTest) && !(name === 'alerts' && isRefusing);
               return (
                 <li key={name} class={isChecked ? 'done' : undefined}>
                   <a

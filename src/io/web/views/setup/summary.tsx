@@ -1,8 +1,11 @@
 /** The end of the setup: what works now, and what is still missing. */
 
+import type { IntegrationAnswer } from '../../../service/api/notifications.ts';
 import { ButtonLink } from '../../components/button.tsx';
-import { Sign } from '../../components/signs.tsx';
+import { NameList, Sign } from '../../components/signs.tsx';
 import { watchedLink } from '../../core/attention.ts';
+import { useData } from '../../core/data.ts';
+import { integrationName } from '../../core/integrations.ts';
 import { ownTroubles } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';
 import { pagingText } from './choices.ts';
@@ -10,7 +13,6 @@ import {
   hasChannels,
   hasOnlyOtherPolicies,
   isPaging,
-  isTestCurrent,
   onCallText,
   pagingIntakes,
   untestedText,
@@ -31,8 +33,13 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
   const inRotation =
     storedTeam(cluster, Date.now())?.turns.people ??
     people.filter(hasChannels).map(({ name }) => name);
-  // For a single person, the sign about the test page says the same.
-  const untested = people.length > 1 ? untestedText(cluster, inRotation) : null;
+  const untested = untestedText(cluster, inRotation);
+  const channels = useData<readonly IntegrationAnswer[]>('tocsin/v1/integrations', [
+    'notifications',
+  ]);
+  const failing = (channels.value ?? [])
+    .filter(({ failures, receiver }) => failures > 0 && inRotation.includes(receiver))
+    .map(({ integration }) => integrationName(integration));
   const isFirstRun = cluster.target.team === undefined;
   return (
     <>
@@ -68,20 +75,16 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             )}
           </Sign>
         )}
-        {!isFirstRun ? (
-          <CatchAllSign cluster={cluster} />
-        ) : hasLocalLinks ? (
+        {!isFirstRun && <CatchAllSign cluster={cluster} />}
+        {isFirstRun && hasLocalLinks && (
           <Sign state="failing">
-            Acknowledge does not work on a phone yet. <a href={stepLink('test')}>See what to do</a>
+            Acknowledge fails on phones. <a href={stepLink('test')}>Fix that</a>
           </Sign>
-        ) : progress.answeredPage?.isInMessage === true && isTestCurrent(cluster) ? (
-          <Sign state="done">A page has been acknowledged from its message.</Sign>
-        ) : (
-          <Sign state="waiting">
-            {progress.answeredPage?.isInMessage === true
-              ? 'A channel has changed since the last test.'
-              : 'Nobody has acknowledged a page from a phone yet.'}{' '}
-            <a href={stepLink('test')}>Send a test page</a>
+        )}
+        {failing.length > 0 && (
+          <Sign state="failing">
+            These channels fail: <NameList names={failing} />.{' '}
+            <a href={linkTo(['notifications'])}>See why</a>
           </Sign>
         )}
         {untested !== null && (

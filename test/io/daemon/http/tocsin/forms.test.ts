@@ -275,6 +275,7 @@ test('the setup knows of paging, of a pushed alert, and of a page that was answe
   await define('subscriptions/all', { matchers: ['severity="critical"'], escalation: 'ops' });
   expect(await setup()).toMatchObject({
     answeredPage: { author: 'ann', isInMessage: false },
+    answeredPages: [{ person: 'ann' }],
     answersInMessages: [],
     pagesCritical: true,
     pushedAlert: 'Down',

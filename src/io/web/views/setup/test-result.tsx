@@ -1,0 +1,94 @@
+/** Reads and shows the result of a person's last test page: what each channel did with the page, and whether it was acknowledged. */
+
+import { answerText } from '../../../base/lib/text/failure-text.ts';
+import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { SetupProgress } from '../../../service/api/forms.ts';
+import type { IntegrationAnswer, NotificationAnswer } from '../../../service/api/notifications.ts';
+import { failureText } from '../../components/notifications/failure-text.ts';
+import { Sign } from '../../components/signs.tsx';
+import { withQuery } from '../../core/address.ts';
+import { useData } from '../../core/data.ts';
+import { channelName } from '../../core/integrations.ts';
+import { channelsVersion, isPhoneTested } from './cluster.ts';
+
+interface ChannelResult {
+  readonly integration: string;
+  /** The status of the page's notification. Undefined if the channel was not tried, as a call whose delay had not ended. */
+  readonly status: NotificationAnswer['status'] | undefined;
+  /** Why the channel has not delivered. Empty if no attempt has failed. */
+  readonly failure: string;
+}
+
+export interface TestResult {
+  /** Empty if the node remembers no page by hand to the person's current channels, and no channel is failing. */
+  readonly channels: readonly ChannelResult[];
+  readonly hasFailure: boolean;
+  /** Whether a page to the person's current channels was acknowledged, on the phone or in Tocsin. */
+  readonly isAnswered: boolean;
+  /** Whether the page was acknowledged, and no channel has failed. False while the results are not loaded. */
+  readonly isPassed: boolean;
+  readonly isLoading: boolean;
+  readonly problem: string | null;
+}
+
+/** `openPage` is the fingerprint of a running test. Without it, the result is about the newest page by hand. */
+export function useTestResult(
+  progress: SetupProgress | undefined,
+  person: DefinitionItem | undefined,
+  openPage?: string,
+): TestResult {
+  const usePart = <Row,>(path: string) =>
+    useData<readonly Row[]>(person ? path : null, ['notifications', 'config']);
+  const sent = usePart<NotificationAnswer>(
+    withQuery('tocsin/v1/notifications', { receiver: person?.name ?? '' }),
+  );
+  const all = usePart<IntegrationAnswer>('tocsin/v1/integrations');
+  const problem = sent.problem ?? all.problem;
+  const isLoading = person !== undefined && problem === null && (sent.isOld || all.isOld);
+  const loading = { isLoading, problem };
+  if (!progress || !person || !sent.value || sent.isOld || !all.value)
+    return { channels: [], hasFailure: false, isAnswered: false, isPassed: false, ...loading };
+  const version = channelsVersion(progress, person);
+  const pages = sent.value.filter(
+    ({ firing, groupLabels, index }) =>
+      groupLabels['alertname'] === 'TocsinPage' && firing.length > 0 && index > version,
+  );
+  const page = openPage ?? pages[0]?.firing[0];
+  const tried = pages.filter(({ firing, tries }) => firing[0] === page && tries > 0);
+  const channels = all.value
+    .filter(({ receiver }) => receiver === person.name)
+    .map(({ integration, lastResult }): ChannelResult => {
+      const last = tried.find((each) => each.integration === integration);
+      const isSent = last?.status === 'delivered' || last?.status === 'unconfirmed';
+      // The node keeps a notification only for a day, but keeps the failure of a channel until the channel works.
+      const failure = isSent ? '' : (last?.lastResult ?? lastResult);
+      return { integration, status: last?.status, failure };
+    })
+    .filter(({ failure }) => page !== undefined || failure !== '');
+  const hasFailure = channels.some(({ failure }) => failure !== '');
+  const isAnswered =
+    isPhoneTested({ progress }, person) ||
+    progress.answeredPages.some((each) => each.person === person.name && each.index > version);
+  return { channels, hasFailure, isAnswered, isPassed: isAnswered && !hasFailure, ...loading };
+}
+
+export function ChannelSign({ failure, integration, status }: ChannelResult) {
+  const channel = channelName(integration);
+  if (status === 'delivered') return <Sign state="done">Delivered to {channel}.</Sign>;
+  if (status === 'unconfirmed')
+    return <Sign state="waiting">{channel}: sent, but not confirmed yet.</Sign>;
+  if (failure === '')
+    return (
+      <Sign state="waiting">
+        {channel}: {status === 'trying' ? 'sending…' : 'not tried yet.'}
+      </Sign>
+    );
+  const [, code, json] = /^\w+ (\d+): (\{.*)/s.exec(failure) ?? [];
+  return (
+    <Sign state="failing">
+      Not delivered to {channel}:{' '}
+      <bdi>{json === undefined ? answerText(failure) : failureText(json, Number(code))}</bdi>
+      {status === 'owed' && ' (Tocsin tries again)'}
+    </Sign>
+  );
+}
