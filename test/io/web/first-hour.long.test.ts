@@ -123,7 +123,7 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy'))(
     await button('Signed in as ana-lopes').waitFor();
 
     await page.getByRole('link', { name: 'Sources' }).click();
-    await textOf(step).toContain('No alert can page yet');
+    await textOf(step).toContain('Save a rotation first');
     expect(await pasted('alerting:')).toContain('credentials_file');
     await look('credentials');
     await button('Cron').click();

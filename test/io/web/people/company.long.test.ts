@@ -101,7 +101,7 @@ async function addSecondTeam(company: Company, ana: User): Promise<void> {
   await button('Name the first team').click();
   await field('Name of the first team').waitFor({ state: 'detached' });
   await link('Finish').click();
-  await textOf(ana.step).toContain('The policy platform is the catch-all.');
+  await textOf(ana.step).toContain('The policy platform gets alerts that reach no other team.');
   await look('company-team-summary');
 
   // The first team's escalation of the open alert has ended.

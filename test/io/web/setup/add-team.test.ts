@@ -103,7 +103,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await admin.button('Name the first team').click();
     await admin.field('Name of the first team').waitFor({ state: 'detached' });
     await admin.link('Finish').click();
-    await textOf(admin.step).toContain('The policy platform is the catch-all.');
+    await textOf(admin.step).toContain('The policy platform gets alerts that reach no other team.');
     expect([
       await policiesOf('team=payments', 'severity=critical'),
       await policiesOf('team=payments', 'severity=warning'),

@@ -339,14 +339,14 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await link('Change the channels').click();
     await field('Server').fill(`${ntfy.url}/`);
     await button('Save').click();
-    await textOf(step).toContain(`subscribes to the topic on ${ntfy.url}`);
+    await textOf(step).toContain(`Phones cannot reach ${ntfy.url}`);
     expect(await step.innerHTML()).not.toContain(new URL(wrong.url).host);
 
-    await button('Change name, server or topic').click();
+    await button('Edit').click();
     await field('ntfy server').fill(wrong.url);
     await button('Save').click();
-    await textOf(step).toContain(`subscribes to the topic on ${wrong.url}`);
-    await button('Change name, server or topic').click();
+    await textOf(step).toContain(`Phones cannot reach ${wrong.url}`);
+    await button('Edit').click();
     await field('Name').fill('ana');
     await field('ntfy server').fill(ntfy.url);
     await look('correction');
@@ -388,7 +388,7 @@ receivers:
     await goTo('Team');
     await addColleague('bem');
     await button('Phone of bem').click();
-    await button('Change name, server or topic').click();
+    await button('Edit').click();
     await field('Name').fill('ben');
     await button('Save').click();
     await page.getByRole('img', { name: 'QR code of the topic of ben' }).waitFor();
@@ -399,7 +399,7 @@ receivers:
     );
     await look('drops');
     await button('Turn on paging').click();
-    await textOf(step).toContain('without a sound. Only alerts with env!="staging" page.');
+    await textOf(step).toContain('without a sound. This applies to alerts with env!="staging".');
     const excluding = { definition: { matchers: expect.arrayContaining(['env!="staging"']) } };
     expect(await defined('subscriptions')).toMatchObject([
       excluding,
@@ -412,7 +412,7 @@ receivers:
     await api(at('escalations/db'), 'PUT', { steps: [{ notify: ['cleo'] }] });
     await api(at('subscriptions/db'), 'PUT', { matchers: ['team="db"'], escalation: 'db' });
     await goTo('Team');
-    await textOf(step).toContain('A page goes to ana.');
+    await textOf(step).toContain('A page goes to ana, after 15 minutes to ben, and repeats');
     for (const each of [
       'escalations/on-call',
       'escalations/can-wait',
@@ -428,7 +428,7 @@ receivers:
       author: 'cleo',
     });
     await textOf(step).toMatch(
-      /cleo covers now.*A page goes to cleo \(an override.*next in turn, new-ben/,
+      /cleo covers now.*A page goes to cleo \(an override.*minutes to new-ben/,
     );
     await textOf(step).not.toContain('on call now');
     await look('override');
@@ -437,7 +437,7 @@ receivers:
     await step.getByRole('button', { name: 'Take new-ben out of the rotation' }).click();
     await textOf(step).toContain('cleo has no backup now.');
     await goTo('Sources');
-    await textOf(step).toContain('without a sound. Only alerts with env!="staging" page.');
+    await textOf(step).toContain('without a sound. This applies to alerts with env!="staging".');
     await page.getByRole('checkbox', { name: /^Leave out/ }).uncheck();
     await button('Save this choice').click();
     await expect
@@ -593,7 +593,9 @@ people:
     const steps = [{ notify: ['db-shifts'], wait: '5m' }];
     await define('escalations/db', { steps });
     const { button, page, step } = await open('#/setup/team');
-    await textOf(step).toMatch(/The policy db pages db-shifts.*The setup did not make this policy/);
+    await textOf(step).toMatch(
+      /The policy db notifies db-shifts.*The setup did not make this policy/,
+    );
 
     // Once the policy is plainly for other alerts, the setup offers a rotation of its own.
     await define('subscriptions/db', { matchers: ['team="db"'], escalation: 'db' });
@@ -623,7 +625,7 @@ people:
     await define('schedules/nights', { rotations });
     await define('escalations/ops', { steps: [{ notify: ['nights'], wait: '5m' }] });
     const { button, step } = await open('#/setup/team');
-    await textOf(step).toContain('The policy ops pages nights (now ana).');
+    await textOf(step).toContain('The policy ops notifies nights (now ana).');
     expect(await button('Save the rotation').count()).toBe(0);
   });
 });

@@ -45,9 +45,9 @@ export function TeamAlertsStep({ cluster }: { readonly cluster: Cluster }) {
       <PagingOnceRotating cluster={cluster} />
       {policy !== undefined && (
         <p class="soft">
-          A tool such as Zabbix or Grafana needs no label:{' '}
+          Zabbix or Grafana needs no label:{' '}
           <a href={editLink('intakes', { team: team?.name ?? '' })} target="_blank" rel="opener">
-            give it an intake of this team
+            connect it to this team
           </a>
           .
         </p>
@@ -68,9 +68,7 @@ function PagingOnceRotating({ cluster }: { readonly cluster: Cluster }) {
     );
   return (
     <Note tone="warn">
-      No alert can page {cluster.run !== 'first' && 'this team'} yet.{' '}
-      <a href={stepLink('team')}>Save a rotation</a> first, even if it has only{' '}
-      {cluster.run === 'first' ? 'you' : 'one person'}.
+      <a href={stepLink('team')}>Save a rotation</a> first, so that alerts have somebody to page.
     </Note>
   );
 }

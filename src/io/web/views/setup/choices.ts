@@ -35,14 +35,14 @@ const GAPS_NAME = 'schedule-gaps';
 export const CHOICES: readonly [Choice, ...Choice[]] = [
   {
     title: 'Everything above a warning, and quiet warnings',
-    text: 'An alert pages unless its severity means a warning or less, such as warning, low or info. So critical, error, an unknown severity and a missing severity all page. Warnings reach the person on call as messages without a sound.',
+    text: 'An unknown or missing severity pages too.',
     outcome: 'Alerts above a warning page whoever is on call. Warnings arrive without a sound.',
     matchers: URGENT,
     warnings: WARNINGS,
   },
   {
     title: 'Everything above a warning, and no warnings',
-    text: 'Choose this if warnings already go elsewhere, such as to a chat. Otherwise a banner says that they reach nobody.',
+    text: 'Choose this only if warnings already go elsewhere, such as to a chat.',
     outcome: 'Alerts above a warning page whoever is on call.',
     matchers: URGENT,
   },
@@ -107,7 +107,7 @@ export function pagingText(cluster: Cluster): string {
   const [exclusions = []] = storedExclusions(cluster);
   const conditions = [...selectorOf(subscription), ...exclusions];
   if (conditions.length === 0) return choice.outcome;
-  return `${choice.outcome} Only alerts with ${conditions.join(', ')} page.`;
+  return `${choice.outcome} This applies to alerts with ${conditions.join(', ')}.`;
 }
 
 /** Saves the subscriptions of a choice, and returns the server's warnings. */

@@ -31,8 +31,7 @@ export function ComingShifts({ secondary: name, shifts }: Props) {
     }));
   const alone = rows.find(({ running }) => lacksBackup(running));
   const table = (
-    <table class="table coming" aria-busy={shifts === null}>
-      <caption>The resulting calendar</caption>
+    <table class="table coming" aria-label="The resulting calendar" aria-busy={shifts === null}>
       <thead>
         <tr>
           <th>From</th>

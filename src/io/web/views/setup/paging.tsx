@@ -76,13 +76,19 @@ export function Paging({
       <legend>
         <h3>Which alerts page?</h3>
       </legend>
-      {!isSaved && (
-        <p class="soft">
-          They will page the policy <bdi>{policy.name}</bdi>.
+      {!isSaved &&
+        cluster.run === 'first' &&
+        cluster.policies.some((each) => each !== policy && each !== cluster.quietPolicy) && (
+          <p class="soft">
+            They will page the policy <bdi>{policy.name}</bdi>.
+          </p>
+        )}
+      {isEditable && selector.fields}
+      {!isSaved && offered.size === 1 && (
+        <p>
+          {choice.title}. {choice.text}
         </p>
       )}
-      {isEditable && selector.fields}
-      {isEditable && offered.size === 1 && <p>{choice.text}</p>}
       {isEditable && offered.size > 1 && (
         <div class="options">
           {[...offered].map((each) => (
@@ -94,16 +100,10 @@ export function Paging({
                 onChange={() => pick(each)}
               />
               <strong>{each.title}</strong>
-              <span class="soft">{each.text}</span>
+              {each === choice && <span class="soft">{each.text}</span>}
             </label>
           ))}
         </div>
-      )}
-      {isEditable && (
-        <p class="soft">
-          Watchdog, DeadMansSwitch and the demo's DemoWaveHigh are left out, because they fire on
-          purpose.
-        </p>
       )}
       {isEditable && dropped.length > 0 && (
         <div class="options">

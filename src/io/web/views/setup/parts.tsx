@@ -41,7 +41,7 @@ export function Onward({ children, isDone, to }: OnwardProps) {
       {children}
       {!isDone && (
         <ButtonLink kind="quiet" href={stepLink(to)}>
-          Skip this step
+          Skip
         </ButtonLink>
       )}
     </div>
@@ -53,7 +53,7 @@ interface TextFieldProps {
   readonly value: string;
   readonly onInput: (value: string) => void;
   readonly type?: 'text' | 'time' | 'password' | 'email' | 'tel';
-  readonly help?: string;
+  readonly help?: string | undefined;
   readonly placeholder?: string;
   readonly isOptional?: boolean;
 }

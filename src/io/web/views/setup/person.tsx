@@ -7,6 +7,7 @@ import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Confirm } from '../../components/confirm.tsx';
+import { Help } from '../../components/help.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Note } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
@@ -142,7 +143,7 @@ export function PersonForm({
               label="E-mail address"
               value={email}
               onInput={setEmail}
-              help="Optional. Whoever signs in with this address is this person. Nothing is sent to it."
+              help="Optional, for signing in."
             />
           </>
         )}
@@ -155,7 +156,7 @@ export function PersonForm({
             help={
               isUnknownLogin
                 ? 'The web configuration has no such user yet. Add the user to basic_auth_users and basic_auth_scopes.'
-                : "Whoever gives this user's password is this person. Leave it empty if the password is shared."
+                : 'The name with which this person signs in. Leave it empty if the login is shared.'
             }
           />
         )}
@@ -166,33 +167,30 @@ export function PersonForm({
           label="ntfy server"
           value={typedServer}
           onInput={setServer}
-          help={
-            isPublic
-              ? 'Free, and needs no account. Its operator can read your pages.'
-              : 'The address at which phones and Tocsin reach your server.'
-          }
+          help={isPublic ? 'Its operator can read your pages.' : undefined}
         />
         {asksForToken && (
           <TextField
             isOptional
             type="password"
-            label="Access token, if the server needs one"
+            label="Access token, if needed"
             value={token.value}
             onInput={(value) => (token.value = value)}
           />
         )}
       </div>
       <p class="soft">
-        {!offersNumber(providers) && (
-          <>
-            For SMS and calls, put Twilio's keys under <code>global</code> in the configuration
-            file, and reload it. This step then asks for a number.{' '}
-          </>
-        )}
-        Would you prefer Slack, Telegram, Pushover or e-mail?{' '}
         <a href={formLink('people', step, existing && { name: existing.name })}>
           Choose another channel
         </a>
+        {!offersNumber(providers) && (
+          <>
+            {' · '}
+            <Help page="first-hour" section="sms-and-calls">
+              SMS and calls
+            </Help>
+          </>
+        )}
       </p>
       <Problem message={problem} />
       <div class="onward">
@@ -243,9 +241,8 @@ export function PersonPhone({
       {topic === undefined && <Loading />}
       {topic === null && (
         <p class="soft">
-          The topic on <code>{ntfyServerOf(person.definition, providers)}</code> is a secret, so its
-          code cannot be shown again. If the phone has not subscribed to it on this server, or is
-          lost, make a new code.
+          The topic on <code>{ntfyServerOf(person.definition, providers)}</code> is secret, so its
+          code cannot be shown again. To connect a phone, make a new code.
         </p>
       )}
       {topic && (
@@ -256,7 +253,7 @@ export function PersonPhone({
         />
       )}
       <div class="bar">
-        <Button onClick={() => setDoing('correcting')}>Change name, server or topic</Button>
+        <Button onClick={() => setDoing('correcting')}>Edit</Button>
         <Button icon="refresh" onClick={() => setDoing('asking')}>
           Make a new code
         </Button>
@@ -308,19 +305,17 @@ export function PhoneCode({ name, reader, topic }: PhoneCodeProps) {
           </div>
           <ol class="numbered">
             <li>
-              Install the app <strong>ntfy</strong> from{' '}
-              {isAndroid ? 'Google Play or F-Droid' : 'the App Store'}, and allow its notifications.
+              Install the app <strong>ntfy</strong>, and allow notifications.
             </li>
             {isAndroid ? (
               <li>
-                Scan the code with the camera, or <a href={link}>open this link</a> on the phone.
-                The app subscribes to the topic on {topic.server}.
+                Scan the code, or <a href={link}>open this link</a> on the phone.
               </li>
             ) : (
               <li>
                 In the app, press + and enter the topic below
-                {!isPublic && ` with the server ${topic.server}`}. The iPhone app cannot scan: the
-                code opens the topic in the browser, where you can copy its name.
+                {!isPublic && ` with the server ${topic.server}`}. To copy the topic on the phone,
+                scan the code.
               </li>
             )}
           </ol>
@@ -331,23 +326,23 @@ export function PhoneCode({ name, reader, topic }: PhoneCodeProps) {
           )}
           <Command name="the topic" text={topic.name} />
           <p class="soft small">
-            Keep the topic secret: whoever knows it can read and acknowledge the pages.
-            {reader !== 'account' && ' It is shown only until you reload this page.'}
+            Keep this topic secret.{reader !== 'account' && ' It is shown only once.'}
           </p>
         </div>
       </div>
       {reader === 'colleague' && (
-        <>
-          <p>
-            If <bdi>{name}</bdi> is not next to you, send this in a private message:
-          </p>
+        <details>
+          <summary>
+            Is <bdi>{name}</bdi> not with you?
+          </summary>
+          <p>Send this in a private message:</p>
           <Command name="the invitation" text={invitationOf(topic)} />
-        </>
+        </details>
       )}
       {isLocalUrl(topic.server) && (
         <Note tone="warn">
-          A phone cannot reach the ntfy server at <code>{topic.server}</code>. In the app, enter the
-          address that the server has in your network.
+          Phones cannot reach <code>{topic.server}</code>. Give the app the server's network
+          address.
         </Note>
       )}
       {!isAndroid && !isPublic && (
@@ -410,7 +405,7 @@ function Correction({ cluster, onClose, person }: CorrectionProps) {
         <TextField
           isOptional
           type="password"
-          label="Access token, if the server needs one"
+          label="Access token, if needed"
           value={typedToken}
           onInput={setToken}
           help={isMoved ? 'A stored token is removed.' : 'Leave it empty to keep a stored token.'}

@@ -40,10 +40,7 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
   if (isAdding || (me === undefined && !isAwaited)) {
     return (
       <>
-        <p>
-          Pages reach you through ntfy, a free app for Android and iPhone. Each page has a button
-          that acknowledges it.
-        </p>
+        <p>Pages arrive in ntfy, a free app.</p>
         <PersonForm
           cluster={cluster}
           step="phone"
@@ -56,7 +53,7 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
           }}
         >
           <ButtonLink kind="quiet" href={stepLink('test')}>
-            Skip this step
+            Skip
           </ButtonLink>
         </PersonForm>
       </>

@@ -1,8 +1,10 @@
 /** Says how to start the node again with further flags. A restart that opens the HTTP port also makes it ask for a login. */
 
 import { useEffect } from 'preact/hooks';
+import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
 import type { AccountRow } from '../../../service/api/people/accounts.ts';
+import type { NodeStatusAnswer } from '../../../service/api/status.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { interruptedSetup } from '../../components/account/interrupted-setup.ts';
 import { Command } from '../../components/command.tsx';
@@ -20,7 +22,7 @@ interface RestartProps {
 }
 
 const INSTRUCTIONS = {
-  shell: 'Stop Tocsin with Ctrl-C, and start it again with this command.',
+  shell: 'Stop Tocsin, and start it with this command.',
   systemd:
     'Add these flags to the service, and restart it. With the Debian package, they go into ARGS in /etc/default/tocsin.',
   container:
@@ -29,6 +31,7 @@ const INSTRUCTIONS = {
 
 export function Restart({ flags, progress }: RestartProps) {
   const { started } = progress;
+  const hasPeers = (useData<NodeStatusAnswer>('tocsin/v1/status').value?.members.length ?? 0) > 1;
   if (isSample(started)) {
     return (
       <p>
@@ -50,9 +53,8 @@ export function Restart({ flags, progress }: RestartProps) {
         {addsAccounts &&
           started?.by === 'container' &&
           'With the Helm chart, set accounts: true in place of --accounts. '}
-        {addsAccounts &&
-          'Tocsin then asks everybody to sign in. In a cluster, every member needs --accounts. '}
-        Your data is kept, and this page continues by itself.
+        {addsAccounts && 'Everybody must then sign in. '}
+        {addsAccounts && hasPeers && 'Every member of the cluster needs --accounts.'}
       </p>
       <Command
         name={isShell ? 'the command' : 'the flags'}
@@ -103,8 +105,8 @@ function FirstAdmin({ progress }: ProgressProps) {
   return (
     <li>
       <p>
-        Make your own account. Run this in another terminal on the machine of Tocsin
-        {name === '' && ', with your name as NAME'}, and open the link that it prints in a new tab.
+        Run this on Tocsin's machine{name === '' && ', with your name as NAME'}, and open its link
+        to make your account.
       </p>
       <LocalCommand
         name="the command for your account"
@@ -117,28 +119,28 @@ function FirstAdmin({ progress }: ProgressProps) {
 
 /** Names the senders that the node would refuse after the restart. */
 function Senders({ progress: { pushedAlert } }: ProgressProps) {
+  const heartbeats = useData<readonly DefinitionItem[]>('tocsin/v1/definitions/heartbeats').value;
+  const hasKeyless = heartbeats?.some(
+    ({ definition }) => !(definition['key'] ?? definition['key_file']),
+  );
   return (
     <li>
       <p>
-        {pushedAlert === null ? (
-          'If Prometheus is connected already,'
-        ) : (
-          <>
-            <strong>
-              Alerts already arrive, such as <bdi>{pushedAlert}</bdi>. After the restart, Tocsin
-              refuses a sender that has no token.
-            </strong>{' '}
-            If Prometheus has no token that begins with <code>tocsin_</code>,
-          </>
-        )}{' '}
-        <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>give it a token</a> first. A
-        program that reads, such as Grafana or a scrape of <code>/metrics</code>, needs a token with
-        the scope <code>read</code>.
+        {pushedAlert !== null && (
+          <strong>
+            Alerts already arrive, such as <bdi>{pushedAlert}</bdi>.{' '}
+          </strong>
+        )}
+        Give any connected Prometheus{' '}
+        <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>a token</a>, or its alerts
+        will be refused.
       </p>
-      <p>
-        A job that pings a <a href={watchedLink('heartbeats')}>heartbeat</a> by its name needs the
-        heartbeat's key in its URL instead.
-      </p>
+      {hasKeyless && (
+        <p>
+          Give each <a href={watchedLink('heartbeats')}>heartbeat</a> a key, and put the key into
+          the URL that its job pings.
+        </p>
+      )}
     </li>
   );
 }

@@ -32,13 +32,13 @@ export function useSelector({ run, subscription, team, teams }: Cluster): Select
     <div class="abreast">
       <TextField
         label="Alerts with the label"
-        help="Such as team, service or namespace, but not severity."
+        help={label === 'severity' ? 'Choose another label, such as team or service.' : undefined}
         value={selector.label}
         onInput={(text) => setSelector({ ...selector, label: text })}
       />
       <TextField
         label="and one of these values"
-        help="Put commas between several values."
+        help="Separated by commas."
         value={selector.values}
         onInput={(text) => setSelector({ ...selector, values: text })}
       />

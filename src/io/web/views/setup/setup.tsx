@@ -56,7 +56,7 @@ const STEPS: readonly Step[] = [
   {
     name: 'team',
     label: 'Team',
-    title: 'Take turns with your colleagues',
+    title: 'Who takes turns',
     isDone: ({ policy }) => policy !== undefined,
     Body: TeamStep,
   },
@@ -96,7 +96,7 @@ const STEPS_OF_TEAM: readonly Step[] = [
   {
     name: 'catch-all',
     label: 'First team',
-    title: 'Stop paging the first team for these alerts',
+    title: 'Relieve the first team',
     isDone: isCatchAllDone,
     Body: CatchAllStep,
   },

@@ -15,7 +15,7 @@ export function SignInSign({ cluster: { people, progress } }: { readonly cluster
     return (
       <>
         <Sign state={progress.reach?.isHttpLocal === false ? 'failing' : 'waiting'}>
-          Nobody has to sign in, so whoever reaches Tocsin can change everything.
+          Whoever reaches Tocsin can change everything.
         </Sign>
         <RequireLogin progress={progress} title="Require a login" />
       </>

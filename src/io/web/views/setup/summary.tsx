@@ -8,6 +8,7 @@ import { useData } from '../../core/data.ts';
 import { integrationName } from '../../core/integrations.ts';
 import { ownTroubles } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';
+import { namesText } from '../definitions/sentences.ts';
 import { pagingText } from './choices.ts';
 import {
   hasChannels,
@@ -63,9 +64,10 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             )}
           </Sign>
         ) : (
-          <Sign state="done">
+          <Sign state={onCall === namesText([]) ? 'failing' : 'done'}>
+            {' '}
             {subscription === undefined
-              ? 'Only the alerts of your intakes page.'
+              ? 'The setup has turned on paging only for your intakes.'
               : pagingText(cluster)}
             {onCall !== undefined && (
               <>
@@ -99,18 +101,10 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             {lastEvent === null ? 'No event has arrived yet.' : 'Its events arrive.'}
           </Sign>
         ))}
-        {isFirstRun && progress.pushedAlert !== null && (
-          <Sign state="done">
-            Alerts arrive, such as <bdi>{progress.pushedAlert}</bdi>.
-          </Sign>
-        )}
+        {isFirstRun && progress.pushedAlert !== null && <Sign state="done">Alerts arrive.</Sign>}
         {isFirstRun && progress.pushedAlert !== null && <UnwatchedSign />}
         <SignInSign cluster={cluster} />
       </div>
-      <p class="soft">
-        Everything that you have made survives a restart. You can change it under On call, or come
-        back to any step here.
-      </p>
       <div class="onward">
         <ButtonLink kind="primary" href={linkTo(['alerts'])}>
           Show the alerts

@@ -3,6 +3,7 @@
 import type { ListedShift } from '../../../service/api/schedules.ts';
 import { Time } from '../../components/time/time.tsx';
 import { namesText } from '../definitions/sentences.ts';
+import type { Step } from './own.ts';
 import type { Team } from './team.ts';
 
 export const waitText = (wait: string): string => wait.replace(/^(\d+)m$/, '$1 minutes');
@@ -14,14 +15,14 @@ export function peopleOf(shift: ListedShift | undefined): string {
 interface OutcomeProps {
   readonly team: Team;
   readonly stored: Team | null;
-  /** Whether the policy has further steps after the two schedules. */
-  readonly hasLaterSteps: boolean;
+  /** The steps of the policy after the two schedules. */
+  readonly laterSteps: readonly Step[];
   /** The running shifts of the primary and the secondary schedule. */
   readonly running: readonly (ListedShift | undefined)[];
 }
 
 /** Says what a page would do now, and whether saving gives the running shift to somebody else. */
-export function Outcome({ hasLaterSteps, running, stored, team }: OutcomeProps) {
+export function Outcome({ laterSteps, running, stored, team }: OutcomeProps) {
   const [now] = team.turns.people;
   const before = stored?.turns.people[0] ?? now;
   const wait = waitText(team.wait);
@@ -40,21 +41,17 @@ export function Outcome({ hasLaterSteps, running, stored, team }: OutcomeProps) 
   return (
     <p class="outlook" role="status">
       A page goes to {whom(first)}
-      {peopleOf(second) === peopleOf(first) ? (
-        hasLaterSteps ? (
-          '.'
-        ) : (
-          `, and repeats every ${wait} until it is acknowledged.`
-        )
-      ) : (
+      {peopleOf(second) !== peopleOf(first) && (
         <>
-          . Without an answer in {wait}, it goes to the next in turn, {whom(second)}.
-          {!hasLaterSteps && ' It repeats until one of them acknowledges.'}
+          , after {wait} to {whom(second)}
         </>
-      )}{' '}
-      {hasLaterSteps && 'Then the later steps of the policy follow. '}
-      {stored === null &&
-        'For an hour after that, the same alert on further hosts of the same environment causes only quiet messages.'}
+      )}
+      {laterSteps.map(({ notify = [] }, i) => (
+        <span key={i}>
+          , then to <bdi>{namesText(notify)}</bdi>
+        </span>
+      ))}
+      , and repeats until acknowledged.
       {before !== now && (
         <strong>
           {' '}

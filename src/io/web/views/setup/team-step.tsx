@@ -10,7 +10,7 @@ import { Note, Sign } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { AddedPersonDialog } from '../definitions/accounts/account-panel.tsx';
-import { isPortOpen, managesAccounts } from '../definitions/accounts/logins.ts';
+import { isPortOpen } from '../definitions/accounts/logins.ts';
 import { namesText } from '../definitions/sentences.ts';
 import {
   hasChannels,
@@ -26,7 +26,7 @@ import { useAbsenceWarnings, useComingShifts } from './on-call-now.ts';
 import { stepsOf } from './own.ts';
 import { formLink, SelectField, ServerWarnings, stepLink, TextField, useAction } from './parts.tsx';
 import { RequireLogin } from './restart.tsx';
-import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
+import { handOverOf, lastHandOver, wallTime, type HandOver } from './rotation.ts';
 import { Outcome, peopleOf, waitText } from './team-outcome.tsx';
 import {
   membersText,
@@ -94,7 +94,7 @@ function OtherPolicy({
   return (
     <>
       <Sign state="done">
-        The policy <bdi>{policy.name}</bdi> pages <bdi>{whom.join(', then ')}</bdi>.
+        The policy <bdi>{policy.name}</bdi> notifies <bdi>{whom.join(', then ')}</bdi>.
       </Sign>
       <p class="soft">
         {policy.owner === 'file' ? (
@@ -177,10 +177,14 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   const others = cluster.people.filter(
     (each) => !people.includes(each.name) && (cluster.isAdmin || hasChannels(each)),
   );
+  // The names of the definitions matter only if the user could mistake them for the definitions of others.
+  const effects = [
+    (stored !== null || hasOnlyOtherPolicies(cluster)) && savingText(team, names, cluster),
+    membersText(team, stored, cluster),
+  ].filter(Boolean);
   const untested = untestedText(cluster, people);
   return (
     <>
-      <p>Each person is on call for one shift, in this order. A team of one works too.</p>
       {stored?.isOutOfStep && (
         <Note tone="warn">
           The backup is not the next person in turn at present. Saving gives the schedule{' '}
@@ -208,10 +212,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
       />
       {untested !== null && cluster.isAdmin && (
         <Note tone="warn">
-          <bdi>{untested}</bdi>{' '}
-          {managesAccounts()
-            ? 'An invitation leads to a test page. Press Phone next to a name for a new link.'
-            : 'Press Phone next to a name to send a test page.'}
+          <bdi>{untested}</bdi> Press Phone to test.
         </Note>
       )}
       <div class="bar">
@@ -225,19 +226,9 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           }
         />
       </div>
-      {isPortOpen() && (
-        <RequireLogin
-          progress={cluster.progress}
-          title="Let colleagues sign in, and connect their own phones"
-        />
-      )}
+      {isPortOpen() && <RequireLogin progress={cluster.progress} title="Let colleagues sign in" />}
       <AddedPersonDialog />
-      {!cluster.isAdmin && (
-        <p class="soft">
-          Only an admin can add a new colleague to Tocsin. You can give turns to anybody whom an
-          admin has added.
-        </p>
-      )}
+      {!cluster.isAdmin && <p class="soft">Only an admin can add a new colleague to Tocsin.</p>}
       <form class="flow" onSubmit={submitWith(() => run(save))}>
         <div class="abreast narrow">
           {people.length > 1 && (
@@ -274,7 +265,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
         </div>
         {running !== null && (
           <Outcome
-            hasLaterSteps={stepsOf(cluster.policy).length > 2}
+            laterSteps={stepsOf(cluster.policy).slice(2)}
             team={team}
             stored={stored}
             running={running}
@@ -282,10 +273,9 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
         )}
         {people.length > 1 && <ComingShifts shifts={coming} secondary={names[1] ?? ''} />}
         <ServerWarnings warnings={absences.value ?? []} />
-        {!isSaved && (
+        {!isSaved && effects.length > 0 && (
           <p class="soft">
-            <bdi>{savingText(team, names, cluster)}</bdi>{' '}
-            <bdi>{membersText(team, stored, cluster)}</bdi>
+            <bdi>{effects.join(' ')}</bdi>
           </p>
         )}
         <Problem message={problem} />
@@ -297,7 +287,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
               Save the rotation
             </Button>
             <ButtonLink kind="quiet" href={nextLink(cluster)}>
-              {cluster.target.schedule || 'only' in cluster.target ? 'Cancel' : 'Skip this step'}
+              {cluster.target.schedule || 'only' in cluster.target ? 'Cancel' : 'Skip'}
             </ButtonLink>
           </div>
         )}
@@ -356,13 +346,6 @@ function OtherPeople({ names, onAdd }: OtherPeopleProps) {
   );
 }
 
-const dayFormat = new Intl.DateTimeFormat('en-GB', {
-  timeZone: 'UTC',
-  weekday: 'short',
-  day: 'numeric',
-  month: 'short',
-});
-
 interface TurnListProps {
   readonly team: Team;
   /** Who is on call now with these turns, by the server's answer. */
@@ -374,7 +357,7 @@ interface TurnListProps {
 }
 
 function TurnList({ isSaved, onCall, onChange, onCode, team: { turns } }: TurnListProps) {
-  const { people, shift, start } = turns;
+  const { people } = turns;
   if (people.length === 0) return null;
   return (
     <ol class="turns" aria-label="Turns">
@@ -390,9 +373,6 @@ function TurnList({ isSaved, onCall, onChange, onCode, team: { turns } }: TurnLi
                 <Mark tone="good" icon="person">
                   {isSaved ? 'on call now' : 'on call once saved'}
                 </Mark>
-              )}
-              {i > 0 && (
-                <span class="soft">from {dayFormat.format(start + i * shiftMs(shift))}</span>
               )}
               {i === 0 && onCall.length > 0 && !onCall.includes(name) && (
                 <span class="soft">

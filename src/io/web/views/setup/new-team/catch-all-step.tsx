@@ -37,7 +37,7 @@ export function isCatchAllDone(cluster: Cluster): boolean {
 
 export function CatchAllStep({ cluster }: Props) {
   const { isBusy, problem, run } = useAction();
-  const { policies, unyielding } = firstTeamOf(cluster);
+  const { unyielding } = firstTeamOf(cluster);
   const [warnings, setWarnings] = useState<readonly string[]>([]);
   const save = async (): Promise<void> =>
     setWarnings(await makeCatchAllsYield(cluster).finally(cluster.refresh));
@@ -63,10 +63,8 @@ export function CatchAllStep({ cluster }: Props) {
         </>
       ) : (
         <p>
-          The policy <bdi>{policies[0]?.name}</bdi> is still paged for every alert, also for the
-          alerts of <bdi>{cluster.team?.name}</bdi>. As a catch-all, it gets only the alerts that no
-          other team takes, and the alerts of a team that can wake nobody. So an alert with a wrong
-          or missing label still pages somebody.
+          The first team still gets the alerts of <bdi>{cluster.team?.name}</bdi>. As the catch-all,
+          it gets only alerts that reach no other team.
         </p>
       )}
       {namesOf('file') !== '' && (
@@ -74,12 +72,6 @@ export function CatchAllStep({ cluster }: Props) {
           In the configuration file, add <code>otherwise: true</code> to these subscriptions:{' '}
           <bdi>{namesOf('file')}</bdi>.
         </Note>
-      )}
-      {namesOf('api') !== '' && (
-        <p class="soft">
-          This adds <code>otherwise: true</code> to these subscriptions: <bdi>{namesOf('api')}</bdi>
-          .
-        </p>
       )}
       <Problem message={problem} />
       <ServerWarnings warnings={warnings} />
@@ -102,21 +94,16 @@ export function CatchAllStep({ cluster }: Props) {
 export function CatchAllSign({ cluster }: Props) {
   const { catchAlls, policies, unyielding } = firstTeamOf(cluster);
   const policy = <bdi>{policies[0]?.name}</bdi>;
-  if (cluster.run === 'first')
-    return <Sign state="done">This team gets the alerts that no other team takes.</Sign>;
+  if (cluster.run === 'first') return null;
   if (catchAlls.length === 0) {
     return (
       <Sign state="waiting">
-        No subscription is a catch-all, so only the routes of the file take an alert with a wrong or
-        missing label.
+        The setup has made no catch-all, so an alert with a wrong or missing label may page nobody.
       </Sign>
     );
   }
   return unyielding.length === 0 ? (
-    <Sign state="done">
-      The policy {policy} is the catch-all. It is paged for alerts that no other team takes, and for
-      the alerts of a team that can wake nobody.
-    </Sign>
+    <Sign state="done">The policy {policy} gets alerts that reach no other team.</Sign>
   ) : (
     <Sign state="waiting">
       The policy {policy} also gets the alerts of this team.{' '}
@@ -185,12 +172,7 @@ function FirstTeamName({ cluster }: Props) {
   };
   return (
     <form class="flow source" onSubmit={submitWith(() => run(save))}>
-      <h3>Name the first team too</h3>
-      <p>
-        The policy <bdi>{policy.name}</bdi> belongs to no team, so the leads of all teams can change
-        it and its schedules. With a name, the people of these schedules become a team that owns
-        them.
-      </p>
+      <p>Until the first team has a name, other teams can change its turns.</p>
       <div class="abreast">
         <TextField
           label="Name of the first team"

@@ -34,10 +34,7 @@ export function NameStep({ cluster }: { readonly cluster: Cluster }) {
   };
   return (
     <form class="flow" onSubmit={submitWith(() => run(save))}>
-      <p>
-        A team gets its own turns and its own alerts. Only its members and admins can change them.
-        Everybody can still see, acknowledge and silence all alerts.
-      </p>
+      <p>A team has its own turns and alerts.</p>
       <div class="abreast">
         <TextField
           label="Name of the team"

@@ -39,8 +39,7 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
   const lines = (token: string | null) => (
     <>
       <p>
-        Add this to <code>prometheus.yml</code>, and reload Prometheus. If the file already lists{' '}
-        <code>alertmanagers</code>, add this item to the list.
+        Merge this into <code>prometheus.yml</code>, and reload Prometheus.
       </p>
       <Command name="the lines for Prometheus" text={prometheusLines(url, token)} />
     </>
@@ -51,26 +50,18 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
     const token = /tocsin_[0-9a-f]{40}/.exec(pasted)?.[0];
     return (
       <>
-        <p>
-          Give Prometheus a token now, so that its alerts still arrive once Tocsin asks for a login.
-          Run this on the machine of Tocsin:
-        </p>
+        <p>Run this on Tocsin's machine:</p>
         <LocalCommand
           name="the command for the token"
           progress={progress}
           words={['token', 'add', 'prometheus', '--scope', 'push']}
         />
-        <TextField
-          label="The token that it prints"
-          help="Paste the whole token, and the lines for Prometheus appear."
-          value={pasted}
-          onInput={setPasted}
-        />
+        <TextField label="The token that it prints" value={pasted} onInput={setPasted} />
         {token !== undefined ? (
           lines(token)
         ) : (
           <details>
-            <summary>Connect Prometheus without a token</summary>
+            <summary>Connect without a token</summary>
             <p>
               <strong>These lines work only until Tocsin asks for a login.</strong>
             </p>
@@ -109,9 +100,7 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
   }
   return (
     <>
-      <p>
-        Prometheus needs a token to send alerts. Any token that you have made before keeps working.
-      </p>
+      <p>Prometheus needs a token to send alerts. Earlier tokens keep working.</p>
       <Problem message={problem} />
       <div>
         <Button icon="plus" disabled={isBusy} onClick={() => run(() => makeToken().then(setMade))}>

@@ -59,9 +59,9 @@ interface OnlyThisMachineProps extends SourceProps {
 function OnlyThisMachine({ flags, progress, sender }: OnlyThisMachineProps) {
   return (
     <Note tone="info">
-      <p>Only {sender} on the same machine, and outside a container, can reach this address.</p>
       <details>
-        <summary>Open it to other machines</summary>
+        <summary>Is {sender} on another machine, or in a container?</summary>
+        <p>Then it cannot reach this address yet.</p>
         <Restart progress={progress} flags={flags} />
         {'--carbon' in flags && (
           <p>
@@ -95,8 +95,8 @@ function Prometheus({ progress }: SourceProps) {
         value={typed}
         onInput={setTyped}
       />
-      {reach?.isHttpLocal === true && isLocalUrl(url) && (
-        <OnlyThisMachine sender="a Prometheus" progress={progress} flags={openingFlags(reach)} />
+      {reach?.isHttpLocal === true && isLocalUrl(url) && pushedAlert === null && (
+        <OnlyThisMachine sender="Prometheus" progress={progress} flags={openingFlags(reach)} />
       )}
       {isValid ? (
         <PrometheusLines progress={progress} url={url} />
@@ -104,9 +104,7 @@ function Prometheus({ progress }: SourceProps) {
         <Problem message="Type an address such as http://tocsin.example.com:9093." />
       )}
       {pushedAlert === null ? (
-        <Sign state="waiting">
-          Waiting for the first alert. Prometheus sends nothing until one of its rules fires.
-        </Sign>
+        <Sign state="waiting">Waiting for the first alert to fire.</Sign>
       ) : (
         <Sign state="done">
           The alert <bdi>{pushedAlert}</bdi> has arrived.{' '}
@@ -115,10 +113,10 @@ function Prometheus({ progress }: SourceProps) {
       )}
       <WatchPrometheus />
       <details>
-        <summary>Try it with a rule that always fires</summary>
+        <summary>Fire a test alert</summary>
         <p>
-          Save this in a file of your <code>rule_files</code>. It pages for real, so remove it
-          afterwards.
+          Save this in a file of your <code>rule_files</code>. The alert is critical, so remove the
+          rule afterwards.
         </p>
         <Command name="the rule" text={TEST_RULE} />
       </details>
@@ -146,7 +144,11 @@ function Graphite({ progress }: SourceProps) {
   return (
     <>
       {isCarbonLocal && (
-        <OnlyThisMachine sender="a relay" progress={progress} flags={{ '--carbon': `:${port}` }} />
+        <OnlyThisMachine
+          sender="the relay"
+          progress={progress}
+          flags={{ '--carbon': `:${port}` }}
+        />
       )}
       <p>
         Let carbon-c-relay send Tocsin a copy of your readings. Put this before any rule with{' '}
@@ -250,7 +252,7 @@ function CronJob({ progress }: SourceProps) {
         <Ping key={each.name} heartbeat={each} url={url} secret={keys.get(each.name)} />
       ))}
       {newest.length > 0 && reach?.isHttpLocal === true && isLocalUrl(url) && (
-        <OnlyThisMachine sender="a job" progress={progress} flags={openingFlags(reach)} />
+        <OnlyThisMachine sender="the job" progress={progress} flags={openingFlags(reach)} />
       )}
     </>
   );
