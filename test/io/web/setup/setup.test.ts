@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
@@ -110,7 +111,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await visit(page, page.url().replace(/#.*/, '#/setup/team'));
     await button('Save the rotation').click();
     await button('Turn on paging').click();
-    await button('Watch Prometheus').waitFor();
+    await page.getByRole('link', { name: 'Finish' }).waitFor();
     await visit(page, page.url().replace(/#.*/, '#/alerts'));
     const endsAt = new Date(Date.now() + 3_000).toISOString();
     await api('api/v2/alerts', 'POST', [
@@ -123,10 +124,9 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     const dead = await startNtfyMock();
     dead.refusal.status = 503;
     await visit(page, page.url().replace(/#.*/, '#/setup/done'));
-    await page.getByRole('link', { name: 'Watch Prometheus' }).click();
     await page.getByLabel('Address of Prometheus').fill(`${dead.url}/query?g0.expr=up`);
     await button('Watch Prometheus').click();
-    await page.getByText('The last probe failed').waitFor();
+    await page.getByText('Its last request failed').waitFor();
     await look('watched');
 
     // The manual shows what the setup has made.
@@ -145,6 +145,42 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
       http: { ...monitor.http, interval: '1s' },
     });
     await expect.poll(() => ntfy.pagesOf(ana).at(-1)?.title).toContain('PrometheusDown');
+  });
+
+  longIt('pings an outside service without any alert, until the node stops', async () => {
+    const { api, node, open } = await start();
+    let pings = 0;
+    const service = createServer(({ url }, response) => {
+      pings += Number(url === '/ping/key');
+      response.writeHead(url === '/ping/key' ? 200 : 404).end();
+    });
+    const url = `http://127.0.0.1:${await listenOnNewPort(service)}/ping/key`;
+    onTestFinished(() => service.close().closeAllConnections());
+    const { button, look, page, step } = await open('#/setup/done');
+    await textOf(step).toMatch(/watch of Tocsin is off.*watch of Prometheus is off/);
+    for (const [typed, shown] of [
+      ['key', 'Type a URL such as'],
+      [`${url}-typo`, 'Its last request failed: answered 404'],
+      [` ${url} `, 'is on. Set the outside service to expect a ping every 1 minute'],
+    ] as const) {
+      await page.getByLabel('Ping URL').fill(typed);
+      await button('Watch Tocsin').click();
+      await textOf(step).toContain(shown);
+    }
+    await look('switch');
+    expect(pings).toBeGreaterThan(0);
+
+    await api('tocsin/v1/definitions/monitors/dead-mans-switch', 'PUT', {
+      http: { url, interval: '1s' },
+    });
+    await expect.poll(() => pings).toBeGreaterThan(3);
+    expect(await api('api/v2/alerts')).toEqual([]);
+    expect(await api('tocsin/v1/notifications')).toEqual([]);
+    expect(await api('tocsin/v1/attention')).toMatchObject({ failingMonitors: { count: 0 } });
+    await node.close();
+    const before = pings;
+    await setTimeout(3_000);
+    expect(pings).toBe(before);
   });
 
   it('leads from the starter file to a rotation that critical alerts page', async () => {

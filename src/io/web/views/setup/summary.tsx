@@ -24,8 +24,8 @@ import { CatchAllSign } from './new-team/catch-all-step.tsx';
 import { stepsOf } from './own.ts';
 import { stepLink } from './parts.tsx';
 import { SignInSign } from './sign-in-sign.tsx';
-import { UnwatchedSign } from './sources/watch-prometheus.tsx';
 import { storedTeam } from './team.ts';
+import { Watches } from './watches.tsx';
 
 export function Summary({ cluster }: { readonly cluster: Cluster }) {
   const { people, policy, progress, subscription } = cluster;
@@ -102,9 +102,9 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
           </Sign>
         ))}
         {isFirstRun && progress.pushedAlert !== null && <Sign state="done">Alerts arrive.</Sign>}
-        {isFirstRun && progress.pushedAlert !== null && <UnwatchedSign />}
         <SignInSign cluster={cluster} />
       </div>
+      {isFirstRun && <Watches />}
       <div class="onward">
         <ButtonLink kind="primary" href={linkTo(['alerts'])}>
           Show the alerts

@@ -26,7 +26,6 @@ import { formLink, InputError, SelectField, TextField, useAction } from '../part
 import { Restart } from '../restart.tsx';
 import { PrometheusLines } from './prometheus-lines.tsx';
 import { MAIN_TOOLS, OtherToolSource, ToolSource } from './tool-source.tsx';
-import { WatchPrometheus } from './watch-prometheus.tsx';
 
 interface SourceProps {
   readonly progress: SetupProgress;
@@ -111,7 +110,6 @@ function Prometheus({ progress }: SourceProps) {
           <a href={linkTo(['alerts'])}>Show the alerts</a>
         </Sign>
       )}
-      <WatchPrometheus />
       <details>
         <summary>Fire a test alert</summary>
         <p>
@@ -132,11 +130,11 @@ function Graphite({ progress }: SourceProps) {
   const found = useData<SeriesSearchAnswer>(`tocsin/v1/series?limit=${SERIES_ASKED}`);
   usePolling(found.refresh);
   const { count = 0, series: all = [] } = found.value ?? {};
-  // The series of the demo, and the series that count failed deliveries, come from no relay.
-  const own = isDemo
-    ? /^(?:host\.|demo\.|tocsin\.delivery_failures;)/
-    : /^tocsin\.delivery_failures;/;
-  const series = all.filter((name) => !own.test(name));
+  // The series of the watches and of the demo, and the series that count failed deliveries, come from no relay.
+  const own = /^(?:tocsin\.delivery_failures;|(?:dead-mans-switch|prometheus)\.\w+$)/;
+  const series = all.filter(
+    (name) => !own.test(name) && !(isDemo && /^(?:host|demo)\./.test(name)),
+  );
   if (reach === undefined || reach.carbonPort === null)
     return <Note tone="info">This node does not listen for carbon lines.</Note>;
   const { carbonPort: port, isCarbonLocal, machine } = reach;
