@@ -326,18 +326,18 @@ export function PhoneCode({ name, reader, topic }: PhoneCodeProps) {
           )}
           <Command name="the topic" text={topic.name} />
           <p class="soft small">
-            Keep this topic secret.{reader !== 'account' && ' It is shown only once.'}
+            Keep this topic secret: it gives access to the pages.
+            {reader !== 'account' && ' It is shown only once.'}
           </p>
         </div>
       </div>
       {reader === 'colleague' && (
-        <details>
-          <summary>
-            Is <bdi>{name}</bdi> not with you?
-          </summary>
-          <p>Send this in a private message:</p>
+        <>
+          <p>
+            If <bdi>{name}</bdi> is not with you, send this in a private message:
+          </p>
           <Command name="the invitation" text={invitationOf(topic)} />
-        </details>
+        </>
       )}
       {isLocalUrl(topic.server) && (
         <Note tone="warn">

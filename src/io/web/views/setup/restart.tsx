@@ -22,7 +22,7 @@ interface RestartProps {
 }
 
 const INSTRUCTIONS = {
-  shell: 'Stop Tocsin, and start it with this command.',
+  shell: 'Stop Tocsin, and start it with this command. Your data is kept.',
   systemd:
     'Add these flags to the service, and restart it. With the Debian package, they go into ARGS in /etc/default/tocsin.',
   container:
@@ -105,8 +105,8 @@ function FirstAdmin({ progress }: ProgressProps) {
   return (
     <li>
       <p>
-        Run this on Tocsin's machine{name === '' && ', with your name as NAME'}, and open its link
-        to make your account.
+        Run this on Tocsin's machine{name === '' && ', with your name as NAME'}, and open the
+        printed link to make your account.
       </p>
       <LocalCommand
         name="the command for your account"

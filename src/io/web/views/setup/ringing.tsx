@@ -19,11 +19,6 @@ export function Ringing({ person }: { readonly person: DefinitionItem }) {
     <details>
       <summary>No sound, or no button?</summary>
       <p>If you see no button, expand the notification or hold your finger on it.</p>
-      <p>
-        <strong>
-          If the test page made no sound, a real page will not wake <bdi>{person.name}</bdi> either.
-        </strong>
-      </p>
       {kinds.map((kind) => ADVICE[kind] && <p key={kind}>{ADVICE[kind]}</p>)}
       {others.length > 0 && <p>Do not rely on {others.join(' or ')} to ring on a muted phone.</p>}
       {!kinds.includes('call') && !kinds.includes('pushover') && (

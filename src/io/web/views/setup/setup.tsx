@@ -96,7 +96,7 @@ const STEPS_OF_TEAM: readonly Step[] = [
   {
     name: 'catch-all',
     label: 'First team',
-    title: 'Relieve the first team',
+    title: 'Avoid double pages',
     isDone: isCatchAllDone,
     Body: CatchAllStep,
   },

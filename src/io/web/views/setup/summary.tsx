@@ -8,6 +8,7 @@ import { useData } from '../../core/data.ts';
 import { integrationName } from '../../core/integrations.ts';
 import { ownTroubles } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';
+import { isPortOpen } from '../definitions/accounts/logins.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { pagingText } from './choices.ts';
 import {
@@ -102,7 +103,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
           </Sign>
         ))}
         {isFirstRun && progress.pushedAlert !== null && <Sign state="done">Alerts arrive.</Sign>}
-        <SignInSign cluster={cluster} />
+        {(isFirstRun || !isPortOpen()) && <SignInSign cluster={cluster} />}
       </div>
       {isFirstRun && <Watches />}
       <div class="onward">

@@ -256,12 +256,14 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
               />
             </>
           )}
-          <SelectField
-            label="Wait for an answer"
-            value={wait}
-            options={[...new Set([...WAITS, first.wait])].map((each) => [each, waitText(each)])}
-            onInput={setWait}
-          />
+          {people.length > 0 && (
+            <SelectField
+              label="Wait for an answer"
+              value={wait}
+              options={[...new Set([...WAITS, first.wait])].map((each) => [each, waitText(each)])}
+              onInput={setWait}
+            />
+          )}
         </div>
         {running !== null && (
           <Outcome

@@ -105,7 +105,7 @@ export function PhoneTest({ cluster, isOwn = false, isStep = false, person }: Ph
           {!isAnswered ? (
             <p>
               {isOwn ? 'Lock and mute your phone' : <>Ask {name} to lock and mute the phone</>}, as
-              at night. The page must still ring.
+              at night. If the test makes no sound, a real page will not either.
             </p>
           ) : isPhoneTested(cluster, person) ? (
             <Sign state="done">{name} has acknowledged a page from its message.</Sign>

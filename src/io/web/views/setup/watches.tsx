@@ -77,6 +77,7 @@ export function Watches() {
   return (
     <section class="flow source">
       <h3>Get told if monitoring stops</h3>
+      <p>A stopped Tocsin or Prometheus cannot page you about its own outage.</p>
       <Watch
         subject="Tocsin"
         label="Ping URL of an outside service, such as Healthchecks.io"

@@ -50,13 +50,18 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
     const token = /tocsin_[0-9a-f]{40}/.exec(pasted)?.[0];
     return (
       <>
-        <p>Run this on Tocsin's machine:</p>
+        <p>To make a token for Prometheus, run this on Tocsin's machine:</p>
         <LocalCommand
           name="the command for the token"
           progress={progress}
           words={['token', 'add', 'prometheus', '--scope', 'push']}
         />
-        <TextField label="The token that it prints" value={pasted} onInput={setPasted} />
+        <TextField
+          label="The token that it prints"
+          placeholder="Paste it to get the lines for Prometheus"
+          value={pasted}
+          onInput={setPasted}
+        />
         {token !== undefined ? (
           lines(token)
         ) : (
