@@ -114,6 +114,22 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
       { name: 'payments', definition: { people: ['gita', 'hugo'] } },
       { name: 'platform', definition: { people: ['ana', 'ben'] } },
     ]);
+    const steps = ['payments-primary', 'payments-secondary', 'ana'].map((name) => ({
+      notify: [name],
+      wait: '15m',
+    }));
+    await api('tocsin/v1/definitions/escalations/payments', 'PUT', {
+      team: 'payments',
+      setup: 'team',
+      steps,
+    });
+    await admin.link("Open the team's page").click();
+    await admin.link('Change the turns').click();
+    await textOf(admin.step).toContain(
+      'A page goes to gita, after 15 minutes to hugo, then to ana,',
+    );
+    await admin.link('Back to the team').click();
+    await admin.link('Change the turns').waitFor();
     await admin.go('#/setup/team');
     await textOf(admin.page.getByRole('list', { name: 'Turns' })).toMatch(/^(?!.*gita).*ana/s);
 

@@ -250,6 +250,8 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
       /^(.*?\(done\)){4}$/,
     );
     await other.look('done');
+    await other.link('Name your team').click();
+    await other.field('Name of the team').waitFor();
   });
 
   longIt('pages a team of one in the demo, but never for its Watchdog or its wave', async () => {

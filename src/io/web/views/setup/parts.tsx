@@ -29,13 +29,16 @@ interface OnwardProps {
   readonly children?: ComponentChildren;
 }
 
+/** Whether a team's page has opened only this step. The link to any other step then leads back to that page. */
+export const isSingleStep = (): boolean => 'only' in setupTarget();
+
 /** The row of buttons at the end of a step. */
 export function Onward({ children, isDone, to }: OnwardProps) {
   return (
     <div class="onward">
       {isDone && (
         <ButtonLink kind="primary" href={stepLink(to)}>
-          {to === 'done' ? 'Finish' : 'Continue'}
+          {isSingleStep() ? 'Back to the team' : to === 'done' ? 'Finish' : 'Continue'}
         </ButtonLink>
       )}
       {children}

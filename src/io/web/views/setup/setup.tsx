@@ -21,7 +21,7 @@ import { hasChannels, isPaging, useCluster, type Cluster } from './cluster.ts';
 import { CatchAllStep, isCatchAllDone } from './new-team/catch-all-step.tsx';
 import { NameStep } from './new-team/name-step.tsx';
 import type { Target } from './own.ts';
-import { stepLink, type StepName } from './parts.tsx';
+import { isSingleStep, stepLink, type StepName } from './parts.tsx';
 import { PhoneStep } from './phone-step.tsx';
 import './setup.css';
 import { Summary } from './summary.tsx';
@@ -183,7 +183,7 @@ function Steps({ asked, flow: { steps, title }, target }: StepsProps) {
   const isRefusing = ownTroubles.value?.some(({ kind }) => kind === 'refused-sender') === true;
   return (
     <div class="page setup">
-      {target.team !== undefined && (
+      {target.team !== undefined && isSingleStep() && (
         <a class="way-back" href={teamLink(target.team)}>
           ← The team's page
         </a>

@@ -9,6 +9,7 @@ import { integrationName } from '../../core/integrations.ts';
 import { ownTroubles } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';
 import { isPortOpen } from '../definitions/accounts/logins.ts';
+import { teamLink } from '../definitions/kinds.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { pagingText } from './choices.ts';
 import {
@@ -22,15 +23,15 @@ import {
 } from './cluster.ts';
 import { needsAddress } from './link-problem.tsx';
 import { CatchAllSign } from './new-team/catch-all-step.tsx';
-import { stepsOf } from './own.ts';
+import { pagingStepsOf } from './own.ts';
 import { stepLink } from './parts.tsx';
 import { SignInSign } from './sign-in-sign.tsx';
 import { storedTeam } from './team.ts';
 import { Watches } from './watches.tsx';
 
 export function Summary({ cluster }: { readonly cluster: Cluster }) {
-  const { people, policy, progress, subscription } = cluster;
-  const onCall = onCallText(cluster, stepsOf(policy)[0]?.notify?.[0]);
+  const { people, policy, progress, subscription, team } = cluster;
+  const onCall = onCallText(cluster, pagingStepsOf(policy, cluster.receivers)[0]?.notify?.[0]);
   const hasLocalLinks = Boolean(progress.reach?.linkProblem) && people.some(needsAddress);
   const inRotation =
     storedTeam(cluster, Date.now())?.turns.people ??
@@ -107,10 +108,18 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
       </div>
       {isFirstRun && <Watches />}
       <div class="onward">
-        <ButtonLink kind="primary" href={linkTo(['alerts'])}>
-          Show the alerts
-        </ButtonLink>
-        <ButtonLink href={linkTo(['on-call'])}>Show who is on call</ButtonLink>
+        {team !== undefined ? (
+          <ButtonLink kind="primary" href={teamLink(team.name)}>
+            Open the team's page
+          </ButtonLink>
+        ) : (
+          policy?.owner === 'api' && (
+            <ButtonLink kind="primary" href={watchedLink('teams')}>
+              Name your team
+            </ButtonLink>
+          )
+        )}
+        <ButtonLink href={linkTo(['alerts'])}>Show the alerts</ButtonLink>
         {policy !== undefined && (
           <ButtonLink kind="quiet" icon="plus" needs="admin" href={linkTo(['setup', 'name'])}>
             Add a team

@@ -24,7 +24,16 @@ import { ComingShifts } from './coming-shifts.tsx';
 import { named } from './names.ts';
 import { useAbsenceWarnings, useComingShifts } from './on-call-now.ts';
 import { stepsOf } from './own.ts';
-import { formLink, SelectField, ServerWarnings, stepLink, TextField, useAction } from './parts.tsx';
+import {
+  formLink,
+  isSingleStep,
+  Onward,
+  SelectField,
+  ServerWarnings,
+  stepLink,
+  TextField,
+  useAction,
+} from './parts.tsx';
 import { RequireLogin } from './restart.tsx';
 import { handOverOf, lastHandOver, wallTime, type HandOver } from './rotation.ts';
 import { Outcome, peopleOf, waitText } from './team-outcome.tsx';
@@ -124,10 +133,11 @@ function nextLink({ target: { schedule } }: Cluster): string {
 }
 
 function Continue({ cluster }: { readonly cluster: Cluster }) {
+  if (cluster.target.schedule === undefined) return <Onward isDone to="alerts" />;
   return (
     <div class="onward">
       <ButtonLink kind="primary" href={nextLink(cluster)}>
-        {cluster.target.schedule === undefined ? 'Continue' : 'Show the calendar'}
+        Show the calendar
       </ButtonLink>
     </div>
   );
@@ -226,7 +236,9 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           }
         />
       </div>
-      {isPortOpen() && <RequireLogin progress={cluster.progress} title="Let colleagues sign in" />}
+      {isPortOpen() && cluster.run === 'first' && (
+        <RequireLogin progress={cluster.progress} title="Let colleagues sign in" />
+      )}
       <AddedPersonDialog />
       {!cluster.isAdmin && <p class="soft">Only an admin can add a new colleague to Tocsin.</p>}
       <form class="flow" onSubmit={submitWith(() => run(save))}>
@@ -289,7 +301,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
               Save the rotation
             </Button>
             <ButtonLink kind="quiet" href={nextLink(cluster)}>
-              {cluster.target.schedule || 'only' in cluster.target ? 'Cancel' : 'Skip'}
+              {cluster.target.schedule || isSingleStep() ? 'Cancel' : 'Skip'}
             </ButtonLink>
           </div>
         )}
