@@ -3,6 +3,7 @@
  * unknown part. Its memory holds the open incidents, and the incidents and pages of the last two days.
  */
 
+import { labelValue } from '../../../commands/labels.ts';
 import { DIP_MS_MAX, dipEndOf } from '../../../projections/fold/alerting/on-call/dips.ts';
 import { escalatingRoutesOf } from '../../../projections/fold/alerting/on-call/directory.ts';
 import type { Alert, AlertingState } from '../../../projections/fold/state/state.ts';
@@ -13,7 +14,7 @@ import type { Annex } from '../journal/annexes.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
-import type { Incident } from './incident.ts';
+import { isTestPage, type Incident } from './incident.ts';
 import { SentPages, type SentPage } from './sent-pages.ts';
 
 /**
@@ -50,6 +51,9 @@ export class IncidentFollower {
   /** The incidents that are not complete yet, also if their alert has fired again. */
   readonly #incomplete = new Set<Followed>();
   readonly #pages = new SentPages();
+  /** The numbers of the running escalations, by the key of their group. */
+  readonly #escalations = new Map<string, number>();
+  #escalationCount = 0;
   /** The time at which the range has ended; Infinity until then. */
   #rangeEndedAt = Infinity;
   /** The time at which the current unknown part began; null outside of such a part. */
@@ -123,9 +127,7 @@ export class IncidentFollower {
       case 'step':
       case 'paused':
       case 'stopped':
-        for (const { incident, urgentPolicies } of this.#followedAmong(event.alerts))
-          incident.isUrgent ||= urgentPolicies.includes(event.escalation);
-        return;
+        return this.#onEscalation(event);
       case 'accepted':
       case 'outcome':
         return annex?.page && this.#onPage(event, annex.page);
@@ -164,6 +166,23 @@ export class IncidentFollower {
     }
   }
 
+  #onEscalation(event: EventOf<'step' | 'paused' | 'stopped'>): void {
+    const { alerts, escalation, group, round, step, what } = event;
+    // The end of the group's previous escalation may lie in an unknown part.
+    if (what === 'step' && round === 1 && step === 1) this.#escalations.delete(group);
+    for (const { incident, urgentPolicies } of this.#followedAmong(alerts))
+      if (urgentPolicies.includes(escalation)) this.#joinEscalation(incident, group);
+    if (what === 'stopped') this.#escalations.delete(group);
+  }
+
+  /** Notes that the group's escalation, which has high urgency, has the incident's alert. */
+  #joinEscalation(incident: Incident, group: string): void {
+    incident.isUrgent = true;
+    if (incident.escalation !== null) return;
+    incident.escalation = this.#escalations.get(group) ?? this.#escalationCount++;
+    this.#escalations.set(group, incident.escalation);
+  }
+
   #onAck(event: EventOf<'ack'>, { isSilenced }: Annex): void {
     const { at, author, comment, isHeld, isRestored } = event;
     const { incident, urgentPolicies = [] } = this.#latest.get(event.fingerprint) ?? {};
@@ -198,7 +217,7 @@ export class IncidentFollower {
       // that pages only because somebody has reassigned it begins no incident of high urgency.
       const isReassigned = incident.reassignments.length > 0;
       const canBegin = isReassigned ? urgentPolicies.length > 0 : !incident.isCarried;
-      incident.isUrgent ||= about.policy !== undefined && canBegin;
+      if (about.policy !== undefined && canBegin) this.#joinEscalation(incident, event.group);
       const { pages } = incident;
       if (pages.length < LIMITS.pages && pages.lastIndexOf(page) < 0) pages.push(page);
     }
@@ -213,7 +232,7 @@ export class IncidentFollower {
   ): Followed {
     const answers = { isUrgent: false, isHeld: false, acknowledged: null, lastOwner: null };
     const lists = { policies: [], pages: [], notes: [], reassignments: [] };
-    const incident = { ...start, end: null, dips: 0, ...answers, ...lists };
+    const incident = { ...start, end: null, dips: 0, escalation: null, ...answers, ...lists };
     const followed = { incident, urgentPolicies: [], isInRange: false };
     this.#latest.set(start.fingerprint, followed);
     if (!start.isCarried || this.#listeners.wantsCarried === true) this.#incomplete.add(followed);
@@ -268,6 +287,10 @@ export class IncidentFollower {
     this.#incomplete.delete(followed);
     const { incident, isInRange } = followed;
     incident.pages = incident.pages.filter(({ result }) => result !== 'rejected');
+    incident.isUrgent &&= !isTestPage(
+      incident.labels,
+      labelValue(incident.source.annotations, 'summary'),
+    );
     if (isInRange) this.#listeners.onIncident(incident);
   }
 }

@@ -1,9 +1,11 @@
 /** Defines an incident: one firing of an alert, dips included, with what people did about it. Times are epoch milliseconds. */
 
-import type { Labels } from '../../../commands/labels.ts';
+import { labelValue, type Labels } from '../../../commands/labels.ts';
+import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import type { ResolvedCause } from '../../../projections/fold/state/transitions.ts';
 import type { AlertTexts } from '../../../projections/views/views.ts';
 import { alertTitle } from '../../base/lib/text/alert-title.ts';
+import { isTestSummary } from '../../base/lib/text/test-page.ts';
 import { alertTexts } from '../../base/template/alert-texts.ts';
 import type { IncidentAnswer } from '../../service/api/incidents.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
@@ -30,9 +32,11 @@ export interface Incident {
   readonly policies: string[];
   /**
    * Whether the firing began or joined an escalation of high urgency, or a hold of such a policy took it. The review
-   * counts exactly these incidents. It is false for a carried incident.
+   * counts exactly these incidents. It is false for a carried incident, and for a test page.
    */
   isUrgent: boolean;
+  /** Numbers the first escalation of high urgency that had the alert, within one reading. Null if there was none. */
+  escalation: number | null;
   /** Whether a hold took the alert before any person had acknowledged it. */
   isHeld: boolean;
   /** The first acknowledgement by a person; null if there was none. */
@@ -60,6 +64,10 @@ export type IncidentNote = Pick<
   EventOf<'noted'>,
   'actor' | 'at' | 'author' | 'fingerprint' | 'text'
 >;
+
+export function isTestPage(labels: Labels, summary: string): boolean {
+  return labelValue(labels, 'alertname') === PAGE_ALERT_NAME && isTestSummary(summary);
+}
 
 /** Returns how an incident was first answered. */
 export function answerOf({ acknowledged, isHeld }: Incident): IncidentAnswer['answer'] {

@@ -2,7 +2,7 @@
 
 import { labelValue } from '../../../commands/labels.ts';
 import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { answerOf, durationMsOf, type Incident } from '../incidents/incident.ts';
+import { answerOf, durationMsOf, isTestPage, type Incident } from '../incidents/incident.ts';
 import { readIncidents } from '../incidents/read.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
 import { Noise } from '../noise.ts';
@@ -50,7 +50,9 @@ export async function readFacts(
       if (event.at >= current.from && (event.what === 'firing' || event.what === 'resolved'))
         noise.take(event, from);
     },
-    onPage: (page) => sent.push(page),
+    onPage(page) {
+      if (!page.alerts.some(({ labels, summary }) => isTestPage(labels, summary))) sent.push(page);
+    },
     onIncident(incident) {
       const counted = countedOf(incident, owners);
       for (const page of incident.pages)
@@ -88,6 +90,7 @@ function countedOf(incident: Incident, owners: PastOwners): CountedIncident {
   return {
     alertname: labelValue(labels, 'alertname'),
     firedAt: startedAt,
+    escalation: incident.escalation,
     answer,
     acknowledgedAt: acknowledged?.at ?? null,
     resolvedAt: durationMs === null ? null : startedAt + durationMs,

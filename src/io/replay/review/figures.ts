@@ -21,6 +21,8 @@ import { coveredMs, daysOf, within } from './periods.ts';
 export interface CountedIncident {
   readonly alertname: string;
   readonly firedAt: number;
+  /** Incidents that shared their first escalation have the same number. Null if only a hold had the incident. */
+  readonly escalation: number | null;
   readonly answer: ReturnType<typeof answerOf>;
   /** When a person first acknowledged the incident; null if nobody did. */
   readonly acknowledgedAt: number | null;
@@ -223,6 +225,7 @@ function incidentFiguresOf(incidents: readonly CountedIncident[]): IncidentFigur
   const held = others.filter(({ answer }) => answer === 'held').length;
   return {
     incidents: incidents.length,
+    escalations: new Set(incidents.flatMap(({ escalation }) => escalation ?? [])).size,
     acknowledged: acknowledged.length,
     held,
     unanswered: others.length - held,

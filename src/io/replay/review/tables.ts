@@ -62,6 +62,9 @@ const TOTALS: readonly Figure<Totals>[] = [
   ...LOAD,
 ];
 
+/** This figure comes after all other columns, so that these keep their released positions in CSV. */
+const ESCALATIONS = count('escalations');
+
 const OF_ALERT: readonly Figure<AlertFigures>[] = [
   ...(['sleep', 'interruptions', 'incidents'] as const).map(count),
   {
@@ -122,13 +125,18 @@ function cellsOf(review: Review, table: ReviewTable, layout: Layout): Cells {
     ...figures.flatMap((figure) => layout.cells(figure, row)),
     ...layout.endCells,
   ];
+  const totalTitles = [...titles(TOTALS), ...layout.titles(ESCALATIONS)];
+  const totalCells = (row: Compared<Totals>): readonly string[] => [
+    ...cells(TOTALS, row),
+    ...layout.cells<Totals>(ESCALATIONS, row),
+  ];
   switch (table) {
     case 'summary':
-      return [titles(TOTALS), cells(TOTALS, summary)];
+      return [totalTitles, totalCells(summary)];
     case 'teams':
       return [
-        ['team', ...titles(TOTALS)],
-        ...teams.map((row) => [row.team ?? '', ...cells(TOTALS, row)]),
+        ['team', ...totalTitles],
+        ...teams.map((row) => [row.team ?? '', ...totalCells(row)]),
       ];
     case 'people':
       return [

@@ -30,7 +30,9 @@ export const incidentSchema = z
     policies: stringList.describe('The policies of the alert, also after a reassignment.'),
     isUrgent: z
       .boolean()
-      .describe('Whether the firing began or joined an escalation of high urgency in the range.'),
+      .describe(
+        'Whether the firing began or joined an escalation of high urgency in the range. False for a test page.',
+      ),
     answer: z.enum(INCIDENT_ANSWERS).describe('`held` means that a hold took the alert first.'),
     acknowledged: z
       .object({ at: time, by: z.string() })

@@ -36,7 +36,14 @@ const percentiles = z
   );
 
 const incidentFigures = z.object({
-  incidents: z.number().describe('Firings that began an escalation of high urgency.'),
+  incidents: z
+    .number()
+    .describe('Firings that began an escalation of high urgency, except test pages.'),
+  escalations: z
+    .number()
+    .describe(
+      'The escalations that these incidents formed. Only the first escalation of an incident counts.',
+    ),
   acknowledged: z.number().describe('Incidents that a person acknowledged, and no hold before.'),
   held: z.number().describe('Incidents that a hold took before any person answered.'),
   unanswered: z.number().describe('The other incidents.'),

@@ -85,6 +85,7 @@ function totalsOf(ledger: Ledger) {
   };
   return {
     incidents: ledger.incidents.length,
+    escalations: answered('acknowledged', 'unanswered').length,
     acknowledged: answered('acknowledged').length,
     held: answered('held').length,
     unanswered: answered('unanswered').length,

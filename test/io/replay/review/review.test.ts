@@ -89,6 +89,34 @@ it('prints each figure beside the period before, and nothing about teams if ther
   expect(text).not.toMatch(/team/i);
 });
 
+it('counts the alerts that page together as one escalation, in the last columns of CSV', async () => {
+  const scenario = night(night(scenarioWith(file()), 5), 6);
+  for (const host of ['a', 'b', 'c']) scenario.push({ alertname: 'Storm', host }).wait('11m');
+  // The second round of the escalation is no further escalation.
+  const directory = await recorded(scenario.wait('5h'));
+
+  const csv = await ask(reviewCommand, directory, '--table', 'summary', '-o', 'csv');
+
+  expect((await jsonOf(directory)).summary.current).toMatchObject({ incidents: 5, escalations: 3 });
+  expect(csv.lines[0]).toMatch(/,complete_before,escalations,escalations_before$/);
+});
+
+it('leaves out test pages, but no page that is about a test system', async () => {
+  const scenario = scenarioWith(file());
+  const summaries = ['Test page from the setup. Acknowledge it.', 'test', 'Test cluster is down'];
+  for (const [id, summary] of summaries.entries()) {
+    const labels = ['alertname', 'TocsinPage', 'id', String(id), 'to', 'ops'];
+    scenario.append({ kind: 'page', labels, to: 'ops', summary, author: 'dee' }).wait('20m');
+  }
+  const directory = await recorded(scenario);
+
+  const { summary } = await jsonOf(directory);
+  const listed = await ask(incidentsCommand, directory, '--urgency', 'high');
+
+  expect(summary.current).toMatchObject({ incidents: 1, escalations: 1, sleep: 1 });
+  expect(listed.lines.slice(1)).toEqual([expect.stringContaining('2026-01-05T00:40')]);
+});
+
 it('reviews the whole day if both flags name that day', async () => {
   const { periods, summary } = await jsonOf((await site()).directory, ...days('07', '07'));
 

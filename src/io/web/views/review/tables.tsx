@@ -29,6 +29,7 @@ const count = <Key extends string>(
 /** Selecting all hours leaves out the incidents that paged nobody. */
 const INTERRUPTIONS = count('interruptions', { hour: '0-23' });
 const SLEEP = count('sleep', { hour: '22-7' });
+const ESCALATIONS: Measure<Totals> = { of: ({ escalations }) => escalations };
 const UNCONFIRMED: Measure<LoadFigures> = { of: ({ unconfirmed }) => unconfirmed };
 const ON_CALL: Measure<{ onCallMs: number }> = { of: ({ onCallMs }) => onCallMs, unit: 'hours' };
 
@@ -36,6 +37,7 @@ const ON_CALL: Measure<{ onCallMs: number }> = { of: ({ onCallMs }) => onCallMs,
 const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
   {
     Incidents: count('incidents'),
+    'Escalations they formed': ESCALATIONS,
     Acknowledged: count('acknowledged', { answer: 'acknowledged' }),
     Held: count('held', { answer: 'held' }),
     Unanswered: count('unanswered', { answer: 'unanswered' }),
@@ -66,7 +68,7 @@ export function Summary({ review }: ReviewProps) {
     <Section
       review={review}
       title="Summary"
-      about="An incident is a firing that began an escalation of high urgency. The pages of a person within five minutes are one interruption."
+      about="Each urgent alert is an incident. Alerts that page together form one escalation. A person's pages within five minutes are one interruption. Test pages do not count."
       tables={{ summary: 'CSV' }}
     >
       <div class="tiles">
@@ -112,6 +114,7 @@ export function Teams({ review }: ReviewProps) {
     team === null ? 'No team' : <a href={linkTo(['review'], { ...query, team })}>{team}</a>;
   const figures = figureColumns<Totals, TeamRow>(review, ({ policies }) => ({ policy: policies }), {
     Incidents: count('incidents'),
+    Escalations: ESCALATIONS,
     Unanswered: count('unanswered', { answer: 'unanswered' }),
     'To acknowledge': timeTo('toAcknowledge', 'medianMs'),
     'To resolve': timeTo('toResolve', 'medianMs'),
