@@ -6,6 +6,7 @@ import {
   type TimelineEvent,
 } from '../../../../src/io/replay/timeline/timeline-event.ts';
 import { groupRepeats } from '../../../../src/io/web/views/history/repeats.ts';
+import { UNANSWERED_DETAILS } from '../../../../src/projections/fold/alerting/notifications/deliveries.ts';
 
 const EVENT = { index: 1, at: null, subject: 'ben/ntfy[0]', text: '' };
 
@@ -39,6 +40,39 @@ it('says that the service, and not the person, accepted a message', () => {
   expect(textsOf(event).shortText).toBe(
     'was sent a message about 1 firing alert; the service accepted the message, and had not yet confirmed its delivery',
   );
+});
+
+it('never says that a person refused a message', () => {
+  const event = {
+    what: 'outcome',
+    result: 'rejected',
+    nextTryAt: 0,
+    group: '',
+    firing: ['a'],
+    resolved: [],
+  };
+  expect(textsOf({ ...event, status: 0, detail: `${UNANSWERED_DETAILS[0]}CA1` })).toMatchObject({
+    label: 'unanswered',
+    shortText: 'did not answer a call about 1 firing alert',
+  });
+  expect(textsOf({ ...event, status: 401, detail: '' }).shortText).toBe(
+    'did not get a message about 1 firing alert (401)',
+  );
+});
+
+it('gives a page by hand one entry, and its failed message another', () => {
+  const page = { ...EVENT, fingerprint: 'a', labels: { alertname: 'TocsinPage' } };
+  const message = { ...EVENT, what: 'outcome', firing: ['a'] };
+  const groups = groupRepeats([
+    { ...page, what: 'ack' },
+    { ...message, result: 'rejected' },
+    { ...message, result: 'delivered' },
+    { ...EVENT, what: 'step', alerts: ['a'] },
+    { ...page, what: 'firing' },
+    { ...page, what: 'page' },
+    { ...page, what: 'page', fingerprint: 'b' },
+  ]);
+  expect([...groups.values()].map(({ length }) => length)).toEqual([5, 1, 1]);
 });
 
 const ID = '3f2b8c1e-7a54-4d09-9b1c-5e6f7a8b9c0d';

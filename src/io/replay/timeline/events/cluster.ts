@@ -176,7 +176,12 @@ export const admin = defineEvent(
     stage: 'input',
     subject: ({ actor }) => actorText(actor),
     text: adminText,
-    shortText: (event) => `${actorName(event.actor)} ${adminText(event)}`,
+    shortText(event) {
+      const name = actorName(event.actor);
+      const isOwn =
+        event.subject === name && ['redeemInvitation', 'changePassword'].includes(event.action);
+      return `${name} ${isOwn ? ACTIONS[event.action] : adminText(event)}`;
+    },
     concerns: () => false,
     fromTransition: {
       admin: ({ action, actor = null, detail, subject }, position) => [

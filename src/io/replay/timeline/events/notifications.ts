@@ -13,6 +13,7 @@ import {
   isReceiverStatus,
   type FinalOutcome,
 } from '../../../../commands/notifications/delivery.ts';
+import { isUnansweredCall } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
 import { keyOf } from '../../../../projections/fold/alerting/notifications/uncertain-deliveries.ts';
 import type { Notification, State } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
@@ -227,6 +228,7 @@ function notificationText(event: { notification: string; bundle?: string | undef
 /** Describes a notification by the labels of its group, because the event has only the fingerprints of its alerts. */
 function contentText(
   event: Omit<Content, 'bundle'> & { readonly unrecovered?: readonly string[] | undefined },
+  noun = 'a message',
 ): string {
   const ended = event.unrecovered?.length ?? 0;
   const counts = Object.entries({
@@ -238,7 +240,7 @@ function contentText(
     .map(([state, count]) => counted(count, `${state} alert`));
   const labels = groupName(event.group);
   const about = counts.length === 0 ? '' : ` about ${counts.join(' and ')}`;
-  return `a message${about}${labels && ` of ${labels}`}`;
+  return `${noun}${about}${labels && ` of ${labels}`}`;
 }
 
 const ABOUT_NOTIFICATION = {
@@ -336,7 +338,7 @@ export const accepted = defineEvent(
 const RESULT_WORDS = {
   delivered: { label: 'delivered', verb: 'got' },
   retry: { label: 'failed', verb: 'did not get' },
-  rejected: { label: 'refused', verb: 'refused' },
+  rejected: { label: 'refused', verb: 'did not get' },
   unknown: { label: 'uncertain', verb: 'may have got' },
 } as const;
 
@@ -347,6 +349,10 @@ function answerText({
 }: Pick<FinalOutcome, 'detail' | 'result' | 'status'>): string {
   const code = isReceiverStatus(status) ? `${result} ${status}` : result;
   return detail === '' ? code : `${code}: ${detail}`;
+}
+
+function isUnanswered({ detail, result }: Pick<FinalOutcome, 'detail' | 'result'>): boolean {
+  return isUnansweredCall({ lastResult: `${result}: ${detail}` });
 }
 
 export const outcome = defineEvent(
@@ -370,8 +376,9 @@ export const outcome = defineEvent(
       const next = nextTryAt === 0 ? '' : `; next try at ${timeText(nextTryAt)}`;
       return `${answerText(event)} (${tookMs} ms, try ${tries} of ${notificationText(event)}${next})`;
     },
-    label: ({ result }) => RESULT_WORDS[result].label,
+    label: (event) => (isUnanswered(event) ? 'unanswered' : RESULT_WORDS[event.result].label),
     shortText(event) {
+      if (isUnanswered(event)) return `did not answer ${contentText(event, 'a call')}`;
       const why = event.result === 'delivered' ? '' : ` (${failureReason(answerText(event))})`;
       return `${RESULT_WORDS[event.result].verb} ${contentText(event)}${why}`;
     },

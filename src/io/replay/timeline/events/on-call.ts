@@ -2,8 +2,13 @@
 
 import { z } from 'zod';
 import { channelSuffix, type Actor } from '../../../../commands/actor.ts';
-import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
+import {
+  fingerprint as fingerprintOf,
+  labelValue,
+  type Labels,
+} from '../../../../commands/labels.ts';
 import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/amendments.ts';
+import { get } from '../../../../projections/fold/state/store/table.ts';
 import type {
   AckEndCause,
   ReassignmentEndCause,
@@ -327,24 +332,31 @@ export function reassignmentText(
  */
 export const page = defineEvent(
   ['page', 'close'],
-  { ...ACK_FIELDS, to: z.string() },
+  {
+    ...ACK_FIELDS,
+    to: z.string(),
+    /** For `page`: the text of the page. A journal of release 0.5.0 lacks it. */
+    summary: z.string().optional(),
+  },
   {
     ...ABOUT_ACK,
     label: ({ what }) => (what === 'page' ? 'paged' : 'page closed'),
     shortText: pageText,
     text: (event) => pageText({ ...event, actor: null }) + actorSuffix(event.actor ?? undefined),
     fromTransition: {
-      pageOpened: ({ kind: _kind, ...fields }, position) => [
-        { ...position, what: 'page', ...fields },
-      ],
+      pageOpened({ kind: _kind, ...fields }, position, { after }) {
+        const alert = after && get(after.alerts, fields.fingerprint);
+        const summary = labelValue(alert?.annotations ?? [], 'summary');
+        return [{ ...position, what: 'page', ...fields, summary }];
+      },
       pageClosed: ({ kind: _kind, ...fields }, position) => [
         { ...position, what: 'close', ...fields },
       ],
     },
     fromCommand: {
-      page({ actor = null, author, labels, to }, position) {
+      page({ actor = null, author, labels, summary, to }, position) {
         const fingerprint = fingerprintOf(labels);
-        return [{ ...position, what: 'page', fingerprint, labels, to, author, actor }];
+        return [{ ...position, what: 'page', fingerprint, labels, to, author, actor, summary }];
       },
       closePage: ({ actor = null, fingerprint }, position) => [
         { ...position, what: 'close', fingerprint, labels: [], to: '', author: '', actor },

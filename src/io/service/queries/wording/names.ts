@@ -3,6 +3,7 @@
 import { integrationKey } from '../../../../commands/config/config.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
 import type { Verdict } from '../../../../commands/notifications/decisions.ts';
+import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { AlertingState } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
@@ -140,6 +141,8 @@ export function contextText({
 /** Returns the labels in a group key, which begins with the route. The label `alertname` is shown by its value alone. */
 export function groupName(key: string): string {
   const at = key.indexOf('}:{');
+  // The labels of a page by hand are mostly its random id.
+  if (key.startsWith(`alertname="${PAGE_ALERT_NAME}"`, at + 3)) return 'a page by hand';
   return at < 0 ? '' : key.slice(at + 3, -1).replace(/^alertname="([^"\\]*)"/, '$1');
 }
 

@@ -11,8 +11,15 @@ import { counted } from '../../core/counted.ts';
 import { nounOf } from '../../core/nouns.ts';
 import { linkTo } from '../../core/router.ts';
 import { toneOfSeverity } from '../../core/tones.ts';
-import { alertsOf, timesText, wordOf, type Repeats, type HistoryEvent } from './repeats.ts';
-import { headlineOf, nameOf, textOf } from './sentences.ts';
+import {
+  alertsOf,
+  isOfPage,
+  timesText,
+  wordOf,
+  type Repeats,
+  type HistoryEvent,
+} from './repeats.ts';
+import { headlineOf, nameOf, pageOf, textOf } from './sentences.ts';
 
 const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   fired: ['bad', 'firing'],
@@ -25,6 +32,8 @@ const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   'given up': ['bad', 'cross'],
   unconfirmed: ['warn', 'question'],
   uncertain: ['warn', 'question'],
+  unanswered: ['warn', 'question'],
+  paged: ['bad', 'firing'],
   refused: ['bad', 'warning'],
   disconnected: ['bad', 'warning'],
   reconnected: ['good', 'check'],
@@ -76,7 +85,8 @@ interface EntryProps {
 }
 
 export function Entry({ isOver, logFrom, repeats }: EntryProps) {
-  const [event] = repeats;
+  const page = pageOf(repeats);
+  const event = page?.event ?? repeats[0];
   const [shown, setShown] = useState(0);
   const { subject } = event;
   const alerts = new Set(repeats.flatMap(({ fingerprint }) => fingerprint ?? [])).size;
@@ -85,11 +95,12 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
       repeats.every((each) => each.labels?.[label] === value),
     ),
   );
+  const countText = page === null ? timesText(repeats) : counted(repeats.length, 'event');
   const link = linkOf(event);
-  const name = <bdi>{nameOf(event)}</bdi>;
+  const name = <bdi>{page?.name ?? nameOf(event)}</bdi>;
   return (
     <li>
-      <Instant event={event} logFrom={logFrom} />
+      <Instant event={repeats[0]} logFrom={logFrom} />
       <div>
         <p>
           <Word event={event} /> {event.what === 'definition' && `${nounOf(event.kind ?? '')} `}
@@ -99,10 +110,10 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
             </>
           )}
           <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>
-          {SENTENCES.has(event.what) ? ': ' : ' '}
-          <bdi class="soft">{headlineOf(event, isOver)}</bdi>
+          {page?.headline || SENTENCES.has(event.what) ? ': ' : ' '}
+          <bdi class="soft">{page?.headline ?? headlineOf(event, isOver)}</bdi>
         </p>
-        {event.labels && event.what !== 'intakeEvent' && (
+        {page === null && event.labels && event.what !== 'intakeEvent' && (
           <Labels labels={labels} without={['alertname']} />
         )}
         {repeats.length > 1 && (
@@ -110,12 +121,18 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
             onToggle={({ currentTarget }) => setShown(currentTarget.open ? REPEATS_STEP : 0)}
           >
             <summary>
-              {alerts > 1 ? `${counted(alerts, 'alert')}, up to this time` : timesText(repeats)}
+              {alerts > 1 ? `${counted(alerts, 'alert')}, up to this time` : countText}
             </summary>
             <ol>
               {repeats.slice(0, shown).map((each, position) => (
                 <li key={position}>
                   <Instant event={each} logFrom={logFrom} /> <Word event={each} />{' '}
+                  {page !== null && !isOfPage(each) && (
+                    <>
+                      <bdi>{nameOf(each)}</bdi>
+                      {SENTENCES.has(each.what) ? ': ' : ' '}
+                    </>
+                  )}
                   <bdi class="soft">{textOf(each)}</bdi>
                   {alerts > 1 && each.labels && (
                     <Labels labels={each.labels} without={Object.keys(labels)} />

@@ -43,6 +43,7 @@ const ROUTINE =
   'breach,recovered,deferred,ping,overdue,rule,poll,pollers,interval,notify,withhold,attempt,leader,ignored,snapshot';
 const ALERTS = 'firing,resolved';
 const SENT = 'accepted,outcome,replaced,dropped';
+const ESCALATIONS = 'step,paused,resumed,moved,stopped';
 
 /**
  * The tabs. `All` and `Changes` list the kinds to exclude, so that they also show kinds of events that this page does
@@ -56,7 +57,7 @@ const KINDS = [
   {
     name: 'changes',
     title: 'Changes',
-    asks: { without: `${ROUTINE},${ALERTS},${SENT},gap,intakeEvent,intakeRefusal` },
+    asks: { without: `${ROUTINE},${ALERTS},${SENT},${ESCALATIONS},gap,intakeEvent,intakeRefusal` },
   },
   { name: 'edits', title: 'Configuration', asks: { what: 'config,definition' } },
 ] as const;

@@ -1,7 +1,7 @@
 /** Collapses the repeated events of a range into one entry each. */
 
 import type { IntakeStatus } from '../../../service/api/definitions.ts';
-import { alertName } from '../../components/notifications/alert-names.ts';
+import { alertName, isPageByHand } from '../../components/notifications/alert-names.ts';
 import { counted } from '../../core/counted.ts';
 
 type LastEvent = NonNullable<IntakeStatus['lastEvent']>;
@@ -18,6 +18,9 @@ export interface HistoryEvent {
   readonly shortText?: string;
   readonly fingerprint?: string;
   readonly labels?: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
+  /** For a `page` event: the text of the page by hand. */
+  readonly summary?: string;
   readonly value?: number | null;
   readonly group?: string;
   readonly result?: string;
@@ -66,17 +69,30 @@ export type Repeats = readonly [HistoryEvent, ...HistoryEvent[]];
  */
 export function groupRepeats(events: readonly HistoryEvent[]): ReadonlyMap<string, Repeats> {
   const groups = new Map<string, [HistoryEvent, ...HistoryEvent[]]>();
+  const pages = new Set(events.filter(isOfPage).map(({ fingerprint }) => fingerprint));
   for (const event of events) {
     // A newer notification takes over, so nothing is lost, and the attempts of that notification are listed.
     if (event.what === 'replaced' && typeof event.replacedBy === 'string') continue;
     // A rename is a `deleted` and a `created` event. The `created` event stands for both.
     if (event.change === 'deleted' && event.otherName !== undefined) continue;
-    const key = JSON.stringify(keyOf(event));
+    // All events of a page by hand share an entry. Only a message that has not arrived keeps its own entry.
+    const alerts = alertsOf(event);
+    const isPart = alerts.length === 1 && pages.has(alerts[0]) && !isTrouble(event);
+    const key = JSON.stringify(isPart ? alerts : keyOf(event));
     const repeats = groups.get(key);
     if (repeats === undefined) groups.set(key, [event]);
     else repeats.push(event);
   }
   return groups;
+}
+
+/** Whether an event has the labels of a page by hand. */
+export function isOfPage({ labels = {} }: HistoryEvent): boolean {
+  return isPageByHand(labels);
+}
+
+function isTrouble({ result = 'delivered', what }: HistoryEvent): boolean {
+  return result !== 'delivered' || what === 'dropped';
 }
 
 /** Alike alerts share an entry if there are at least this many, and their newest events are at most this far apart. */
@@ -93,7 +109,11 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
   for (const entry of groups) {
     const [, repeats] = entry;
     const [{ at, closedBy, fingerprint, labels, text, shortText = text, what }] = repeats;
-    const isOfAlert = labels !== undefined && fingerprint !== undefined && repeats.length <= 2;
+    const isOfAlert =
+      labels !== undefined &&
+      fingerprint !== undefined &&
+      repeats.length <= 2 &&
+      !isPageByHand(labels);
     const detail = what === 'firing' || what === 'resolved' ? (closedBy?.author ?? '') : shortText;
     const kind = JSON.stringify([
       wordOf(repeats[0]),

@@ -5,7 +5,7 @@ import { channelName } from '../../core/integrations.ts';
 import { numberText } from '../../core/numbers.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
 import { effectText } from '../definitions/intakes/words.ts';
-import { alertNameOf, type HistoryEvent } from './repeats.ts';
+import { alertNameOf, isOfPage, type HistoryEvent, type Repeats } from './repeats.ts';
 
 /** Returns the name that an entry begins with: an alert, a receiver or a definition. */
 export function nameOf(event: HistoryEvent): string {
@@ -50,6 +50,26 @@ export function headlineOf(event: HistoryEvent, isOver: boolean): string {
   const [is, failed] = isOver ? ['was', 'failed'] : ['is', 'has failed'];
   const channel = channelName(event.integration ?? '') || 'a channel';
   return `${is} not reached by ${channel}, which ${failed} for ${spanText(ms)} (${reasonOf(event)})`;
+}
+
+/** Sums up the entry of a page by hand: its newest event, its text, and what people did. Returns null for any other entry. */
+export function pageOf(
+  repeats: Repeats,
+): { readonly event: HistoryEvent; readonly name: string; readonly headline: string } | null {
+  const own = repeats.filter(isOfPage);
+  const [opened, answer, end] = [['page'], ['ack', 'reassigned'], ['close', 'resolved']].map(
+    (kinds) => own.find(({ what }) => kinds.includes(what)),
+  );
+  const event = end ?? own.find(({ what }) => what !== 'firing') ?? own[0];
+  if (event === undefined) return null;
+  const summary =
+    opened?.summary ?? own.find(({ what }) => what === 'firing')?.annotations?.['summary'];
+  const sentences = [...new Set([opened, answer, event])].map((each) => each && textOf(each));
+  return {
+    event,
+    name: summary || `A page to ${event.labels?.['to']}`,
+    headline: sentences.filter(Boolean).join('; '),
+  };
 }
 
 /** Returns the failed attempts after which their integration has delivered again. `events` is ordered newest first. */
