@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import type { TakenRoute } from '../../../../src/io/service/api/routing.ts';
 import type { OnCallAnswer } from '../../../../src/io/service/api/schedules.ts';
 import { EARLIER } from '../../../../src/io/web/views/setup/matchers.ts';
+import { longIt } from '../../../support/long.ts';
 import { Receiver, scratch } from '../../../system/blackbox/program.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
 import { textOf } from '../expectations.ts';
@@ -209,12 +210,12 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     expect(complaints).toEqual([]);
   });
 
-  it('names the only team in one step, and returns to its page after each change', async () => {
+  longIt('names the only team in one step, and returns to its page after each change', async () => {
     const { open, policiesOf } = await start();
     const { button, complaints, field, link, look, page } = await open('ana', '#/on-call');
     const section = (name: string) => page.getByRole('region', { name });
     const name = 'Ops <b> a/b #1';
-    await link('Give your team a page').click();
+    await link('Name your team').click();
     await field('Name of the team').fill(name);
     await look('team-unnamed');
     await button('Name the team').click();

@@ -188,7 +188,7 @@ function Now({ path, query }: Route) {
         <div class="bar">
           {more}
           {!hasTeams && canAddTeam() && (
-            <ButtonLink href={watchedLink('teams')}>Give your team a page</ButtonLink>
+            <ButtonLink href={watchedLink('teams')}>Name your team</ButtonLink>
           )}
           <AddTeamButton />
         </div>

@@ -5,7 +5,7 @@ import { watchedLink } from '../../core/attention.ts';
 import { linkTo } from '../../core/router.ts';
 import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
 import type { TabProps } from '../definitions/list/listing.tsx';
-import { textsOf, timingText } from '../definitions/sentences.ts';
+import { namesText, textsOf, timingText } from '../definitions/sentences.ts';
 import { textOf, type Definition } from '../definitions/words.ts';
 import { EARLIER, GAPS, URGENT, WARNINGS } from '../setup/matchers.ts';
 import { spelled } from '../setup/own.ts';
@@ -74,6 +74,9 @@ export function WhichAlerts({ matchers }: { readonly matchers: readonly string[]
   const [worded, words = 'Alerts'] =
     WORDS.find(([list]) => list.every((each) => all.includes(each))) ?? [];
   const others = all.filter((each) => !worded?.includes(each));
+  const ofGaps = worded === GAPS ? selectorIn(others) : null;
+  if (ofGaps?.label === 'schedule')
+    return <bdi>Alerts about gaps in {namesText(valuesIn(ofGaps))}</bdi>;
   return (
     <>
       {words}

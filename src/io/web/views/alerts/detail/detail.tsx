@@ -118,6 +118,11 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
               , <AckTerms {...ack} />
             </Fact>
           )}
+          {details?.teams?.map((team) => (
+            <Fact key={team} name="team">
+              <a href={linkTo(['on-call'], { show: 'teams', team })}>{team}</a>
+            </Fact>
+          ))}
           {details?.reassigned !== undefined && (
             <Fact name="reassigned">
               to <bdi>{details.reassigned.to}</bdi> by <bdi>{details.reassigned.author}</bdi>{' '}

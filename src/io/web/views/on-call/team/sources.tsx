@@ -140,26 +140,29 @@ export function Sources(props: TeamProps) {
   const { cluster, routing, team } = props;
   const { policy } = cluster;
   const routes = routesTo(policy ? [policy] : [], routing);
-  const selector = routes.map((each) => each.selector).sort((a, b) => a.length - b.length)[0];
-  // A new source gets the team's labels if it can have them. Otherwise it names the policy.
-  const start = selector?.every(({ name, operator }) => operator === '=' && name !== 'alertname')
-    ? { filter: filtersText(selector) }
-    : { escalation: policy?.name };
+  const [{ matchers = [], selector } = {}] = routes.sort(
+    (a, b) => a.selector.length - b.selector.length,
+  );
+  // A new source is critical. It gets the team's labels if they are enough to page the team. Otherwise it names the policy.
+  const takesCritical = matchers.every(
+    ({ name, operator, value }) =>
+      name !== 'severity' || operator.startsWith('=') === value.includes('critical'),
+  );
+  const start =
+    takesCritical &&
+    selector?.every(({ name, operator }) => operator === '=' && name !== 'alertname')
+      ? { filter: filtersText(selector) }
+      : { escalation: policy?.name };
   return (
     <Section title="Sources">
       {selector && (
         <p>
           <strong>Prometheus:</strong>{' '}
-          {selector.length === 0 ? (
-            'a rule needs no label for this team'
-          ) : (
-            <>
-              give a rule {joined(selector.map((each) => matcherWords(filterText(each))))} as its
-              label
-            </>
-          )}
-          .{' '}
-          {cluster.isAdmin && (
+          {selector.length === 0
+            ? 'rules need no label of this team'
+            : "label the team's rules with "}
+          {joined(selector.map((each) => matcherWords(filterText(each))))}.{' '}
+          {cluster.isAdmin && cluster.run === 'first' && (
             <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>Connect Prometheus</a>
           )}
         </p>

@@ -29,8 +29,8 @@ export function UnnamedTeam() {
     <form class="card parts unnamed" onSubmit={submitWith(() => run(save))}>
       <h2>Name your first team</h2>
       <p>
-        The people whom the policy <bdi>{cluster.policy.name}</bdi> pages become a team, with one
-        page for their shifts, alerts and chat.
+        With a name, the people of the policy <strong>{cluster.policy.name}</strong> become a team,
+        which has its shifts, alerts and chat in one place.
         {cluster.policy.name === POLICY_NAME && ' The policy is renamed after the team.'} Only
         members and admins can then change the turns.
       </p>
