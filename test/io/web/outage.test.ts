@@ -243,6 +243,7 @@ receivers: [{name: team}, {name: 'null'}]
     const row = page.locator('tbody tr', { hasText: 'KubePodCrashLooping' });
     await textOf(row).toMatch(/reaches nobody\s+nobody is on call in ops/);
     await textOf(row).not.toContain('goes to');
+    await banner.getByRole('button', { name: 'Details' }).click();
     await banner.getByRole('link', { name: 'Put somebody on call' }).click();
     await page.getByRole('dialog').getByText('ana').first().waitFor();
     expect(complaints).toEqual([]);

@@ -19,7 +19,7 @@ const SHOWN_MAX = 4;
 const messages = signal<readonly Message[]>([]);
 let lastId = 0;
 
-/** Shows a message for a few seconds. Screen readers read it aloud. */
+/** Shows a message for a few seconds, or until the user taps it. Screen readers read it aloud. */
 export function showMessage(text: string, options: Omit<Message, 'id' | 'text'> = {}): void {
   const message = { id: ++lastId, text, ...options };
   // Drop earlier messages that have an Undo button. They stay longer, and on a phone they would pile up over the list.
@@ -40,18 +40,11 @@ export function Messages() {
   return (
     <div class="messages" role="status">
       {messages.value.map(({ id, text, isProblem, undo }) => (
-        <p key={id} class={isProblem ? 'failure' : undefined}>
+        <p key={id} class={isProblem ? 'failure' : undefined} onClick={() => remove(id)}>
           <Icon name={isProblem ? 'warning' : 'check'} />
           {text}
           {undo && (
-            <button
-              type="button"
-              class="button plain"
-              onClick={() => {
-                remove(id);
-                undo();
-              }}
-            >
+            <button type="button" class="button plain" onClick={() => undo()}>
               Undo
             </button>
           )}

@@ -29,7 +29,7 @@ export function NobodyBanner({ found, view }: Props) {
       </a>
       {hasChannel ? '.' : ': there is no channel yet. '}
       {hasChannel ? (
-        <Details>
+        <Details key={view}>
           <NobodyDetails {...found} />
         </Details>
       ) : (

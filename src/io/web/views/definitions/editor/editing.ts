@@ -226,7 +226,9 @@ export function useEditing(subject: Subject) {
         const { existing, warnings: caused } = await dryRun(kind, isRename ? name : to, body, over);
         const asked = (await review?.(prepared, caused)) ?? caused;
         if (asked.length > 0 && location.hash !== from) return;
+        setBusy(asked.length === 0);
         if (!(await confirmWarnings({ form, warnings: asked }))) return resumeEditing();
+        setBusy(true);
         seen.push(...caused, ...existing);
       }
       if (isRename && prepared !== null) await storeAndRename(prepared, over, to, answered);

@@ -24,18 +24,17 @@ interface TakeOver {
  * nothing to save. `otherTeams` are the teams whose names these matchers select.
  */
 export function useTakeOver(
-  { policy, quietPolicy, quietSubscription, run, subscription, subscriptions }: Cluster,
+  { policy, quietPolicy, quietSubscription, subscription }: Cluster,
   lists: readonly (readonly string[])[] | null,
   otherTeams: readonly string[],
 ): TakeOver {
-  const hasCatchAll = subscriptions.some(({ definition }) => definition['otherwise'] === true);
   const drafts = lists?.map((matchers, i) => {
     // A new team has no policy for warnings yet. Its paging policy stands in, and takes at least the same alerts.
     const [stored, to] =
       i === 0 ? [subscription, policy] : [quietSubscription, quietPolicy ?? policy];
     return subscriptionDraft(stored, matchers, to?.name);
   });
-  const key = drafts && (run === 'team' || hasCatchAll) ? JSON.stringify(drafts) : null;
+  const key = drafts ? JSON.stringify(drafts) : null;
   const [attempt, setAttempt] = useState(0);
   const { error, isBusy, value } = useAnswer(key && `${attempt} ${key}`, PAUSE_MS, (signal) =>
     Promise.all((drafts ?? []).map((draft) => previewSubscription(draft, signal))),
