@@ -101,7 +101,7 @@ Alerts Resolved:
 const ON_CALL = String.raw`
 {{- define "__product" }}Tocsin{{ end }}
 {{- define "__kind" }}
-  {{- if eq .NotificationReason "hand-over" }}[HAND-OVER] {{ end }}
+  {{- if and (eq .NotificationReason "hand-over") .Tocsin.Person }}[HAND-OVER] {{ end }}
   {{- if .Tocsin.FallbackFor }}[FALLBACK] {{ end }}
   {{- if .Tocsin.Digest.Groups }}[DIGEST] {{ end }}
 {{- end }}
@@ -109,7 +109,7 @@ const ON_CALL = String.raw`
 
 {{- define "__why" }}
   {{- if ${IS_ACK} }}Acknowledged by {{ template "__author" . }}.{{ "\n" }}{{ end }}
-  {{- if eq .NotificationReason "hand-over" }}Hand-over: you are now on call for this. {{ end }}
+  {{- if and (eq .NotificationReason "hand-over") .Tocsin.Person }}Hand-over: you are now on call for this. {{ end }}
   {{- with .Tocsin }}
     {{- .Shift.Text }}
     {{- with .HeldUntil }}An acknowledgement covers the new alerts until {{ . }}. {{ end }}

@@ -26,9 +26,10 @@ import { labelsObject } from '../../../projections/views/views.ts';
 import { alertLink } from '../../base/lib/alert-link.ts';
 import { isOfIntake } from '../../base/lib/text/alert-places.ts';
 import { describeBreach } from '../../base/lib/text/breach-text.ts';
-import { listText, oneLine, timeText } from '../../base/lib/text/message-words.ts';
+import { listText, oneLine } from '../../base/lib/text/message-words.ts';
 import type { DescribedAlert } from '../../base/lib/text/problem-text.ts';
 import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
+import { readerZone, timeText } from '../../base/lib/text/reader-time.ts';
 import type { Delivery } from '../../base/ports/notifier.ts';
 import { alertTexts, type Spend } from '../../base/template/alert-texts.ts';
 import {
@@ -78,6 +79,7 @@ export function* withBreaches(
   const { notification, seriesId } = delivery;
   const { decidedAt } = notification;
   const state = delivery.state?.();
+  const zone = readerZone(state, notification.onCall);
   const noData = state && new NoDataFinder(state, decidedAt, seriesId);
   const alerts: DescribedAlert[] = [];
   for (const alert of notification.alerts) {
@@ -87,8 +89,10 @@ export function* withBreaches(
     const forgottenBy = alert.resolved ? row?.forgottenBy : undefined;
     const mayHaveData = row !== undefined && state !== undefined && !alert.resolved && !missing;
     const members = mayHaveData ? yield* silentMembersOf(state, row, decidedAt) : null;
-    const silentMembers = members && silentMembersText(members, decidedAt);
-    const silence = missing ? `No data since ${timeText(missing.since, decidedAt)}` : silentMembers;
+    const silentMembers = members && silentMembersText(members, decidedAt, zone);
+    const silence = missing
+      ? `No data since ${timeText(missing.since, decidedAt, zone)}`
+      : silentMembers;
     const note = forgottenBy
       ? `Ended by ${oneLine(forgottenBy.author)}, who told Tocsin to forget its series. The problem may remain.`
       : silence && `${silence}.`;
@@ -104,9 +108,13 @@ export function* withBreaches(
   return { ...notification, alerts };
 }
 
-function silentMembersText({ count, names, since }: SilentMembers, now: number): string {
+function silentMembersText(
+  { count, names, since }: SilentMembers,
+  now: number,
+  zone: string,
+): string {
   const shown = names.map((name) => oneLine(name));
-  return `No data from ${listText(shown, count)} since ${timeText(since, now)}`;
+  return `No data from ${listText(shown, count)} since ${timeText(since, now, zone)}`;
 }
 
 /** Returns a shift notice whose text ends with `postscript`, unless that sentence is empty. */

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
-import { timeText } from '../../../../src/io/base/lib/text/message-words.ts';
+import { timeText } from '../../../../src/io/base/lib/text/reader-time.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { SUMMARY_TEMPLATES } from '../../../../src/io/base/template/summary-texts.ts';
@@ -232,7 +232,7 @@ test("webhooks, services that keep incidents, and plain receivers keep Alertmana
 });
 
 test('a time on another day has its date', () => {
-  expect(timeText(STARTED - 4.4 * 3_600_000, STARTED)).toBe(
+  expect(timeText(STARTED - 4.4 * 3_600_000, STARTED, 'UTC')).toBe(
     '2024-01-01 22:40 UTC (about 4 hours ago)',
   );
 });

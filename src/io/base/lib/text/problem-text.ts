@@ -12,7 +12,8 @@ import { isOfIntake } from './alert-places.ts';
 import { pageHeadline } from './alert-title.ts';
 import type { DescribedBreach } from './breach-text.ts';
 import { intakeProblem, isNamedBySummary } from './intake-text.ts';
-import { oneLine, sentence, timeText } from './message-words.ts';
+import { oneLine, sentence } from './message-words.ts';
+import { timeText } from './reader-time.ts';
 
 /** An alert of a notification. */
 export interface DescribedAlert extends NotifiedAlert {
@@ -40,14 +41,19 @@ export const PROBLEM_MAX = 1_024;
 /** How much of a failed job's output the problem shows. The output of a job usually ends with the error. */
 const OUTPUT_MAX = 120;
 
-/** `now` is the time from which words such as `31 minutes ago` count. */
-export function problemOf(alert: DescribedAlert, state: State | undefined, now: number): Problem {
+/** `now` is the time from which words such as `31 minutes ago` count. Times of day are in `zone`. */
+export function problemOf(
+  alert: DescribedAlert,
+  state: State | undefined,
+  now: number,
+  zone: string,
+): Problem {
   const all = alertTexts(alert);
   const name = labelValue(alert.labels, 'alertname');
   if (isNamedBySummary(alert.labels)) return intakeProblem(alert.labels, all);
   const heartbeat = state && heartbeatsOf(state).get(name);
   if (heartbeat !== undefined && sameLabels(heartbeat.labels, alert.labels))
-    return jobProblem(alert, all, heartbeat, { now, state });
+    return jobProblem(alert, all, heartbeat, { now, state, zone });
   const headline = pageHeadline(alert.labels, all);
   if (headline !== undefined)
     return { headline, text: oneLine(all['summary'] ?? '', PROBLEM_MAX), annotations: {} };
@@ -65,7 +71,11 @@ function jobProblem(
   alert: DescribedAlert,
   { output = '', output_end: end = output, reason, summary = '', ...annotations }: KeyValues,
   heartbeat: Heartbeat,
-  { now, state }: { readonly now: number; readonly state: State | undefined },
+  {
+    now,
+    state,
+    zone,
+  }: { readonly now: number; readonly state: State | undefined; readonly zone: string },
 ): Problem {
   const { graceMs, name } = heartbeat;
   const problem = (words: string, text: string, more: KeyValues = {}): Problem => ({
@@ -84,8 +94,8 @@ function jobProblem(
   // If the job has pinged since the decision, its row no longer has the times that made it overdue.
   const row = stored?.down?.reason === reason ? stored : undefined;
   const since = row && (reason === 'late' ? dueAtOf(heartbeat, row) : row.started?.at);
-  const time = timeText(since || alert.startsAt - graceMs, now);
+  const time = timeText(since || alert.startsAt - graceMs, now, zone);
   if (reason !== 'late') return problem('has not finished', `it started at ${time}`);
-  const lastRun = row?.lastPingAt ? { 'last run': timeText(row.lastPingAt, now) } : {};
+  const lastRun = row?.lastPingAt ? { 'last run': timeText(row.lastPingAt, now, zone) } : {};
   return problem('is late', `it was due at ${time}`, lastRun);
 }

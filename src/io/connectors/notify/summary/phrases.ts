@@ -21,6 +21,7 @@ import {
 } from '../../../base/lib/text/intake-text.ts';
 import { listText, oneLine } from '../../../base/lib/text/message-words.ts';
 import { PROBLEM_MAX, problemOf, type Problem } from '../../../base/lib/text/problem-text.ts';
+import { readerZone } from '../../../base/lib/text/reader-time.ts';
 import type { Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
 
@@ -119,6 +120,8 @@ function shortIdOf(labels: Labels): string {
 }
 
 export class Phrases {
+  /** The time zone in which the message shows times. */
+  readonly zone: string;
   readonly #delivery: Summarized;
   /** The names of the labels that make up a place, by alert name. */
   readonly #placeLabels = new Map<string, readonly string[]>();
@@ -131,6 +134,7 @@ export class Phrases {
 
   constructor(delivery: Summarized) {
     this.#delivery = delivery;
+    this.zone = readerZone(delivery.state?.(), delivery.notification.onCall);
     const { alerts, groupLabels } = delivery.notification;
     const hidden = isOfIntake(alerts[0]?.labels ?? []) ? [INTAKE_LABEL, INTAKE_ID_LABEL] : [];
     const names = [...labelPairs(groupLabels)]
@@ -280,7 +284,7 @@ export class Phrases {
   #problemOf(alert: NotifiedAlert): Problem {
     const { notification, state } = this.#delivery;
     const problem =
-      this.#problems.get(alert) ?? problemOf(alert, state?.(), notification.decidedAt);
+      this.#problems.get(alert) ?? problemOf(alert, state?.(), notification.decidedAt, this.zone);
     this.#problems.set(alert, problem);
     return problem;
   }

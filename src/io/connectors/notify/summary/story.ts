@@ -16,8 +16,9 @@ import { get } from '../../../../projections/fold/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '../../../base/lib/text/endings.ts';
 import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';
-import { COMMENT_MAX, listText, oneLine, timeText } from '../../../base/lib/text/message-words.ts';
+import { COMMENT_MAX, listText, oneLine } from '../../../base/lib/text/message-words.ts';
 import type { DescribedAlert } from '../../../base/lib/text/problem-text.ts';
+import { timeText } from '../../../base/lib/text/reader-time.ts';
 import { noteLinesOf, type NoteLines } from './notes.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';
@@ -346,7 +347,7 @@ export function ownerLines(story: Story): readonly string[] {
   // These words are also true of a held alert, which its owner may not have seen yet.
   const hasIt = `${whoHas(owners, notification)} it.`;
   if (onCall?.heldUntil === undefined) return [hasIt];
-  const until = timeText(onCall.heldUntil, decidedAt);
+  const until = timeText(onCall.heldUntil, decidedAt, story.phrases.zone);
   return [`${hasIt} No page for it until ${until}.`];
 }
 
@@ -386,7 +387,7 @@ function noDataLines(story: Story, max: number): readonly string[] {
   if (noData.count === 0) return [];
   const isAboutAll = noData.count === story.firing.length && story.topic === 'firing';
   const source = isAboutAll ? '' : ` for ${phrases.places(noData, max)}`;
-  return [`No data${source} since ${timeText(noDataSince, notification.decidedAt)}.`];
+  return [`No data${source} since ${timeText(noDataSince, notification.decidedAt, phrases.zone)}.`];
 }
 
 /** Returns the sentences that follow the headline and its owners. Each names at most `max` alerts. */
@@ -405,7 +406,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const endOfHold =
     hasHeld && story.owners === ''
       ? [
-          `Held alerts page at ${timeText(heldUntil, story.notification.decidedAt)}, unless somebody acknowledges them.`,
+          `Held alerts page at ${timeText(heldUntil, story.notification.decidedAt, phrases.zone)}, unless somebody acknowledges them.`,
         ]
       : [];
   const isAboutFiring = topic === 'firing' || topic === 'downgraded';

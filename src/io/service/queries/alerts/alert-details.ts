@@ -55,6 +55,7 @@ import { problemOf, type Problem } from '../../../base/lib/text/problem-text.ts'
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
 import { ackInForce } from '../on-call/acks.ts';
+import { pagingPolicyOf } from '../on-call/paging-policy.ts';
 import { policiesOf, teamsOfAlert } from './alert-teams.ts';
 import { canClose } from './closing.ts';
 import { findingJson, ReachFinder } from './reach.ts';
@@ -200,7 +201,7 @@ class Staffing {
   #hasAnybody(name: string): boolean {
     const known = this.#isStaffed.get(name);
     if (known !== undefined) return known;
-    const policy = policyOf(configOf(this.#staff.state).command.config, name);
+    const policy = pagingPolicyOf(configOf(this.#staff.state).command.config, name);
     const isStaffed = policy === undefined || hasAnybody(this.#staff, policy);
     this.#isStaffed.set(name, isStaffed);
     return isStaffed;
@@ -367,10 +368,10 @@ export function breachOfAlert(state: State, alert: Alert): ReturnType<typeof des
 }
 
 /** Says what is wrong according to an alert, in the words of its messages. */
-export function problemOfAlert(state: State, alert: Alert, now: number): Problem {
+export function problemOfAlert(state: State, alert: Alert, now: number, zone = 'UTC'): Problem {
   const breach = breachOfAlert(state, alert);
   const described = { ...notifiedAlert('', alert, false, null), ...textsOf(state, alert) };
-  return problemOf(breach === null ? described : { ...described, breach }, state, now);
+  return problemOf(breach === null ? described : { ...described, breach }, state, now, zone);
 }
 
 /** Leaves out since when a job is late, because a list would go on showing the distance from the time of its request. */
@@ -400,14 +401,16 @@ function escalationDetails(
 ): EscalationDetails {
   const { name, nextAt, round, step } = escalation;
   const { config } = configOf(state).command;
-  const policy = policyOf(config, name);
+  const policy = pagingPolicyOf(config, name);
   const onCall = new OnCallNow(state, Math.max(now, nextAt), localTimeIn);
   const staff = { onCall, state };
   const next = policy
     ? notifiedBy(staff, policy, stepAfter(staff, policy, { round, step }, false).step)
     : [];
   const common = { name, round, step, nextAt: timeText(nextAt), next };
-  const named = namedBy(escalation);
+  const paged = policy?.steps.flatMap(({ notify }) => notify) ?? [];
+  const chats = policyOf(config, name)?.steps[0]?.notify.filter((each) => !paged.includes(each));
+  const named = namedBy(escalation).filter((each) => !chats?.includes(each));
   return policy?.urgency === 'low'
     ? { ...common, paging: [], notifying: named, urgency: 'low' }
     : { ...common, paging: named };

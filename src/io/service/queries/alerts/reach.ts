@@ -38,6 +38,7 @@ import type { AlertDetails } from '../../api/alert-details.ts';
 import { SEVERITY_RANKS, type Severity } from '../../api/severity.ts';
 import type { ReachingNobody } from '../../api/status.ts';
 import { ackInForce } from '../on-call/acks.ts';
+import { pagingPolicyOf } from '../on-call/paging-policy.ts';
 import { TopN } from '../top-n.ts';
 import { droppedSeverities, isMereSignal, severityOfLabels } from './intended-drops.ts';
 
@@ -134,7 +135,7 @@ export class ReachFinder {
     const { escalation, receiver } = node.route;
     if (escalation === undefined || integrationsOf(routingOf(config), receiver).length > 0)
       return null;
-    const policy = policyOf(config, escalation);
+    const policy = pagingPolicyOf(config, escalation);
     if (policy === undefined || hasAnybody({ state, onCall: this.#onCall }, policy)) return null;
     const emptySchedule = policy.steps
       .flatMap(({ notify }) => notify)

@@ -3,10 +3,7 @@
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { dipEndOf, isInDip } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import {
-  escalatingRoutesOf,
-  policyOf,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { escalatingRoutesOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   continuedEscalation,
   StepRequests,
@@ -23,6 +20,7 @@ import type { Alert } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { ackInForce, firingAmong } from './acks.ts';
+import { pagingPolicyOf } from './paging-policy.ts';
 
 /** The step that an `escalate` command would take in one group. */
 export interface NextStep {
@@ -122,7 +120,7 @@ export function* nextSteps(
       if (suppressions.inRoute(fingerprint, labels, request.group.route).length === 0)
         unmuted.push(fingerprint);
     }
-    const policy = policyOf(config, request.policy);
+    const policy = pagingPolicyOf(config, request.policy);
     if (unmuted.length === 0 || policy === undefined) continue;
     isAllMuted = false;
     const running = continuedEscalation(request, now);
@@ -141,7 +139,7 @@ export function* nextSteps(
     yield;
     yield* suppressions.lookInto(alert.labels);
     for (const { index, route } of escalatingRoutesOf(state, alert)) {
-      const policy = policyOf(config, route.escalation);
+      const policy = pagingPolicyOf(config, route.escalation);
       if (policy === undefined || suppressions.inRoute(fingerprint, alert.labels, index).length > 0)
         continue;
       isAllMuted = false;

@@ -1,6 +1,5 @@
 /** Says whom a new page by hand notifies at once, and whom next if nobody acknowledges it. */
 
-import { policyOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import type { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
 import {
   reachableIn,
@@ -11,6 +10,7 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { durationText, SECOND_MS } from '../../../base/lib/time/durations.ts';
 import type { PageCourse } from '../../api/pages.ts';
+import { pagingPolicyOf } from './paging-policy.ts';
 
 /** The most names that the text has for one step. */
 const NAMES_MAX = 5;
@@ -20,7 +20,7 @@ const NOBODY_TEXT = 'Reaches nobody now.';
 /** Follows the steps of one round. Each step reads its schedules at its own time, because a shift may end before. */
 export function pageCourse(state: State, onCall: OnCallNow, to: string): PageCourse {
   const { config } = configOf(state).command;
-  const policy = policyOf(config, to);
+  const policy = pagingPolicyOf(config, to);
   if (policy === undefined) return { notifies: [], next: null, text: NOBODY_TEXT };
   let notifies: readonly string[] = [];
   let next: PageCourse['next'] = null;

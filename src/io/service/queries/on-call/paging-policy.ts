@@ -1,0 +1,33 @@
+/** Tells whom a policy pages apart from the chats that only listen to it. */
+
+import type { Config } from '../../../../commands/config/config.ts';
+import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
+import {
+  directoryOf,
+  isPersonIn,
+  policyOf,
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { integrationsOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
+
+const CHAT_TYPE = /^(?:slack|msteams|msteamsv2|discord|mattermost|rocketchat|telegram|webex)$/;
+
+/**
+ * Like `policyOf`, but leaves out the chats that step 1 names beside people or schedules. Views use it to say who is paged,
+ * because a team's chat must not hide that nobody is on call. A webhook counts as a chat if it has `send_acknowledged`.
+ */
+export function pagingPolicyOf(
+  config: Config,
+  name: string | undefined,
+): EscalationPolicy | undefined {
+  const policy = policyOf(config, name);
+  const [first, ...later] = policy?.steps ?? [];
+  const isStaff = (each: string): boolean =>
+    directoryOf(config).schedules.has(each) || isPersonIn(config, each);
+  if (policy === undefined || !first?.notify.some(isStaff)) return policy;
+  const isChat = (each: string): boolean =>
+    integrationsOf(routingOf(config), each).every(({ sendAcknowledged, type }) =>
+      type === 'webhook' ? sendAcknowledged : CHAT_TYPE.test(type),
+    );
+  const notify = first.notify.filter((each) => isStaff(each) || !isChat(each));
+  return { ...policy, steps: [{ ...first, notify }, ...later] };
+}
