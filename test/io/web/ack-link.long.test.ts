@@ -47,6 +47,7 @@ it.skipIf(CHROMIUM === '' || !hasSmtpServer)(
       .poll(() => daemon.get('/tocsin/v1/escalations'))
       .toMatchObject([{ notified: ['ana'] }]);
     await show(page, { width: 360, colorScheme: 'light' });
+    await page.getByText('More actions').click();
     await page.getByLabel('Comment').fill('on it');
     await page.getByRole('button', { name: 'Acknowledge as ana' }).click();
     await page.getByRole('heading', { name: 'Acknowledged by ana' }).waitFor();

@@ -153,7 +153,9 @@ test.each(CASES)('$title: $sentence', async (each) => {
   expect(first?.split(/: | \| |\n/)[0]).toBe(`[FIRING:1] ${title}`);
   expect(last).toContain(`[${ending.toUpperCase()}] ${title}`);
 
-  expect(pages[0]?.split(/to acknowledge |: (?=Too much)| Acknowledge as/)[1]).toBe(title);
+  expect(pages[0]?.split(/reads: |: (?=Too much)| 1 alert to acknowledge| Acknowledge as/)[1]).toBe(
+    title,
+  );
   expect(pages[1]).toContain(sentence);
 
   const events = timelineOf(batches).filter(({ what }) => what === 'firing' || what === 'resolved');

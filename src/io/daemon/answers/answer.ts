@@ -52,6 +52,8 @@ export interface Answer {
   readonly id?: string;
   /** Defaults to the person or receiver that got the notification. */
   readonly author?: string;
+  /** What the audit records. Defaults to the channel with the author. */
+  readonly actor?: Actor | undefined;
   /** The comment and the duration of an acknowledgement. */
   readonly terms?: AckTerms;
   /** The receipt of the message that was answered. */
@@ -110,7 +112,8 @@ export async function takeAnswer(
   const coverage = { ...ofLink, alerts: ofLink.alerts.filter(isSeen) };
   const author = answer.author ?? coverage.author;
   const principal: Principal = {
-    actor: hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor,
+    actor:
+      answer.actor ?? (hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor),
     author,
     person: hasPerson(state, author) ? author : null,
     // The token of a notification stands for this scope, but only for the alerts that the notification covers.

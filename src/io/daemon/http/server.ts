@@ -180,7 +180,7 @@ function routesOf(
     prefix,
     new IntakeRequests(options, modules, { commitPing, lastBodies, unknownKeys }),
   );
-  app.route(ackRoot, ackLinkRoutes(modules));
+  app.route(ackRoot, ackLinkRoutes(modules, access));
   app.route(`${prefix}${CALENDAR_PATH}`, calendarFeedRoutes(modules, reads));
   app.route(`${prefix}/`, lifecycleRoutes(modules, scrapes));
   app.route(

@@ -6,14 +6,11 @@
  * acknowledge until the same time of the next day.
  */
 
-import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
 import { ackTimeoutMsOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
 import { keepsReturning } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { existing, get } from '../../../../projections/fold/state/store/table.ts';
 import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
-import type { AckLink } from '../../../base/lib/ack-links.ts';
 import { bad } from '../../../base/lib/parsed.ts';
 import { MORNING } from '../../../base/lib/text/morning.ts';
 import {
@@ -26,7 +23,6 @@ import {
 import { instantsOf, offsetAt } from '../../../base/lib/time/zone.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
 import type { AckTerms } from '../../../service/actions/acknowledge.ts';
-import { notificationOf } from '../../answers/addressee.ts';
 import type { Query } from '../alertmanager/query.ts';
 import { readTerms } from '../tocsin/acks.ts';
 import { readInstant } from '../tocsin/posted-override.ts';
@@ -38,20 +34,6 @@ export interface ReaderClock {
   /** The wall-clock time. */
   readonly at: number;
   readonly zone: string;
-}
-
-/**
- * Returns the time zone of the schedule through which the link's recipient was paged, or else of a schedule in which the
- * recipient takes turns. For any other recipient, it returns the zone that all schedules share, or else UTC.
- */
-export function zoneOfRecipient(state: State, link: AckLink, recipient: string): string {
-  const { schedules = [] } = configOf(state).command.config;
-  const pagedThrough = notificationOf(state, link)?.onCall?.schedule;
-  const own =
-    schedules.find(({ name }) => name === pagedThrough) ??
-    schedules.find(({ rotations }) => peopleInRotations(rotations).includes(recipient));
-  const [shared = 'UTC', ...others] = new Set(schedules.map(({ zone }) => zone));
-  return own?.zone ?? (others.length === 0 ? shared : 'UTC');
 }
 
 interface FormData {
@@ -67,11 +49,11 @@ interface FormData {
   readonly own: Ack | undefined;
 }
 
-/** Renders the buttons that acknowledge, and then `commentField` and the list of durations. */
+/** Renders the `main` button that acknowledges, and the `rare` controls: the other button, `commentField` and the durations. */
 export function ackFields(
   { alerts, author, clock, hasOpen, now, own, state }: FormData,
   commentField: Markup,
-): Markup {
+): Readonly<Record<'main' | 'rare', Markup>> {
   const rows = alerts.map((each) => existing(state.alerts, each));
   const timeoutMs = Math.max(0, ...rows.map((each) => ackTimeoutMsOf(state, each)));
   // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
@@ -81,16 +63,12 @@ export function ackFields(
   const morning = hours.find(({ text }) => text.startsWith(MORNING));
   const isMorningFirst = morning !== undefined && hasOpen && rows.some(keepsReturning);
   const usualButton = html`<button class="${hasOpen && !isMorningFirst ? 'go' : ''}">
-    ${hasOpen ? `Acknowledge as ${author}` : 'Change comment and duration'}
+    ${hasOpen ? `Acknowledge${author && ` as ${author}`}` : 'Save comment and duration'}
   </button>`;
   const morningButton =
     morning === undefined
       ? ''
-      : html`<button
-          class="${isMorningFirst ? 'go' : 'minor'}"
-          name="until"
-          value="${morning.instant}"
-        >
+      : html`<button class="${isMorningFirst ? 'go' : ''}" name="until" value="${morning.instant}">
           Acknowledge until ${morning.text} (${clock.zone})
         </button>`;
   const advice = html`<p>
@@ -100,8 +78,7 @@ export function ackFields(
   // The end of one alert's acknowledgement must not spread to the other alerts.
   const isShared = alerts.every((each) => get(state.acks, each)?.expiresAt === own?.expiresAt);
   const currentEnd = isShared ? chosenEnd(own, now, clock) : null;
-  return html`${isMorningFirst ? [advice, morningButton, usualButton] : [usualButton, morningButton]}
-    ${commentField}
+  const rare = html`${isMorningFirst ? '' : morningButton} ${commentField}
     <input type="hidden" name="formerComment" value="${own?.comment ?? ''}" />
     <label for="duration">Duration</label>
     <select id="duration" name="duration">
@@ -110,7 +87,10 @@ export function ackFields(
       <optgroup label="Time in ${clock.zone}">
         ${hours.map(({ instant, text }) => html`<option value="${instant}">until ${text}</option>`)}
       </optgroup>
-    </select>`;
+    </select>
+    ${hasOpen ? html`<button>Acknowledge for this duration</button>` : usualButton}`;
+  const main = html`${isMorningFirst ? [advice, morningButton] : ''} ${hasOpen ? usualButton : ''}`;
+  return { main, rare };
 }
 
 /** Returns the end that a person has chosen for an acknowledgement, with words such as `until 09:00 tomorrow`, or null. */

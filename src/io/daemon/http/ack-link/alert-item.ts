@@ -40,8 +40,8 @@ const URL_MAX = 2_048;
 
 /** The titles of the links, each with the annotations that may hold its URL. */
 const LINKS = {
-  Dashboard: ['dashboard_url', 'dashboard', 'dashboardURL'],
   Runbook: ['runbook_url', 'runbook'],
+  Dashboard: ['dashboard_url', 'dashboard', 'dashboardURL'],
 } as const;
 
 interface Moment {
@@ -77,11 +77,8 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
   const isInSummary = description === text && summary.endsWith(text);
   const descriptionMax = Math.max(TEXT_MAX, Math.floor(DESCRIPTIONS_MAX / count));
   const tool = isOfIntake(alert.labels) ? webUrl(alert.generatorUrl) : null;
-  const links = Object.entries(LINKS).map(([title, names]) =>
-    linkOrText(title, names.map((name) => annotations[name]).find(Boolean) ?? ''),
-  );
   return html`<li>
-    <p><strong>${summary}</strong></p>
+    ${count > 1 ? html`<p><strong>${summary}</strong></p>` : ''}
     ${description === '' || isInSummary ? '' : html`<p class="text">${shortened(description, descriptionMax)}</p>`}
     ${source !== '' && isOfIntake(alert.labels) ? html`<p>Source: ${cut(source)}</p>` : ''}
     <p class="dim">${cut(labels.join(', '))}</p>
@@ -89,10 +86,18 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
       ${storyOf(moment, alert, item)}
     </ol>
     <p class="links">
-      ${links} ${tool === null ? '' : link(tool.href, `Open at ${tool.host}`)}
-      ${webLink(fingerprint)}
+      ${count > 1 ? helpLinks(moment, alert) : ''}
+      ${tool === null ? '' : link(tool.href, `Open at ${tool.host}`)} ${webLink(fingerprint)}
     </p>
   </li>`;
+}
+
+/** Renders the links to the runbook and the dashboard of an alert. */
+export function helpLinks({ now, state }: Moment, alert: Alert): readonly (Markup | string)[] {
+  const { annotations } = problemOfAlert(state, alert, now);
+  return Object.entries(LINKS).map(([title, names]) =>
+    linkOrText(title, names.map((name) => annotations[name]).find(Boolean) ?? ''),
+  );
 }
 
 /** Renders what the state knows about this firing, in the order of time. */
@@ -118,15 +123,13 @@ function storyOf(
   return steps
     .toSorted(([a], [b]) => a - b)
     .map(
-      ([at, sentence]) => html`<li>${sentence} <span class="dim">${agoText(now - at)}</span></li>`,
+      ([at, sentence]) => html`<li><span class="dim">${agoText(now - at)}:</span> ${sentence}</li>`,
     );
 }
 
 /** Renders the newest notes of these alerts, the oldest first. A note that several of them have is shown once. */
-export function notesList(
-  { now, state }: Moment,
-  fingerprints: readonly string[],
-): Markup | string {
+export function notesList(moment: Moment, fingerprints: readonly string[]): Markup | string {
+  const { now, state } = moment;
   const byNote = new Map<string, { readonly note: Note; readonly alerts: Alert[] }>();
   for (const fingerprint of fingerprints) {
     for (const note of notesOf(state, fingerprint)) {
@@ -143,7 +146,7 @@ export function notesList(
     .map(({ alerts: [first, ...others], note }) => {
       const isOfAll = first === undefined || others.length + 1 === all.length;
       const more = others.length > 0 ? `, and ${others.length} more` : '';
-      const about = isOfAll ? '' : `, about ${summaryOf(state, first, all, now)}${more}`;
+      const about = isOfAll ? '' : `, about ${summaryOf(moment, first, all)}${more}`;
       return html`<div class="note">
         <p class="dim">${noteWords(note).shortText} ${agoText(now - note.at)}${about}</p>
         <p class="text" dir="auto">${note.text}</p>
@@ -185,12 +188,11 @@ function webUrl(text: string): URL | null {
 
 /** Says what is wrong, and where. The place tells the alert apart from the other alerts in `shown`. */
 export function summaryOf(
-  state: State,
+  { clock, now, state }: Moment,
   alert: Alert,
   shown: readonly Alert[],
-  now: number,
 ): string {
-  const { headline, text } = problemOfAlert(state, alert, now);
+  const { headline, text } = problemOfAlert(state, alert, now, clock.zone);
   // The page names the author of a page by hand on another line.
   if (alert.page !== undefined) return cut(text);
   const name = labelValue(alert.labels, 'alertname');

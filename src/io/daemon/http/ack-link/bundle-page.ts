@@ -39,7 +39,7 @@ export function* bundlePage(data: PageData): Interruptible<string> {
       if (isOpen) openInSet++;
       if (!isListed || (lines.length > 0 && listed >= LISTED_MAX.alerts)) continue;
       listed++;
-      const text = summaryOf(state, existing(state.alerts, fingerprint), compared, now);
+      const text = summaryOf(data, existing(state.alerts, fingerprint), compared);
       const status = isOpen
         ? button(fingerprint, 'Acknowledge')
         : html`<p class="good">Acknowledged by ${oneLine(ack.author)}</p>`;
@@ -53,7 +53,7 @@ export function* bundlePage(data: PageData): Interruptible<string> {
       const first = existing(state.alerts, members[0] ?? '');
       const texts = {
         name: setName(first.labels),
-        example: summaryOf(state, first, compared, now),
+        example: summaryOf(data, first, compared),
       };
       items.push(setItem(part, texts, { all: members.length, open: openInSet }, lines));
     }

@@ -1,6 +1,6 @@
 /**
- * Renders the web page behind an acknowledgement link: the buttons Acknowledge, Take over, Escalate, Silence 1h and
- * Close, a field for a comment or a note, and the alerts. The page needs no login, so it shows no earlier firing.
+ * Renders the web page behind an acknowledgement link: what is wrong, the runbook, one main action, the rare actions in a
+ * fold, and the alerts. The page needs no login, so it shows no earlier firing.
  *
  * The page has no script and loads no other resource. All text is escaped, and the size of the page has a limit
  * that does not depend on the group.
@@ -34,7 +34,15 @@ import { ackSentence } from '../../../service/queries/wording/sentences.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 import { endingText, HELD_RETURN, reassignedText } from '../../answers/wording.ts';
 import { ackFields, chosenEnd, readerTimeText, type ReaderClock } from './ack-form.ts';
-import { alertItem, cut, notesList, summaryOf, webLink, type ActiveSilence } from './alert-item.ts';
+import {
+  alertItem,
+  cut,
+  helpLinks,
+  notesList,
+  summaryOf,
+  webLink,
+  type ActiveSilence,
+} from './alert-item.ts';
 import { seenField } from './seen-alerts.ts';
 
 const ALERTS_SHOWN = 20;
@@ -45,24 +53,23 @@ const STYLE = `
 @media (prefers-color-scheme:dark){:root{--page:#14161a;--text:#e8eaee;--dim:#a6adba;--line:#454b57;--go:#a8c7fa;--on-go:#062e6f;--good:#6dd58c;--bad:#f2b8b5}}
 *{box-sizing:border-box}
 body{margin:0 auto;padding:1rem;max-width:36rem;background:var(--page);color:var(--text);font:1rem/1.4 system-ui,sans-serif;overflow-wrap:anywhere}
-h1{font-size:1.4rem;margin:0 0 .5rem}
+h1{font-size:1.3rem;line-height:1.25;margin:0 0 .5rem}h2{font-size:1rem;margin:.5rem 0}h2.good{font-size:1.3rem}
 p{margin:.25rem 0}
 ul{list-style:none;margin:1rem 0;padding:0}
 li{padding:.75rem 0;border-top:1px solid var(--line)}
 label{display:block;margin-top:.75rem;color:var(--dim)}
 button,input,select{display:block;width:100%;min-height:3rem;padding:.5rem;font:inherit;color:var(--text);background:var(--page);border:1px solid var(--line);border-radius:.5rem}
 input[hidden]{display:none}
-button{margin:1rem 0;min-height:4rem;font-size:1.25rem;font-weight:600}
-.go{color:var(--on-go);background:var(--go);border:0}
-.minor{min-height:3rem;font-size:1rem}
-.others{display:flex;gap:.5rem}.others button{margin:1rem 0 .5rem;min-height:3rem;font-size:1rem}
+button{margin:.75rem 0;font-weight:600}
+.go{min-height:4rem;font-size:1.25rem;color:var(--on-go);background:var(--go);border:0}
+[value=unacknowledge]{width:auto;margin:0;padding:0;border:0;font-weight:400;color:var(--go);text-decoration:underline}
 a{color:var(--go)}
-.comment{display:flex;gap:.5rem}.comment button{flex:none;width:auto;margin:0;padding:0 .75rem;min-height:3rem;font-size:1rem}
+.comment{display:flex;gap:.5rem}.comment button{flex:none;width:auto;margin:0;padding:0 .75rem}
 .note{margin:.75rem 0;padding:.1rem .75rem;border-left:3px solid var(--go)}.text{white-space:pre-wrap}
 .story{list-style:none;margin:.5rem 0 0;padding:0}.story li{padding:.1rem 0;border:0}.story span{white-space:nowrap}
 .story li::first-letter,.note .dim::first-letter{text-transform:uppercase}
 .links{display:flex;flex-wrap:wrap;gap:0 1.25rem}.links>*{padding:.6rem 0}
-.bundle li button{margin:.5rem 0 0;min-height:3rem;font-size:1rem}summary{padding:.75rem 0;color:var(--dim)}details ul{margin:0 0 0 1rem}
+.bundle li button{margin:.5rem 0 0}summary{padding:.75rem 0;color:var(--dim)}details ul{margin:0 0 0 1rem}
 .dim{color:var(--dim)}.good{color:var(--good)}.bad{color:var(--bad)}
 `;
 
@@ -91,6 +98,8 @@ export interface PageData extends Coverage {
   readonly next: NextSteps;
   /** The comment that the request has posted, if it was not saved. The page shows it in its field again. */
   readonly draft: string;
+  /** The fields for the reader's name. Absent for the link of a person. */
+  readonly nameFields: Markup | undefined;
 }
 
 export function* ackPage(data: PageData): Interruptible<string> {
@@ -120,8 +129,8 @@ export function* ackPage(data: PageData): Interruptible<string> {
   }
   const shown = [...open, ...held, ...silenced, ...taken].slice(0, ALERTS_SHOWN);
   const shownAlerts = shown.map((each) => existing(state.alerts, each));
-  const summaries = shownAlerts.map((each) => summaryOf(state, each, shownAlerts, now));
-  // The first line continues the heading, so it counts only the kind of alerts that the heading counts.
+  const summaries = shownAlerts.map((each) => summaryOf(data, each, shownAlerts));
+  // The first line counts only the kind of alerts that the heading counts.
   const rest = ([open, held, silenced].find(({ length }) => length > 0) ?? taken).length - 1;
   const names = namesText([...others]);
   // With several alerts, the list gives the end of each acknowledgement.
@@ -147,22 +156,29 @@ export function* ackPage(data: PageData): Interruptible<string> {
   const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
   const hasForm = canAcknowledge || own !== undefined;
   const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
-  const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
+  const { main = '', rare = commentField(data) } = hasForm
+    ? ackFields({ ...data, alerts: shown, hasOpen: canAcknowledge, own }, commentField(data))
+    : {};
+  const takeOver = canTakeOver ? takeOverButton(author, names) : '';
+  const undo = own === undefined ? '' : actionButton('unacknowledge', 'Undo my acknowledgement');
+  const folded = html`${rare} ${canAcknowledge ? [takeOver, undo] : ''}
+  ${actionButton('escalate', escalateLabel(next, author))} ${actionButton('silence', 'Silence 1h')}
+  ${closable > 0 ? closeButton(closable, alerts.length) : ''}`;
+  const body = html`<h1>${lead}</h1>
+    <p class="links">${shownAlerts[0] ? helpLinks(data, shownAlerts[0]) : ''}</p>
+    <h2 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h2>
     ${newerWarning(data)} ${outcomeLine(outcome)}
     ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')}</a> to acknowledge</p>` : ''}
-    <p>${lead}</p>
     ${hasReplaced ? replacementLine(state, shown) : ''}
     ${reassigned.length > 0 ? html`<p class="dim">This page leaves out ${counted(reassigned.length, 'reassigned alert')}.</p>` : ''}
-    ${notesList(data, shown)}
-    ${hasForm ? ackFields({ ...data, alerts: shown, hasOpen: canAcknowledge, own }, commentField(data)) : commentField(data)}
-    ${canTakeOver ? takeOverButton(author, names) : ''} ${otherActions(escalateLabel(next, author))}
+    ${notesList(data, shown)} ${data.nameFields ?? ''} ${canAcknowledge ? main : takeOver}
+    ${moreActions(data, folded)} ${canAcknowledge ? '' : undo}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
     ${tried.length > 0 ? html`<p class="dim">The escalation has tried ${namesText(tried)}, without a confirmed delivery.</p>` : ''}
     <ul>
       ${items}
     </ul>
-    ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}
-    ${closable > 0 ? closeButton(closable, alerts.length) : ''}`;
+    ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}`;
   return page(heading, answerForm(data, hasForm, body));
 }
 
@@ -233,26 +249,30 @@ function commentField({ draft, state }: PageData): Markup {
 }
 
 function takeOverButton(author: string, formerAuthors: string): Markup {
-  return html`<button name="action" value="take">Take over as ${author}</button>
+  return html`${actionButton('take', `Take over${author && ` as ${author}`}`)}
     <p class="dim">Take over if you handle this in place of ${formerAuthors}.</p>`;
 }
 
-/** Renders Escalate and Silence 1h. */
-function otherActions(label: string): Markup {
-  const escalate = html`<button name="action" value="escalate">${label}</button>`;
-  return html`<div class="others">
-    ${label === '' ? '' : escalate}
-    <button name="action" value="silence">Silence 1h</button>
-  </div>`;
+/** Folds the rare actions away. The fold is open while it has a comment that is not saved. */
+function moreActions({ draft }: PageData, actions: Markup): Markup {
+  return html`<details ${draft === '' ? '' : 'open'}>
+    <summary>More actions</summary>
+    ${actions}
+  </details>`;
 }
 
-/** Renders Close. It is below the alerts and far from Acknowledge, because nothing pages for a closed alert again. */
+/** An action with an empty label has no button. */
+function actionButton(action: string, label: string): Markup | string {
+  return label && html`<button name="action" value="${action}">${label}</button>`;
+}
+
+/** Renders Close. It comes last, far from Acknowledge, because nothing pages for a closed alert again. */
 function closeButton(closable: number, all: number): Markup {
   const label = all === 1 ? 'Close' : `Close ${counted(closable, 'alert')}`;
   return html`<p class="dim">
       Close an alert when its problem is over. A closed alert pages nobody.
     </p>
-    <div class="others"><button name="action" value="close">${label}</button></div>`;
+    ${actionButton('close', label)}`;
 }
 
 /** Returns the label of the button Escalate, or an empty string if the button would notify nobody. */
@@ -297,11 +317,14 @@ export function endedPage(data: PageData, answer: AnswerInDip | undefined): stri
   const noted = [...reassigned, ...resolved].slice(0, ALERTS_SHOWN);
   const hasField = draft !== '' || (noted.length > 0 && hasRule(state, 'notes'));
   const field = hasField ? commentField(data) : '';
+  const ack =
+    isPaused && ackFields({ ...data, alerts, hasOpen: true, own: undefined }, commentField(data));
   const body = html`<h1>${title}</h1>
     ${outcomeLine(outcome)}
     <p>${text}</p>
     ${newerWarning(data)} ${notesList(data, noted)}
-    ${isPaused ? ackFields({ ...data, alerts, hasOpen: true, own: undefined }, commentField(data)) : field}
+    ${isPaused || hasField ? (data.nameFields ?? '') : ''}
+    ${ack ? [ack.main, moreActions(data, ack.rare)] : field}
     ${noted[0] === undefined ? '' : html`<p class="links">${webLink(noted[0])}</p>`}`;
   return page(title, isPaused || hasField ? answerForm(data, isPaused, body) : body);
 }

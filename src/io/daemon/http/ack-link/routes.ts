@@ -8,34 +8,38 @@
 import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
+import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import { notesOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { AckLink } from '../../../base/lib/ack-links.ts';
+import { readerZone } from '../../../base/lib/text/reader-time.ts';
 import { nextSteps } from '../../../service/queries/on-call/next-steps.ts';
-import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
+import { addresseeOf, HAS_LEFT_TEXT, notificationOf } from '../../answers/addressee.ts';
 import { takeAnswer, type Answer } from '../../answers/answer.ts';
 import { ALL_ALERTS, isBundleLink } from '../../answers/bundle-parts.ts';
 import { coverageOf, type Coverage } from '../../answers/coverage.ts';
 import { verifyToken } from '../../answers/verify.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
+import type { Access } from '../auth/auth.ts';
 import { formBody } from '../body/request-body.ts';
 import { onlyMethods, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
-import { readAckForm, zoneOfRecipient } from './ack-form.ts';
+import { readAckForm } from './ack-form.ts';
 import { bundlePage } from './bundle-page.ts';
 import { answerCall } from './call.ts';
 import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
+import { readerOf, type Reader } from './reader.ts';
 import { readSeen, SEEN_DIGITS, SEEN_MAX } from './seen-alerts.ts';
 
 /** The maximum size of the form, enough for the longest new and former comment in any alphabet, and the seen alerts. */
 const FORM_BYTES_MAX = 20_480 + SEEN_MAX * (SEEN_DIGITS + 1);
 
-export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
+export function ackLinkRoutes(modules: HttpModules, access: Access): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   app.use(pageHeaders(POLICY), (c, next) => {
     c.header('Cache-Control', 'no-store');
@@ -44,14 +48,18 @@ export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
     c.header('Access-Control-Allow-Origin', '*');
     return next();
   });
-  app.on(['GET', 'POST'], '/:token', (c) => answer(c, modules));
+  app.on(['GET', 'POST'], '/:token', (c) => answer(c, modules, access));
   app.post('/:token/call', (c) => answerCall(c, modules));
   onlyMethods(app, { '/:token': 'GET, HEAD, POST', '/:token/call': 'POST' });
   app.all('/*', unknownLink);
   return app;
 }
 
-async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+async function answer(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  access: Access,
+): Promise<Response> {
   const { node } = modules;
   const verified = await verifyToken(node, c.req.param('token') ?? '');
   if (verified === 'unknown') return unknownLink(c);
@@ -66,6 +74,14 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   const listsBundle = isBundleLink(link) && link.part === undefined;
   const covered = (part = link.part): Promise<Coverage> =>
     c.get('work').steps(coverageOf(node.view().state, logTimeNow(node), { ...link, part }));
+  const form = c.req.method === 'POST' ? await formBody(c, FORM_BYTES_MAX) : null;
+  const addressee = await c.get('work').steps(addresseeOf(node.view().state, link));
+  const reader = hasPerson(node.view().state, addressee.author)
+    ? undefined
+    : await readerOf(c, { access, node }, addressee.author, form?.ok ? form.value('name') : '');
+  const isProgram = form?.ok && form.value('needsName') === '' && reader?.author === '';
+  const { actor, author }: Pick<Reader, 'actor' | 'author'> =
+    reader && !isProgram ? reader : addressee;
   let answerInDip: AnswerInDip | undefined = undefined;
   let comment = '';
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
@@ -82,12 +98,22 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
       .steps(nextSteps(moment, coverage.alerts, coverage.before, 'later'));
     const clock = {
       at: clientTime(node),
-      zone: zoneOfRecipient(moment.state, link, coverage.author),
+      zone: readerZone(moment.state, notificationOf(moment.state, link)?.onCall, author),
     };
     const draft = (await c.get('work').steps(isSaved(moment.state, coverage, comment)))
       ? ''
       : comment;
-    const shown = { ...moment, clock, draft, index, next, outcome, ...coverage };
+    const shown = {
+      ...moment,
+      clock,
+      draft,
+      index,
+      next,
+      outcome,
+      ...coverage,
+      author,
+      nameFields: reader?.fields,
+    };
     if (coverage.alerts.length === 0)
       return c.html(
         endedPage(shown, answerInDip),
@@ -95,13 +121,13 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
       );
     return c.html(await c.get('work').steps((listsBundle ? bundlePage : ackPage)(shown)), status);
   };
-  if (c.req.method !== 'POST') return show('asked');
-  const form = await formBody(c, FORM_BYTES_MAX);
+  if (form === null) return show('asked');
   if (!form.ok) return show({ problem: form.message }, form.status);
   // The button of ntfy posts no part, and so answers only what the bundle has named.
   if (listsBundle) link = { ...link, part: form.value('part') || undefined };
   const action = form.value('action');
   comment = form.value('comment').trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
+  if (author === '') return show({ problem: 'Nothing changed: enter your name first.' }, 400);
   const isSeen = readSeen((field) => form.value(field), node.view().state);
   const { alerts, inDip, isPaused } = await covered();
   if (isSeen !== undefined && alerts.length > 0 && !alerts.some(isSeen))
@@ -109,7 +135,14 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
       { problem: 'Nothing changed: the alerts have changed since you opened this page.' },
       409,
     );
-  const posted = { link, comment, isSeen, shown: form.value('shown') };
+  const posted = { actor, author, link, comment, isSeen, shown: form.value('shown') };
+  if (action === 'unacknowledge') {
+    // Somebody may have taken over since the page was shown, and must keep the alert.
+    const isOwn = (each: string): boolean => get(node.view().state.acks, each)?.author === author;
+    return alerts.some(isOwn)
+      ? show(...(await takeOtherAction(c, modules, action, { ...posted, isSeen: isOwn })))
+      : show({ problem: 'Nothing changed: you have no acknowledgement to undo.' }, 409);
+  }
   if (action === 'take' || action === 'escalate' || action === 'silence' || action === 'note')
     return show(...(await takeOtherAction(c, modules, action, posted)));
   if (action === 'close') {
@@ -122,12 +155,17 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   }
   if (action !== '' && action !== 'acknowledge')
     return show(
-      { problem: 'action must be acknowledge, take, escalate, silence, close or note' },
+      {
+        problem:
+          'action must be acknowledge, unacknowledge, take, escalate, silence, close or note',
+      },
       400,
     );
   const terms = readAckForm((field) => form.value(field), clientTime(node));
   if (!terms.ok) return show({ problem: terms.message }, 400);
   const { isOutdated, refusal, text } = await takeAnswer(modules, {
+    actor,
+    author,
     link,
     isSeen,
     action: 'acknowledge',
@@ -163,21 +201,24 @@ function* isSaved(state: State, coverage: Coverage, comment: string): Interrupti
 }
 
 /**
- * Takes over, escalates, silences or closes the alerts of a link, or only adds a note. `shown` identifies the page on which the button was
+ * Takes over, unacknowledges, escalates, silences or closes the alerts of a link, or only adds a note. `shown` identifies the page on which the button was
  * pressed. Without it, reloading the page after Escalate would submit the form again, and wake another person.
  */
 async function takeOtherAction(
   c: Context<HttpEnv>,
   modules: HttpModules,
-  action: 'take' | 'escalate' | 'silence' | 'close' | 'note',
+  action: Exclude<Answer['action'], 'acknowledge'>,
   {
     comment,
     shown,
     ...answered
-  }: Pick<Answer, 'isSeen' | 'link'> & Readonly<Record<'comment' | 'shown', string>>,
+  }: Pick<Answer, 'actor' | 'author' | 'isSeen' | 'link'> &
+    Readonly<Record<'comment' | 'shown', string>>,
 ): Promise<readonly [Exclude<Outcome, string>, ContentfulStatusCode]> {
-  const { link } = answered;
-  const id = `${link.notification} ${link.decidedAt} ${action} ${shown}${link.part ?? ''}${action === 'note' ? ` ${comment}` : ''}`;
+  const { author, link } = answered;
+  // Two readers of a chat can each take over from the same page. If both press Escalate, they mean the same step.
+  const by = action === 'take' ? ` ${author}` : '';
+  const id = `${link.notification} ${link.decidedAt} ${action}${by} ${shown}${link.part ?? ''}${action === 'note' ? ` ${comment}` : ''}`;
   const { refusal, result, text } = await takeAnswer(modules, {
     ...answered,
     action,

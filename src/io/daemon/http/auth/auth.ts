@@ -191,6 +191,23 @@ export class Access {
     };
   }
 
+  /**
+   * Identifies the client of a public route, and refuses nobody. Resolves to false if the client lacks valid credentials, or
+   * if another site has made the browser post them. The `scopes` of the request then mean nothing.
+   */
+  async recognize(c: Context<HttpEnv>): Promise<boolean> {
+    if (c.req.method === 'POST' && !c.get('mayChange')) return false;
+    if (!this.needsCredentials()) return true;
+    const identified = await this.#identify(c, false);
+    const scopes = identified.ok ? identified.caller.scopes() : null;
+    if (!identified.ok || scopes === null) return false;
+    c.set('actor', identified.caller.actor);
+    c.set('scopes', scopes);
+    c.set('login', identified.caller.login);
+    c.set('signedIn', identified.caller.signedIn);
+    return true;
+  }
+
   /** Logs why no grant matches the proxy's user, and returns the sentences for the response. '' for any other caller. */
   #explainToProxyUser(c: Context<HttpEnv>): string {
     const signedIn = c.get('signedIn');

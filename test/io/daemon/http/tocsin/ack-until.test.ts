@@ -149,7 +149,7 @@ it('keeps the end of an acknowledgement when only its comment is changed', async
   harness.clock.advance(MINUTE);
   const page = await show();
   expect(page).toContain('until 09:00 tomorrow (unchanged)');
-  expect(page).toMatch(/Acknowledged by \w+ until 09:00 tomorrow<\/h1>/);
+  expect(page).toMatch(/Acknowledged by \w+ until 09:00 tomorrow<\/h2>/);
   await submit({ comment: 'known', duration: selectedIn(page) });
   expect(await acks()).toMatchObject([{ comment: 'known', expiresAt: until }]);
 });

@@ -226,7 +226,7 @@ describe('a link', () => {
     const page = await harness.request(link, { method: 'POST', headers });
     expect([page.status, await authors(harness)]).toEqual([200, { A: '<ana>', B: '<ana>' }]);
     expect(page.text).toContain('&#60;ana&#62; acknowledged');
-    expect(page.text).toContain('<h1 class="">1 newer alert not acknowledged</h1>');
+    expect(page.text).toContain('<h2 class="">1 newer alert not acknowledged</h2>');
   });
 
   it('covers an inhibited alert of its group, but no alert under a maintenance silence', async () => {
@@ -267,7 +267,7 @@ describe('a link', () => {
     await push(harness, 'B', { annotations: { runbook: 'javascript:alert(1)' } });
     harness.clock.advance(7 * MINUTE);
     const { text } = await harness.get(linkOf(harness));
-    expect(text).toMatch(/it fired <span class="dim">7m ago/);
+    expect(text).toMatch(/7m ago:<\/span> it fired/);
     expect(text).toContain('<a href="https://wiki.example.com/a?x=%22y%22" rel="noreferrer">');
     expect(text).toContain('<span>Runbook: javascript:alert(1)</span>');
   });
