@@ -37,6 +37,8 @@ export interface FileSettings {
 
 export const CONFIG_FILE = 'tocsin.yml';
 
+/** The team whose chat is in step 1 of its policies. The chats of the other teams are receivers of the routing tree. */
+const TEAM_WITH_CHAT = 'search';
 const SLOW_INTERVAL = '2h';
 const NEWCOMERS = ['zoe', 'abe', 'bea', 'cyd', 'dov', 'eva', 'flo', 'gil', 'hal', 'ida'];
 const NOT_ON_PURPOSE = 'alertname!~"Watchdog|DeadMansSwitch|DemoWaveHigh"';
@@ -62,10 +64,10 @@ export function configText(teams: readonly Team[], settings: FileSettings): stri
   const { diskFullAbove, hasSlowGroups, receiverUrl } = settings;
   const interval = hasSlowGroups ? `, group_interval: ${SLOW_INTERVAL}` : '';
   const route = ({ name }: Team): string => `    - matchers: ['team="${name}"']
-      receiver: ${name}-chat
+      receiver: ${name === TEAM_WITH_CHAT ? 'company' : name}-chat
       routes: [{matchers: ['severity!="critical"']${interval}}]`;
   const chat = (name: string): string =>
-    `  - {name: ${name}-chat, webhook_configs: [{url: '${receiverUrl}/chat/${name}'}]}`;
+    `  - {name: ${name}-chat, webhook_configs: [{url: '${receiverUrl}/chat/${name}'${name === TEAM_WITH_CHAT ? ', send_acknowledged: true' : ''}}]}`;
   return `route:
   receiver: company-chat
   group_by: [alertname]
@@ -125,7 +127,11 @@ export function scheduleDrafts(
 
 /** Returns a team's policies and subscriptions: critical alerts page, and warnings arrive without a sound. */
 export function pagingDrafts({ name: team }: Team, hasSlowGroups: boolean): readonly Draft[] {
-  const step = (role: string, wait: string): object => ({ notify: [`${team}-${role}`], wait });
+  const chats = team === TEAM_WITH_CHAT ? [`${team}-chat`] : [];
+  const step = (role: string, wait: string): object => ({
+    notify: [`${team}-${role}`, ...(role === 'primary' ? chats : [])],
+    wait,
+  });
   const subscribed = (name: string, severity: string, policy: object): readonly Draft[] => {
     const matchers = [`severity="${severity}"`, NOT_ON_PURPOSE, `team="${team}"`];
     const interval = hasSlowGroups && severity !== 'critical' && { group_interval: SLOW_INTERVAL };
