@@ -92,7 +92,10 @@ export async function replaceChat(
   to?: { readonly name: string; readonly hearsWarnings: boolean },
 ): Promise<void> {
   const isReplaced = (name: unknown): boolean => name === from || name === to?.name;
-  for (const policy of data.policies.filter(({ owner }) => owner === 'api')) {
+  for (const listed of data.policies) {
+    // The list may not have the previous change yet.
+    const policy = await readItem('escalations', listed.name);
+    if (policy?.owner !== 'api') continue;
     const [first, ...later] = mapsOf(policy.definition['steps']);
     const added = to && (to.hearsWarnings || !isQuiet(policy)) ? [to.name] : [];
     const notify = [...firstNames(policy).filter((name) => !isReplaced(name)), ...added];

@@ -106,7 +106,9 @@ export function ChatDialog({ data, from, onClose }: ChatDialogProps) {
           </select>
         </label>
         {!isAdmin && <p class="soft">Only an admin can connect a new chat, or send a test.</p>}
-        {mayEdit && <a href={editLink('receivers', { name })}>Edit its URL and texts</a>}
+        {mayEdit && (
+          <a href={editLink('receivers', { name, back: 'team', team })}>Edit its URL and texts</a>
+        )}
         {draft && (
           <label class="field">
             <span>Webhook URL of the channel in {choice}</span>
