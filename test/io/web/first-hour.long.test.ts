@@ -143,6 +143,6 @@ it.skipIf(CHROMIUM === '')('a user without the scope admin is told whom to ask',
   const { page } = await browse(`${root}/#/setup`, '');
   await signIn(page);
   await textOf(page.locator('.setup')).toMatch(
-    /The setup needs the scope admin.*Ask an administrator/,
+    /The setup needs the role admin.*Ask an administrator/,
   );
 });

@@ -349,7 +349,7 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     const loss = '1 firing alert will no longer escalate by the policy "last": Fire';
     await textOf(dialog).toContain(loss);
     await dialog.getByRole('button', { name: 'Delete' }).click();
-    await expectMessage(page, loss);
+    await expectMessage(page, 'The subscription fire is deleted.');
   });
 
   it('follows a rename of the user in this browser, and asks again after a rename elsewhere', async () => {

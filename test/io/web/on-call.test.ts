@@ -181,10 +181,12 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     expect(await get<EscalationAnswer[]>('escalations')).toEqual([]);
   });
 
-  it('overrides a whole shift in two clicks, and cancels that', async () => {
+  it('overrides a whole shift after a warning, and cancels that', async () => {
     await open('#/on-call/second', 1280);
     await page.locator('.calendar > li').nth(14).locator('button.shift').first().click();
     await button('cleo').click();
+    await page.getByText('changes only who gets pages by hand').waitFor();
+    await button('Put cleo on call anyway').click();
     await page.locator('.shift', { hasText: 'cleo' }).first().waitFor();
     const shifts = await get<Record<string, string>[]>('schedules/second/shifts');
     const hours = shifts

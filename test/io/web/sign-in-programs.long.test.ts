@@ -69,7 +69,7 @@ it.skipIf(CHROMIUM === '' || !existsSync(GLEWLWYD_FILES))(
 
     const ana = await signIn('ana');
     await ana.getByRole('button', { name: 'Signed in as ana-lopes' }).click();
-    await ana.getByText('with the scopes read, silence, define').waitFor();
+    await ana.getByText('with the role editor').waitFor();
 
     const eve = await signIn('eve');
     await eve.getByText('No grant matches eve@other.example').waitFor();

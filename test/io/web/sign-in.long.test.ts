@@ -48,7 +48,7 @@ it.skipIf(CHROMIUM === '')(
       await expectUsableOnScreens(page);
 
       await page.getByRole('button', { name: 'Signed in as ana-lopes' }).click();
-      await page.getByText('with the scopes read, silence').waitFor();
+      await page.getByText('with the role responder').waitFor();
       await expectUsableOnScreens(page);
       await page.getByRole('button', { name: 'Sign out' }).click();
       await signInLink(page).waitFor();
@@ -87,9 +87,9 @@ it.skipIf(CHROMIUM === '')(
       const account = page.getByRole('button', { name: 'Signed in as ana-lopes' });
       const schedules = page.getByRole('list', { name: 'Schedules' });
       await account.click();
-      await page.getByText('with the scopes read, silence.').waitFor();
+      await page.getByText('with the role responder.').waitFor();
       await writeFile(`${folder}/web.yml`, web.replace('read, silence', 'read'));
-      await page.getByText('with the scopes read.').waitFor();
+      await page.getByText('with the role viewer.').waitFor();
 
       await writeFile(`${folder}/web.yml`, web.replace('group: sre', 'group: other'));
       await page.getByText(/^Your access has ended\. .* no grant matches/).waitFor();

@@ -142,7 +142,10 @@ describe.skipIf(CHROMIUM === '')('imported definitions, in a browser', { timeout
     await rotation(2).getByRole('button', { name: 'Add person' }).click();
     await rotation(2).getByLabel('Person 3', { exact: true }).selectOption('Nobody (empty turn)');
     await expectUsableOnScreens(page);
-    await save('edited');
+    await button('Save').click();
+    await textOf(page.getByRole('dialog')).toContain('Rotation 3: This rotation of');
+    await button('Save anyway').click();
+    await expectMessage(page, 'edited is saved.');
     expect(await stored('schedules/edited')).toEqual({
       name: 'edited',
       rotations: [

@@ -250,7 +250,6 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy'))(
     await vic.button('Signed in as vic').waitFor();
     await look('person');
     await button('Leave').click();
-    await page.getByLabel('Who is the successor?').selectOption('ana');
     await textOf(page.getByRole('dialog')).toContain('vic loses their account');
     await button('Cancel').click();
     await button('End the account').click();

@@ -1,4 +1,4 @@
-/** Warns before a team takes alerts from a catch-all, and asks for a confirmation if they may be another team's alerts. */
+/** Shows the warnings about the setup's unsaved subscriptions, and asks before they take another team's alerts. */
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
