@@ -70,7 +70,7 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   await visit(lead, daemon.url('/#/on-call?show=teams'));
   await lead.getByText('You are a member.').waitFor();
   await lead.getByRole('link', { name: /^search/ }).click();
-  await lead.getByText('No alert leads to a policy of this team.').waitFor();
+  await lead.getByText('Some sources below send their alerts directly to the team.').waitFor();
   expect(await lead.getByRole('link', { name: /^Change the/ }).count()).toBe(0);
   expect(await admin.getByRole('link', { name: /^Change the/ }).count()).toBe(2);
   await visit(lead, daemon.url('/#/setup/team?team=payments'));

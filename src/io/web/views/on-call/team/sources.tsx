@@ -140,11 +140,10 @@ export function Sources(props: TeamProps) {
   const { cluster, routing, team } = props;
   const { policy } = cluster;
   const routes = routesTo(policy ? [policy] : [], routing);
-  const [{ matchers = [], selector } = {}] = routes.sort(
-    (a, b) => a.selector.length - b.selector.length,
-  );
+  const { matchers, selector } =
+    routes.sort((a, b) => a.selector.length - b.selector.length)[0] ?? {};
   // A new source is critical. It gets the team's labels if they are enough to page the team. Otherwise it names the policy.
-  const takesCritical = matchers.every(
+  const takesCritical = matchers?.every(
     ({ name, operator, value }) =>
       name !== 'severity' || operator.startsWith('=') === value.includes('critical'),
   );
