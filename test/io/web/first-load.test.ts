@@ -57,6 +57,7 @@ it.skipIf(CHROMIUM === '')(
     for (const url of urls)
       sizes.set(url, gzipSync(await (await page.request.get(url)).body(), { level: 9 }).length);
     const bytes = [...sizes.values()].reduce((sum, size) => sum + size);
-    expect(bytes, [...sizes].join('\n')).toBeLessThanOrEqual(FIRST_LOAD_MAX);
+    // A failure lists the files.
+    expect({ bytes, sizes }).toSatisfy(() => bytes <= FIRST_LOAD_MAX);
   },
 );

@@ -57,7 +57,7 @@ people: [{name: ben, login: ben, twilio_configs: [{to: '+15005550010'}]}]`;
     const httpCredentials = { username, password: 'secret' };
     const { page } = await openPage(browser, daemon.url('/#/on-call'), { httpCredentials });
     await show(page, PHONE);
-    await page.getByRole('link', { name: 'Me', exact: true }).click();
+    await page.locator('.tabs').getByRole('link', { name: 'Me', exact: true }).click();
     return page;
   };
 

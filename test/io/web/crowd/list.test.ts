@@ -133,7 +133,7 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
   it('says why somebody was not paged', async () => {
     await open('#/alerts');
     await row('IngressErrorsHigh').locator('button.open').click();
-    await page.getByRole('button', { name: 'Details', exact: true }).click();
+    await page.locator('.story').getByRole('button', { name: 'Details', exact: true }).click();
     const answers = {
       ana: /^ana was notified at [\d :-]+\.$/,
       ben: /^ben was not paged: step 2 has not come.* notifies ana in step 1, then ben in step 2\.$/,
@@ -161,7 +161,7 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
     );
     await open('#/alerts?q=fraud-1');
     await row('FraudScoringDown').locator('button.open').click();
-    await page.getByRole('button', { name: 'Details', exact: true }).click();
+    await page.locator('.story').getByRole('button', { name: 'Details', exact: true }).click();
     await textOf(page.locator('.story')).toContain('the subscription fraud-to-platform');
   });
 

@@ -242,7 +242,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
   longIt(
     'are closed from a selection and from the palette, and say when they are full',
     async () => {
-      const { button, field, look, main, open, page, post, put, read } = await start('alerts');
+      const { field, look, main, open, page, post, put, read } = await start('alerts');
       await put('intakes/tool', { key: KEY, max_open: 2, routes: [{ escalation: 'urgent' }] });
       for (const title of ['Disk full', 'Queue stuck'])
         await post(`in/webhook/${KEY}`, { alert_uid: title.toLowerCase(), title });
