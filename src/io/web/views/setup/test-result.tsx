@@ -25,7 +25,7 @@ export interface TestResult {
   readonly hasFailure: boolean;
   /** Whether a page to the person's current channels was acknowledged, on the phone or in Tocsin. */
   readonly isAnswered: boolean;
-  /** Whether the page was acknowledged, and no channel has failed. False while the results are not loaded. */
+  /** Whether the page was acknowledged, and no channel has failed or is still sending. False while the results are not loaded. */
   readonly isPassed: boolean;
   readonly isLoading: boolean;
   readonly problem: string | null;
@@ -69,7 +69,8 @@ export function useTestResult(
   const isAnswered =
     isPhoneTested({ progress }, person) ||
     progress.answeredPages.some((each) => each.person === person.name && each.index > version);
-  return { channels, hasFailure, isAnswered, isPassed: isAnswered && !hasFailure, ...loading };
+  const isPassed = isAnswered && !hasFailure && channels.every(({ status }) => status !== 'trying');
+  return { channels, hasFailure, isAnswered, isPassed, ...loading };
 }
 
 export function ChannelSign({ failure, integration, status }: ChannelResult) {

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { TEST_PAGE_SUMMARY } from '../../../base/lib/text/test-page.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { ExplanationAnswer } from '../../../service/api/notifications.ts';
 import type { OpenedPage, PageList } from '../../../service/api/pages.ts';
@@ -21,12 +22,9 @@ import { Onward, SelectField, stepLink, useAction } from './parts.tsx';
 import { Ringing } from './ringing.tsx';
 import { ChannelSign, useTestResult } from './test-result.tsx';
 
-/** The text of the test page. The step recognizes its page by it, also after a reload. */
-const SUMMARY = 'Test page from the setup. Acknowledge it.';
-
 /** Leaving a step closes its test page. So a step must not follow the page with which a colleague tests their own phone. */
 function isOwnTest({ author, summary }: PageList['pages'][number]): boolean {
-  return summary === SUMMARY && author === (signedInName() ?? author);
+  return summary === TEST_PAGE_SUMMARY && author === (signedInName() ?? author);
 }
 
 async function closePage(fingerprint: string): Promise<void> {
@@ -38,7 +36,7 @@ async function closePage(fingerprint: string): Promise<void> {
 
 /** Opens the test page for a person. Returns the server's warning, or null if there is none. */
 async function sendTestPage(to: string): Promise<string | null> {
-  const body = { to, summary: SUMMARY, author: knownAuthor() || to };
+  const body = { to, summary: TEST_PAGE_SUMMARY, author: knownAuthor() || to };
   const opened = await send<OpenedPage>('POST', 'tocsin/v1/pages', body);
   return opened?.warnings?.[0] ?? null;
 }

@@ -12,7 +12,7 @@ import { Sign } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { writeItem } from '../definitions/editor/requests.ts';
-import { durationWords } from '../definitions/sentences.ts';
+import { lengthText } from '../definitions/sentences.ts';
 import { unusedName } from './names.ts';
 import { formLink, InputError, TextField, useAction } from './parts.tsx';
 
@@ -85,7 +85,7 @@ export function Watches() {
         onSave={watchTocsin}
       >
         Set the outside service to expect a ping every{' '}
-        {durationWords(httpOf(pinging).interval ?? '15s')}, and to tell you when the pings stop.
+        {lengthText(httpOf(pinging).interval ?? '15s')}, and to tell you when the pings stop.
       </Watch>
       <Watch
         subject="Prometheus"
