@@ -94,7 +94,7 @@ function Prometheus({ progress }: SourceProps) {
         value={typed}
         onInput={setTyped}
       />
-      {reach?.isHttpLocal === true && isLocalUrl(url) && pushedAlert === null && (
+      {reach?.isHttpLocal === true && isLocalUrl(url) && (
         <OnlyThisMachine sender="Prometheus" progress={progress} flags={openingFlags(reach)} />
       )}
       {isValid ? (
