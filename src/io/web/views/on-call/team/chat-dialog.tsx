@@ -70,10 +70,10 @@ export function ChatDialog({ data, from, onClose }: ChatDialogProps) {
     inFile.length > 0 &&
       `Only the configuration file can change the policy ${inFile.join(', ')}. Name the chat in its step 1 there.`,
   ].filter(Boolean);
-  const run = (change: Promise<void>, done: string): void => {
+  const run = (change: Promise<void>, confirmation: string): void => {
     setBusy(true);
     change
-      .then(() => showMessage(done))
+      .then(() => showMessage(confirmation))
       .then(onClose, (error: unknown) => setProblem(messageOf(error)))
       .finally(() => setBusy(false));
   };
