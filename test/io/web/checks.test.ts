@@ -260,8 +260,8 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       await field('Value to judge').fill('rate(series, 1h)');
 
       await warnings().toEqual([
-        expect.stringMatching(/statsd's count for each flush.*[Ww]rite sum\(series, 1h\)/),
-        expect.stringMatching(/The monitor "stats" reads only the last 10m.*from: -1h/),
+        expect.stringMatching(/statsd's count for each flush.*Write sum\(series, 1h\)/),
+        expect.stringMatching(/the monitor "stats" reads only the last 10m.*from: -1h/),
       ]);
       await textOf(page.locator('.outcome')).toBe('Preview');
       await field('Value to judge').fill('sum(series, 10m)');
