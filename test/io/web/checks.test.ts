@@ -121,7 +121,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       /errors \/ total 0\.08 .*web\.eu\.errors .*80 .*web\.eu\.requests .*1,000/,
     );
     expect(await page.locator('.readings').count()).toBe(0);
-    await textOf(await detail('NodeDown')).toMatch(/node-7 is down rule NodeDown/);
+    await textOf(await detail('NodeDown')).toMatch(/node-7 is down .*rule NodeDown/);
     await textOf(await detail('backup')).toMatch(
       /no space left on <b>.*heartbeat backup last ping/,
     );

@@ -9,6 +9,8 @@ export function usePhone(): boolean {
   const [isPhone, setPhone] = useState(phone.matches);
   useEffect(() => {
     const look = (): void => setPhone(phone.matches);
+    // The screen may have changed between the first render and this effect.
+    look();
     phone.addEventListener('change', look);
     return () => phone.removeEventListener('change', look);
   }, []);
