@@ -18,7 +18,7 @@ export const VIEWS = [
   { address: '#/silences', shows: 'OPS-1182' },
   { address: '#/silences/new?filter={alertname="PaymentErrorsHigh"}', shows: 'Silence 3 alerts' },
   { address: '#/on-call', shows: 'No schedule yet' },
-  { address: '#/on-call?show=me', shows: 'Nobody has to sign in here' },
+  { address: '#/on-call?show=me', shows: 'Your channels are in your profile' },
   { address: '#/on-call?show=subscriptions', shows: 'A subscription sends' },
   { address: '#/notifications', shows: 'night-mail' },
   { address: '#/notifications?show=receivers&open=night-mail', shows: 'Send a test' },
