@@ -231,7 +231,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
           },
           receiver: {
             title: 'Always tell this receiver',
-            help: "For example, the team's chat.",
+            help: "For example, a ticket system. A team's chat belongs on the team's page.",
           },
         },
       },
@@ -289,7 +289,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       },
       receiver: {
         title: 'Notify this receiver',
-        help: "For example, the team's chat. Choose a policy, a receiver, or both.",
+        help: "Choose a policy, a receiver, or both. A team's chat belongs on the team's page.",
       },
       setup: null,
       otherwise: {

@@ -51,6 +51,7 @@ export async function readFacts(
         noise.take(event, from);
     },
     onPage(page) {
+      // A page by hand has a group of its own, so a test page lists no other alert.
       if (!page.alerts.some(({ labels, summary }) => isTestPage(labels, summary))) sent.push(page);
     },
     onIncident(incident) {

@@ -18,8 +18,8 @@ const NobodyBanner = lazy(async () => (await import('./nobody-banner.tsx')).Nobo
 export function SampleBanner() {
   if (!isSample(setup.value?.started)) return null;
   return (
-    <p class="stale lasting tone-info" role="note">
-      This is a sample company. Its people and its past are invented.
+    <p class="stale lasting tone-info" role="status">
+      This is a sample company with an invented past.
     </p>
   );
 }

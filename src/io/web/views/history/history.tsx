@@ -279,7 +279,6 @@ function Entries({ answer, query }: Query & { readonly answer: TimelineAnswer })
   );
   return (
     <>
-      <Reach {...answer} />
       {answer.breachesLeftOut > 0 && (
         <p class="soft small">
           To save space, the journal has left out about{' '}
@@ -314,6 +313,7 @@ function Entries({ answer, query }: Query & { readonly answer: TimelineAnswer })
         </Button>
       )}
       {shown >= groups.length && older}
+      <Reach {...answer} />
     </>
   );
 }

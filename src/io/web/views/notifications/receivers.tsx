@@ -19,9 +19,10 @@ export function Receivers({ query }: TabProps) {
   const failing = failingNames(deliveries);
   const purpose = (
     <>
-      A receiver is a place that notifications go to, such as the chat of a team. Alerts reach it
+      A receiver is a place that notifications go to, such as a ticket system. Alerts reach it
       through a <a href={watchedLink('subscriptions')}>subscription</a>, a{' '}
-      <a href={watchedLink('checks')}>check</a> or a <a href={linkTo(['routing'])}>route</a>.
+      <a href={watchedLink('checks')}>check</a> or a <a href={linkTo(['routing'])}>route</a>. Add a
+      team’s chat on the <a href={watchedLink('teams')}>team’s page</a>.
     </>
   );
   return (

@@ -1,4 +1,4 @@
-/** Lists the running escalations, ordered by when their next step is due. */
+/** Lists the running escalations: urgent escalations first, and otherwise by when their next step is due. */
 
 import type { EscalationAnswer } from '../../../service/api/acks.ts';
 import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
@@ -30,7 +30,8 @@ interface EscalationsProps {
 }
 
 export function Escalations({ people, rows, total }: EscalationsProps) {
-  const [shown, more] = useShowMore(rows, 5, 'escalation');
+  const sorted = rows.toSorted((a, b) => Number(a.urgency === 'low') - Number(b.urgency === 'low'));
+  const [shown, more] = useShowMore(sorted, 5, 'escalation');
   if (total === 0) return <p class="soft">No escalation is running.</p>;
   return (
     <section class="card escalations">
