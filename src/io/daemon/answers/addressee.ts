@@ -63,7 +63,7 @@ export function* addresseeOf(state: State, link: AckLink): Interruptible<Address
 /** Whether `known_people_only` applies to an answer to the link's notification. */
 export function needsKnownPerson(state: State, link: AckLink, channel: AnswerChannel): boolean {
   const { config } = configOf(state).command;
-  // A link does not tell who has opened it.
+  // Whoever has a link may use it, also without signing in.
   if (channel === 'link') return false;
   const all = interactiveIntegrations(config);
   const message = get(state.messages, link.notification);

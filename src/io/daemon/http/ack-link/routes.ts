@@ -1,8 +1,8 @@
 /**
  * Serves `/ack/TOKEN`, the acknowledgement link in a notification.
  *
- * Only POST changes anything, because mail scanners fetch links with GET. The token is the only credential, so the link
- * works from any origin and under any host name. The token never appears in a response or a log line.
+ * Only POST changes anything, because mail scanners fetch links with GET. The token alone permits an answer, so the
+ * link works from any origin and under any host name. The token never appears in a response or a log line.
  */
 
 import { Hono, type Context } from 'hono';
@@ -128,6 +128,8 @@ async function answer(
   const action = form.value('action');
   comment = form.value('comment').trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
   if (author === '') return show({ problem: 'Nothing changed: enter your name first.' }, 400);
+  // Enter in the field for the name presses the first button, which saves a note.
+  if (action === 'note' && comment === '' && form.value('name') !== '') return show('asked');
   const isSeen = readSeen((field) => form.value(field), node.view().state);
   const { alerts, inDip, isPaused } = await covered();
   if (isSeen !== undefined && alerts.length > 0 && !alerts.some(isSeen))

@@ -3,7 +3,10 @@
 import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
 import { dipEndOf, isInDip } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import { escalatingRoutesOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import {
+  escalatingRoutesOf,
+  policyOf,
+} from '../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   continuedEscalation,
   StepRequests,
@@ -120,7 +123,7 @@ export function* nextSteps(
       if (suppressions.inRoute(fingerprint, labels, request.group.route).length === 0)
         unmuted.push(fingerprint);
     }
-    const policy = pagingPolicyOf(config, request.policy);
+    const policy = policyOf(config, request.policy);
     if (unmuted.length === 0 || policy === undefined) continue;
     isAllMuted = false;
     const running = continuedEscalation(request, now);
@@ -129,7 +132,8 @@ export function* nextSteps(
     const last = isPending ? stepAfter(staff, policy, taken, true) : taken;
     const { round, step, targets } = stepAfter(staff, policy, last, true);
     if (targets.length === 0) continue;
-    const notifies = notifiedBy(staff, policy, step);
+    const paged = notifiedBy(staff, pagingPolicyOf(config, policy.name) ?? policy, step);
+    const notifies = paged.length > 0 ? paged : notifiedBy(staff, policy, step);
     startsNewRound ||= round > last.round;
     steps.push({ group, escalation: policy.name, round, step, notifies });
     for (const fingerprint of unmuted) alerts.add(fingerprint);
@@ -139,7 +143,7 @@ export function* nextSteps(
     yield;
     yield* suppressions.lookInto(alert.labels);
     for (const { index, route } of escalatingRoutesOf(state, alert)) {
-      const policy = pagingPolicyOf(config, route.escalation);
+      const policy = policyOf(config, route.escalation);
       if (policy === undefined || suppressions.inRoute(fingerprint, alert.labels, index).length > 0)
         continue;
       isAllMuted = false;

@@ -5,8 +5,9 @@ import type { StateAtTime } from '../../../../projections/decisions/suppressors/
 import { teamOf, teamsOfPerson } from '../../../../projections/fold/admin/definitions/teams.ts';
 import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
+import { hasAnybody } from '../../../../projections/fold/alerting/on-call/step-targets.ts';
 import { refusalIfNoChannel } from '../../../../projections/fold/alerting/on-call/without-channels.ts';
-import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
+import { configOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
 import {
@@ -18,6 +19,7 @@ import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
 import type { PageAnswer, PageList } from '../../api/pages.ts';
 import { nextSteps } from './next-steps.ts';
 import { pageCourse } from './page-course.ts';
+import { pagingPolicyOf } from './paging-policy.ts';
 
 /** The most names that an error message lists. */
 const NAMES_MAX = 20;
@@ -106,7 +108,13 @@ export function* pageWarnings(
       `${JSON.stringify(to)} is not paged, because another change has just removed that name or its last channel: page somebody else`,
     ];
   const next = yield* nextSteps(at, [fingerprint]);
-  if (next.canEscalate) return [];
+  if (next.canEscalate) {
+    const policy = pagingPolicyOf(configOf(at.state).command.config, to);
+    const staff = { state: at.state, onCall: new OnCallNow(at.state, at.now, at.localTimeIn) };
+    return policy === undefined || hasAnybody(staff, policy)
+      ? []
+      : ['only a chat is notified: nobody is on call. The page goes to whoever comes on call'];
+  }
   if (next.obstacle === 'muted')
     return ['nobody is notified yet: a silence or an inhibition mutes the page until it ends'];
   if (next.obstacle === 'nobody is on call')

@@ -20,6 +20,8 @@ export function pagingPolicyOf(
   name: string | undefined,
 ): EscalationPolicy | undefined {
   const policy = policyOf(config, name);
+  // A policy of low urgency pages nobody anyway, so its chat is a recipient like any other.
+  if (policy?.urgency === 'low') return policy;
   const [first, ...later] = policy?.steps ?? [];
   const isStaff = (each: string): boolean =>
     directoryOf(config).schedules.has(each) || isPersonIn(config, each);

@@ -91,8 +91,9 @@ it('the chat is not among those who are paged', async () => {
 });
 
 it('the chat does not hide that nobody is on call', async () => {
-  const { ok, opened } = await paged('2099-01-05T09:00');
-  expect(opened['warnings']).toEqual([expect.stringContaining('nobody is on call')]);
+  const { ok, opened, show } = await paged('2099-01-05T09:00');
+  expect(opened['warnings']).toEqual([expect.stringContaining('only a chat is notified')]);
+  expect(await show({})).toContain('value="escalate"');
   expect(JSON.stringify(await ok(KEY, 'GET alerts/details'))).toContain('"reachesNobody"');
 });
 

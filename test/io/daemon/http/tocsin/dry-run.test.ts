@@ -42,6 +42,19 @@ it('does not blame a change for a warning that the stored definition has too', a
   });
 });
 
+it('warns about a policy also on an installation with many series', async () => {
+  const company = await Company.open();
+  await company.put('escalations/db', { steps: [{ notify: ['ana'] }] });
+  const names = Array.from({ length: 51_000 }, (_, i) => `s${i}`);
+  const [ids, values] = [Int32Array.from(names, (_, i) => -1 - i), new Float64Array(names.length)];
+  company.harness.node.fold([{ kind: 'observe', source: 'carbon', names, ids, values }]);
+  expect(company.harness.node.view().state.facts.seriesCount).toBe(names.length);
+  const definition = { steps: [{ notify: ['ben'] }] };
+  expect((await dryRun(company, 'escalations/db', { definition })).warnings.join()).toContain(
+    'step 1',
+  );
+});
+
 it('says why a draft would be refused', async () => {
   const answer = await dryRun(await Company.open(), 'schedules/new', {
     definition: weekly('nobody'),

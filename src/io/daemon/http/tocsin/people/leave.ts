@@ -31,6 +31,7 @@ import { isOfAccount } from '../../../../../projections/fold/state/tables/accoun
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';
+import { commandsFor } from '../../../../service/actions/action.ts';
 import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
 import {
   onlyAdminWarnings,
@@ -182,13 +183,13 @@ function* endingCommands(
   now: number,
   actor: Actor | undefined,
 ): Interruptible<Command[]> {
-  const commands: Command[] = [];
+  const acknowledged: string[] = [];
   for (const [fingerprint, { dip }] of entries(state.alerts)) {
     yield;
     const ack = get(state.acks, fingerprint) ?? suspendedAck(dip, now);
-    if (isLeaversName(state, leaver, ack?.author))
-      commands.push({ kind: 'unack', alerts: [fingerprint], actor });
+    if (isLeaversName(state, leaver, ack?.author)) acknowledged.push(fingerprint);
   }
+  const commands = [...commandsFor(acknowledged, (alerts) => ({ kind: 'unack', alerts, actor }))];
   for (const [id, link] of entries(state.calendarLinks)) {
     yield;
     if (isCalendarLinkOf(leaver, link)) commands.push({ kind: 'revokeCalendarLink', id, actor });

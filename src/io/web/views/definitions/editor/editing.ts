@@ -225,7 +225,10 @@ export function useEditing(subject: Subject) {
         const body = { definition: prepared, ...(isRename && { name: to }) };
         const { existing, warnings: caused } = await dryRun(kind, isRename ? name : to, body, over);
         const asked = (await review?.(prepared, caused)) ?? caused;
-        if (asked.length > 0 && location.hash !== from) return;
+        if (asked.length > 0 && location.hash !== from)
+          return showMessage(`${to} is not saved, because the change causes a warning.`, {
+            isProblem: true,
+          });
         setBusy(asked.length === 0);
         if (!(await confirmWarnings({ form, warnings: asked }))) return resumeEditing();
         setBusy(true);
