@@ -67,6 +67,11 @@ it.skipIf(CHROMIUM === '')(
     for (const team of ['data', 'payments']) await row(team).getByRole('checkbox').check();
     await textOf(page.locator('.selection')).toMatch(/2 of (data|payments) · 2 of (data|payments)/);
     await expectUsableOnScreens(page);
+    // No other alert has the shared labels of the selection, and the silence must still name the selected hosts.
+    await page.locator('.selection').getByRole('button', { name: 'More actions' }).click();
+    await button('Silence').click();
+    await textOf(page.getByRole('dialog')).toMatch(/instance=~.*db-1/);
+    await page.keyboard.press('Escape');
     await button('Clear').click();
     await row('data').getByRole('button', { name: /^Ack/ }).click();
     await expect.poll(acked).toEqual(['db-1', 'db-2']);

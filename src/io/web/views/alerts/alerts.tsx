@@ -191,7 +191,7 @@ export function Alerts({ path, query }: Route) {
       {setup.value !== null && showsFirstSteps.value && <LazyFirstSteps setup={setup.value} />}
       {isWhole ? (
         <Headline rows={shown} total={rows.length} unlisted={unlisted} needs={needs}>
-          {!isOld && needs.pagingUser.size > 0 && (
+          {!isOld && (
             <LazyAckMine
               key={occasion}
               rows={shown}

@@ -18,6 +18,7 @@ interface AckMineProps extends Pick<Needs, 'pagingUser'> {
   readonly kind: 'plain' | 'primary';
 }
 
+/** The alerts of the first render count as seen. So keep this mounted while no alert pages the user. */
 export function AckMine({ kind, pagingUser, rows }: AckMineProps) {
   const listed = useMemo(
     () =>

@@ -42,20 +42,22 @@ function mainActionOf(rows: readonly Row[]): readonly [OpenMenu['main'], number]
   return [rows.every(canClose) ? 'Close' : 'Silence', rows.length];
 }
 
-interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'rows'> {
+interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'isSelection' | 'rows'> {
   /** Whether the buttons must fit into a row of the list. */
   readonly isShort?: boolean;
   /** A button that replaces the main action. The menu then has all actions. */
   readonly children?: preact.ComponentChild;
 }
 
-export function ActionButtons({ children, details, isShort, rows }: ActionButtonsProps) {
+export function ActionButtons(props: ActionButtonsProps) {
+  const { children, details, isSelection, isShort, rows } = props;
   const [main, count] = children ? [null, 0] : mainActionOf(rows);
   const isOne = rows.length === 1;
   const what = isOne ? 'this alert' : counted(count, 'alert');
   const open = ({ currentTarget }: MouseEvent, form: OpenMenu['form']): void => {
     const anchor = (currentTarget as Element).getBoundingClientRect();
-    loadMenu().then(() => (openMenu.value = { anchor, details, form, main, rows }), showNotLoaded);
+    const menu = { anchor, details, form, isSelection, main, rows };
+    loadMenu().then(() => (openMenu.value = menu), showNotLoaded);
   };
   const runMain = (event: MouseEvent): void => {
     // The first click of a double click may have changed the main action already.

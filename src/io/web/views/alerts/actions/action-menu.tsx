@@ -14,7 +14,7 @@ import { counted } from '../../../core/counted.ts';
 import { closing } from '../../../core/dialogs.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
-import { ofColleagues } from '../list/needs.ts';
+import { isSameName, ofColleagues } from '../list/needs.ts';
 import { canClose, type Row } from '../list/rows.ts';
 import { AckForm, untilMorning } from './ack-form.tsx';
 import { acksOf, actionFor, unacked } from './acks.tsx';
@@ -28,6 +28,8 @@ import { SendTo } from './send-to.tsx';
 export interface OpenMenu {
   /** The alerts as they were when the menu opened. No action takes an alert that joins their group later. */
   readonly rows: readonly Row[];
+  /** Whether the user has selected the alerts by hand. */
+  readonly isSelection?: boolean | undefined;
   /** The details of the alert. They are used only if `rows` has a single alert. */
   readonly details?: AlertDetails | undefined;
   /** The action that has its own button beside the menu. */
@@ -42,7 +44,7 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
   const [form, setForm] = useState(props.form);
   const only = rows.length === 1 ? rows[0]?.alert : undefined;
   const [open, acks, user] = [unacked(rows), acksOf(rows), knownAuthor()];
-  const own = only && acks.find((ack) => ack.author === user && !ack.held);
+  const own = only && acks.find((ack) => isSameName(ack.author, user) && !ack.held);
   const firing = rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint));
   const policies = [...new Set(rows.flatMap(({ alert }) => alert.policies ?? []))];
   const ackable = own ? firing : open;
@@ -59,7 +61,7 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
   if (form === 'note') return <NoteForm alerts={firing} policies={null} onClose={onClose} />;
   if (form === 'reassign')
     return <ReassignForm alerts={firing} present={policies} onClose={onClose} />;
-  if (form === 'silence') return <Durations rows={rows} onClose={onClose} />;
+  if (form === 'silence') return <Durations {...props} />;
 
   /** Renders an action if it applies to some alerts. If it applies to only a part of `rows`, it says to how many. */
   const item = (

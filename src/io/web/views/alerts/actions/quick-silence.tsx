@@ -39,15 +39,17 @@ const NOBODY = 'anonymous';
 
 interface DurationsProps {
   readonly rows: readonly Row[];
+  readonly isSelection?: boolean | undefined;
   readonly onClose: () => void;
 }
 
-export function Durations({ rows, onClose }: DurationsProps) {
+export function Durations({ isSelection = false, rows, onClose }: DurationsProps) {
   const labels = useMemo(() => commonLabels(rows), [rows]);
   const isGroup = rows.length > 1;
   const [cover, setCover] = useState<Cover | null>(null);
   useEffect(() => {
-    if (isGroup) coverOf(rows).then(setCover, (error: unknown) => setProblem(messageOf(error)));
+    if (isGroup)
+      coverOf(rows, isSelection).then(setCover, (error: unknown) => setProblem(messageOf(error)));
   }, [rows]);
   const [scopes, setScopes] = useState(() => scopesOf(labels));
   // Without the counts, the user can still choose a scope.
@@ -154,7 +156,7 @@ export function Durations({ rows, onClose }: DurationsProps) {
         )}
         <a
           href={linkTo(['silences', 'new'], {
-            filter: filtersText(chosenFilters ?? equalTo(labels)),
+            filter: filtersText(chosenFilters ?? narrowMatchers(rows.map(({ alert }) => alert))),
           })}
         >
           Full form: reason, times, other alerts
@@ -175,7 +177,7 @@ interface Cover extends Pick<SilencePreview, 'teams'> {
  * Prefers the labels that the alerts share, because those also cover the next host or pod that fails in the same way. If
  * they select firing alerts outside the group, the differing labels narrow them.
  */
-async function coverOf(rows: readonly Row[]): Promise<Cover> {
+async function coverOf(rows: readonly Row[], isSelection: boolean): Promise<Cover> {
   const firing = new Set(rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint)));
   const previewed = async (filters: readonly Filter[]): Promise<Cover> => {
     if (filters.length === 0) return { filters, others: 0, otherNames: [] };
@@ -190,6 +192,8 @@ async function coverOf(rows: readonly Row[]): Promise<Cover> {
     };
   };
   const narrow = narrowMatchers(rows.map(({ alert }) => alert));
+  // Selected alerts may share only their severity, and a silence of that label would mute unrelated pages.
+  if (isSelection) return previewed(narrow);
   // The shared labels of an intake's alerts would also cover every later problem of the tool.
   if (rows.some(({ alert }) => isNamedAfterIntake(alert.labels))) return previewed(narrow);
   const shared = await previewed(equalTo(commonLabels(rows)));
