@@ -170,6 +170,7 @@ export const ALERT_DETAILS_OPERATIONS = {
         'If `true`, lists only the alerts that reach nobody and are not dropped on purpose.',
       ),
       inQuery('dropped', 'If `true`, lists only the alerts that their routes drop on purpose.'),
+      inQuery('limit', 'The most alerts to list, up to 10000. Default: 0, which lists all alerts.'),
       inQuery('hasPolicy', 'If `true`, lists only the alerts that have a policy.'),
       inQuery('team', 'Repeated for each team: lists only the alerts of these teams.'),
       inQuery(

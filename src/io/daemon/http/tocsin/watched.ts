@@ -259,7 +259,10 @@ async function getAlertDetails(c: Context<HttpEnv>, modules: HttpModules): Promi
   );
   if (wrong !== undefined)
     return problem(c, 400, `${wrong} must be true; leave it out to get all firing alerts`);
+  const numbers = numbersOf(c, { limit: [0, 0, 10_000] });
+  if (typeof numbers === 'string') return problem(c, 400, numbers);
   const asked = {
+    limit: numbers.limit,
     matchers: matchers.value,
     fingerprints,
     mustReachNobody: query.last('reachesNobody') !== '',

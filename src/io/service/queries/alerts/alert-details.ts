@@ -77,6 +77,8 @@ interface DetailsQuery {
   readonly teams?: readonly string[];
   /** If this list is not empty, only the alerts that have teams, and none of these teams, are listed. */
   readonly outsideTeams?: readonly string[];
+  /** The most alerts that are listed. 0 means no limit. */
+  readonly limit?: number;
 }
 
 function isOfAskedTeams(state: State, alert: Alert, query: DetailsQuery): boolean {
@@ -98,6 +100,7 @@ export function* alertDetailRows(
   const finder = new DetailsFinder(at, yield* Suppressions.at(at));
   const noData = new NoDataFinder(state, now, seriesId);
   const asked = [...new Set(fingerprints)].map((each) => [each, get(state.alerts, each)] as const);
+  let count = 0;
   for (const [fingerprint, alert] of asked.length > 0 ? asked : entries(state.alerts)) {
     const isListed =
       alert &&
@@ -117,6 +120,7 @@ export function* alertDetailRows(
     }
     const missing = yield* noData.of(alert);
     yield missing === null ? details : { ...details, noDataSince: timeText(missing.since) };
+    if (++count === query.limit) return;
   }
 }
 

@@ -3,7 +3,7 @@
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
 import { Button } from '../../../components/button.tsx';
-import { Problem } from '../../../components/notices.tsx';
+import { Loading, Problem } from '../../../components/notices.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';
 import { alertName } from '../../../components/notifications/alert-names.ts';
 import { withQuery } from '../../../core/address.ts';
@@ -14,12 +14,12 @@ import { namesText } from '../../definitions/sentences.ts';
 import { useShowMore } from '../show-more.tsx';
 import { Section } from './parts.tsx';
 
-/** The most alerts that one request may name. The heading also counts the further alerts. */
+/** The most alerts that one request may name. */
 const LISTED_MAX = 200;
 const TOPICS = ['alerts', 'escalations', 'acks', 'silences', 'overrides', 'config'] as const;
 
 export function OpenAlerts({ team }: { readonly team: string }) {
-  const path = withQuery('tocsin/v1/alerts/details', { team });
+  const path = withQuery('tocsin/v1/alerts/details', { team, limit: `${LISTED_MAX}` });
   const { problem, value } = useData<readonly AlertDetails[]>(path, TOPICS);
   const all = (value ?? []).toSorted((a, b) => Number(isUrgent(b)) - Number(isUrgent(a)));
   const [shown, more] = useShowMore(all.slice(0, LISTED_MAX), 5, 'alert');
@@ -28,9 +28,21 @@ export function OpenAlerts({ team }: { readonly team: string }) {
     shown.length === 0 ? null : withQuery('tocsin/v1/alerts', query),
     ['silences'],
   );
+  const isCut = all.length >= LISTED_MAX;
+  const isLoading = value === null || (shown.length > 0 && alerts.value === null);
+  const failure = problem ?? alerts.problem;
+  // The list sorts again after the first click of a double click, so the second click would take another alert.
+  const ackOnce = (fingerprint: string) => (event: MouseEvent) =>
+    event.detail < 2 && acknowledge([fingerprint]);
   return (
-    <Section title={all.length === 0 ? 'Open alerts' : counted(all.length, 'open alert')}>
-      <Problem message={problem ?? alerts.problem} />
+    <Section title={all.length === 0 || isCut ? 'Open alerts' : counted(all.length, 'open alert')}>
+      {isLoading && failure === null ? <Loading /> : <Problem message={failure} />}
+      {isCut && (
+        <p>
+          This list stops at {LISTED_MAX} alerts, and may miss alerts that page somebody.{' '}
+          <a href={linkTo(['alerts'])}>Show all alerts</a>
+        </p>
+      )}
       {value?.length === 0 && <p>The team has no open alert.</p>}
       <ul class="lines">
         {shown.map((details) => {
@@ -49,7 +61,7 @@ export function OpenAlerts({ team }: { readonly team: string }) {
                 <bdi class={isUrgent(details) ? 'bad' : 'soft'}>{stateText(details, alert)}</bdi>
               </div>
               {acknowledgedBy === null && (
-                <Button needs="silence" onClick={() => acknowledge([fingerprint])}>
+                <Button needs="silence" onClick={ackOnce(fingerprint)}>
                   Acknowledge
                 </Button>
               )}
@@ -57,7 +69,7 @@ export function OpenAlerts({ team }: { readonly team: string }) {
           );
         })}
       </ul>
-      {more || (all.length > LISTED_MAX && <a href={linkTo(['alerts'])}>Show all alerts</a>)}
+      {more}
     </Section>
   );
 }
