@@ -215,6 +215,15 @@ export function channelTraits(type: string): ChannelTraits | undefined {
   return Object.hasOwn(CHANNEL_TRAITS, type) ? CHANNEL_TRAITS[type as ChannelType] : undefined;
 }
 
+/** The types that post to a chat room. */
+export const CHAT_TYPES =
+  'slack msteams msteamsv2 discord mattermost rocketchat telegram webex'.split(' ');
+
+/** A webhook may lead to any program, so it counts as a chat only if it has `send_acknowledged`. */
+export function isChatChannel(type: string, sendsAcknowledged: boolean): boolean {
+  return type === 'webhook' ? sendsAcknowledged : CHAT_TYPES.includes(type);
+}
+
 function numberIn(pseudonym: string): number {
   return Number(pseudonym.slice(pseudonym.lastIndexOf('-') + 1));
 }

@@ -78,20 +78,32 @@ it.skipIf(CHROMIUM === '')(
       escalation: team,
       otherwise: true,
     });
+    await put('receivers/restart-bot', { webhook_configs: [{ url: mock }] });
+    const stuck = { team, matchers: ['team="pay"', 'alertname="Stuck"'] };
+    await put('subscriptions/bot', { ...stuck, receiver: 'restart-bot' });
 
     const browser = await openBrowser();
     onTestFinished(() => browser.close());
     const home = daemon.url('/#/on-call?show=teams&team=pay');
     const { page } = await openPage(browser, home);
     const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
-    await page.getByText('misses some pages, acknowledgements, and resolutions').waitFor();
+    await page.getByText('misses some pages, acknowledgements and resolutions').waitFor();
     await expectUsableOnScreens(page);
     await press('Complete the chat');
+    expect(await page.getByText('restart-bot').count()).toBe(0);
     await press('Save');
     await expectMessage(page, 'The chat old is saved.');
     await expectStep('quiet', 'old');
     expect(await stored('subscriptions/pay')).not.toHaveProperty('definition.receiver');
+    await put('subscriptions/bot', { ...stuck, receiver: 'old' });
+    await page.getByRole('link', { name: 'the subscription bot' }).waitFor();
+    await put('escalations/quiet', { team, steps: [{ notify: ['old'] }], urgency: 'low' });
     await press('Test or change');
+    await press('Remove the chat');
+    await page.getByText(/^Nothing is changed, because step 1 of the policy quiet/).waitFor();
+    await expectStep('pay', 'old');
+    await put('escalations/quiet', { team, steps, urgency: 'low' });
+    await put('subscriptions/bot', { ...stuck, receiver: 'restart-bot' });
     await expectUsableOnScreens(page);
     await press('Remove the chat');
     await expectMessage(page, 'The chat is removed.');
@@ -152,6 +164,7 @@ it.skipIf(CHROMIUM === '')(
       });
       await send('POST', '/ping/backup', {});
     });
+    expect(await daemon.get('/tocsin/v1/alerts/details?team=pay&limit=1')).toHaveLength(1);
     const lines = ledger.map((line) =>
       line
         .replace(/http:[^|>\s]+/g, 'URL')

@@ -1,5 +1,6 @@
 /** Tells whom a policy pages apart from the chats that only listen to it. */
 
+import { isChatChannel } from '../../../../commands/config/channel-traits.ts';
 import type { Config } from '../../../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
 import {
@@ -9,11 +10,9 @@ import {
 } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import { integrationsOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
 
-const CHAT_TYPE = /^(?:slack|msteams|msteamsv2|discord|mattermost|rocketchat|telegram|webex)$/;
-
 /**
  * Like `policyOf`, but leaves out the chats that step 1 names beside people or schedules. Views use it to say who is paged,
- * because a team's chat must not hide that nobody is on call. A webhook counts as a chat if it has `send_acknowledged`.
+ * because a team's chat must not hide that nobody is on call.
  */
 export function pagingPolicyOf(
   config: Config,
@@ -28,7 +27,7 @@ export function pagingPolicyOf(
   if (policy === undefined || !first?.notify.some(isStaff)) return policy;
   const isChat = (each: string): boolean =>
     integrationsOf(routingOf(config), each).every(({ sendAcknowledged, type }) =>
-      type === 'webhook' ? sendAcknowledged : CHAT_TYPE.test(type),
+      isChatChannel(type, sendAcknowledged === true),
     );
   const notify = first.notify.filter((each) => isStaff(each) || !isChat(each));
   return { ...policy, steps: [{ ...first, notify }, ...later] };

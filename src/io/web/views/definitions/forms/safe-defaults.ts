@@ -3,6 +3,7 @@
  * them from here. They are written into the definition, so the user sees them and can change them.
  */
 
+import { CHAT_TYPES } from '../../../../../commands/config/channel-traits.ts';
 import type { FormKind, SetupProgress } from '../../../../service/api/forms.ts';
 import { isMap, type Definition } from '../words.ts';
 import { listOf, valueAt, withValue, type Path } from './values.ts';
@@ -16,9 +17,7 @@ type Default = readonly [path: Path, value: unknown];
 const TWILIO = 'twilio_configs';
 
 /** The keys of a receiver that list chat rooms. */
-export const CHAT_KEYS = 'slack msteams msteamsv2 discord mattermost rocketchat telegram webex'
-  .split(' ')
-  .map((type) => `${type}_configs`);
+const CHAT_KEYS = CHAT_TYPES.map((type) => `${type}_configs`);
 
 /** Returns the values with which a channel under `key` hears who takes an alert, and its end, from a sender named Tocsin. */
 export function chatDefaults(key: string): Definition {
@@ -129,9 +128,9 @@ function hasChannelForQuietMessages(person: Definition): boolean {
     .some(takesQuietMessages);
 }
 
-function takesQuietMessages(channel: unknown): boolean {
+export function takesQuietMessages(channel: unknown): boolean {
   if (!isMap(channel) || channel['type'] === 'call') return false;
-  return channel['after'] === undefined && channel['urgency'] !== 'high';
+  return !channel['after'] && channel['urgency'] !== 'high';
 }
 
 /** Whether a person can reply to an SMS. That needs a number as the sender, and a number as the destination. */

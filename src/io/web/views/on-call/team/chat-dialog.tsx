@@ -7,23 +7,23 @@ import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { OptionGroup } from '../../../components/options.tsx';
+import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
-import { messageOf } from '../../../core/data.ts';
-import { recipientsOf } from '../../../core/recipients.ts';
+import { linkTo } from '../../../core/router.ts';
 import { writeItem } from '../../definitions/editor/requests.ts';
 import { chatDefaults } from '../../definitions/forms/safe-defaults.ts';
-import { editLink } from '../../definitions/kinds.ts';
-import { maySave } from '../../definitions/ownership.ts';
+import { named, unusedName } from '../../setup/names.ts';
+import { isQuietPolicy } from '../../setup/own.ts';
+import { TextField, useAction } from '../../setup/parts.tsx';
+import { joined } from '../names.tsx';
 import {
   addMissingKeys,
-  firstNames,
-  isQuiet,
+  isChat,
   missingKeys,
-  pagesTeam,
+  policiesWith,
   replaceChat,
-  type ChatData,
 } from './chat-definitions.ts';
-import './chat.css';
+import { editorLink, type TeamProps } from './parts.tsx';
 
 /** The services that need only a URL, each with the key of its channels and the key of that URL. */
 const SERVICES: Readonly<Record<string, readonly [string, string]>> = {
@@ -33,65 +33,52 @@ const SERVICES: Readonly<Record<string, readonly [string, string]>> = {
   Mattermost: ['mattermost_configs', 'webhook_url'],
 };
 
-interface ChatDialogProps {
-  readonly data: ChatData;
+interface ChatDialogProps extends TeamProps {
   /** The name of the present chat. Undefined if the dialog adds a chat. */
   readonly from: string | undefined;
   readonly onClose: () => void;
 }
 
-export function ChatDialog({ data, from, onClose }: ChatDialogProps) {
-  const { policies, receivers, routing, team } = data;
-  const isAdmin = maySave('receivers', undefined);
-  const withChat = policies.filter((each) => firstNames(each).includes(from ?? ''));
+export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
+  const { cluster, policies, team } = props;
+  const { isAdmin, people, receivers, schedules } = cluster;
+  const chats = receivers.filter(isChat).map((each) => each.name);
+  const withChat = policiesWith(from ?? '', policies);
   // The choice is a key of SERVICES, or a slash and the name of a receiver.
   const [choice, setChoice] = useState(from === undefined ? (isAdmin ? 'Slack' : '') : `/${from}`);
   const [url, setUrl] = useState('');
   const [hearsWarnings, setHearsWarnings] = useState(
-    withChat.length === 0 || withChat.some(isQuiet),
+    withChat.length === 0 || withChat.some(isQuietPolicy),
   );
-  const [problem, setProblem] = useState<string | null>(null);
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, problem, run } = useAction();
   const [key, urlKey = ''] = SERVICES[choice] ?? [];
   const draft = key ? { [key]: [{ [urlKey]: url.trim(), ...chatDefaults(key) }] } : null;
-  const name = draft ? unusedChatName(data) : choice.slice(1);
-  const chosen = receivers.find((each) => each.name === name);
+  const newName = unusedName(`${team.name}-chat`, [...people, ...receivers, ...schedules]);
+  const name = draft ? newName : choice.slice(1);
+  const chosen = named(receivers, name);
   const missing = chosen ? missingKeys(chosen) : [];
   const mayEdit = isAdmin && chosen?.owner === 'api';
   const inFile = policies.filter(({ owner }) => owner === 'file').map((each) => each.name);
   const isReadOnly = inFile.length === policies.length;
-  const other = routing.routes.find((each) => each.receiver === name && !pagesTeam(each, data));
-  const warnings = [
-    missing.length > 0 &&
-      !mayEdit &&
-      `To hear who takes an alert and its end, ${name} needs ${missing.join(' and ')}. Only ${chosen?.owner === 'api' ? 'an admin' : 'the configuration file'} can turn that on.`,
-    other &&
-      `${other.subscription ? `The subscription ${other.subscription}` : 'A route'} also sends alerts to ${name}. If such an alert pages this team, the chat gets it twice.`,
-    inFile.length > 0 &&
-      `Only the configuration file can change the policy ${inFile.join(', ')}. Name the chat in its step 1 there.`,
-  ].filter(Boolean);
-  const run = (change: Promise<void>, confirmation: string): void => {
-    setBusy(true);
-    change
-      .then(() => showMessage(confirmation))
-      .then(onClose, (error: unknown) => setProblem(messageOf(error)))
-      .finally(() => setBusy(false));
-  };
-  const save = async (): Promise<void> => {
+  const saveReceiver = async (): Promise<void> => {
     if (draft) await writeItem('receivers', name, draft, null);
     else if (mayEdit && missing.length > 0) await addMissingKeys(name);
     // If a later write fails, the next attempt must not create another receiver.
     setChoice(`/${name}`);
-    await replaceChat(data, from, { name, hearsWarnings });
   };
-  const remove = (): void =>
-    run(replaceChat(data, from), `The chat is removed. The receiver ${from} remains.`);
+  const save = async (): Promise<void> => {
+    await replaceChat(props, from, { name, hearsWarnings, saveReceiver });
+    showMessage(`The chat ${name} is saved.`);
+    onClose();
+  };
+  const remove = async (): Promise<void> => {
+    await replaceChat(props, from);
+    showMessage(`The chat is removed. The receiver ${from} remains.`);
+    onClose();
+  };
   return (
-    <Dialog title={`Chat of ${team}`} onClose={onClose}>
-      <form
-        class="chat-form"
-        onSubmit={submitWith(() => run(save(), `The chat ${name} is saved.`))}
-      >
+    <Dialog title={`Chat of ${team.name}`} onClose={onClose}>
+      <form class="parts" onSubmit={submitWith(() => run(save))}>
         <label class="field">
           <span>Chat</span>
           <select
@@ -102,26 +89,13 @@ export function ChatDialog({ data, from, onClose }: ChatDialogProps) {
           >
             {choice === '' && <option value="">Choose a receiver</option>}
             <OptionGroup label="A new chat" names={isAdmin ? Object.keys(SERVICES) : []} />
-            <OptionGroup label="Receivers" names={receivers.map((each) => each.name)} prefix="/" />
+            <OptionGroup label="Receivers" names={chats} prefix="/" />
           </select>
         </label>
         {!isAdmin && <p class="soft">Only an admin can connect a new chat, or send a test.</p>}
-        {mayEdit && (
-          <a href={editLink('receivers', { name, back: 'team', team })}>Edit its URL and texts</a>
-        )}
-        {draft && (
-          <label class="field">
-            <span>Webhook URL of the channel in {choice}</span>
-            <input
-              class="input"
-              type="url"
-              required
-              value={url}
-              onInput={({ currentTarget }) => setUrl(currentTarget.value)}
-            />
-          </label>
-        )}
-        {policies.some(isQuiet) && (
+        {mayEdit && <a href={editorLink(team, 'receivers', { name })}>Edit its URL and texts</a>}
+        {draft && <TextField label={`Webhook URL from ${choice}`} value={url} onInput={setUrl} />}
+        {policies.some(isQuietPolicy) && (
           <label>
             <input
               type="checkbox"
@@ -131,11 +105,19 @@ export function ChatDialog({ data, from, onClose }: ChatDialogProps) {
             Also post the warnings that wake nobody
           </label>
         )}
-        {warnings.map((text, i) => (
-          <p key={i} class="tone-warn">
-            {text}
-          </p>
-        ))}
+        {missing.length > 0 && !mayEdit && (
+          <Note tone="warn">
+            To hear who takes an alert and its end, {name} needs {missing.join(' and ')}. Only{' '}
+            {chosen?.owner === 'api' ? 'an admin' : 'the configuration file'} can turn that on.
+          </Note>
+        )}
+        {chosen && <DoubleMessages {...props} chat={name} />}
+        {inFile.length > 0 && (
+          <Note tone="warn">
+            Only the configuration file can change the policy {inFile.join(', ')}. Name the chat in
+            its step 1 there.
+          </Note>
+        )}
         {isAdmin && (chosen || url !== '') && (
           <TestPanel
             key={choice}
@@ -148,7 +130,7 @@ export function ChatDialog({ data, from, onClose }: ChatDialogProps) {
         <Problem message={problem} />
         <div class="actions">
           {withChat.some(({ owner }) => owner === 'api') && (
-            <Button disabled={isBusy} onClick={remove}>
+            <Button disabled={isBusy} onClick={() => run(remove)}>
               Remove the chat
             </Button>
           )}
@@ -161,8 +143,21 @@ export function ChatDialog({ data, from, onClose }: ChatDialogProps) {
   );
 }
 
-function unusedChatName({ routing, team }: ChatData): string {
-  let name = `${team}-chat`;
-  for (let n = 2; recipientsOf(routing).has(name); n++) name = `${team}-chat-${n}`;
-  return name;
+/** Warns of the subscriptions and routes that send alerts to a chat without a policy of the team. */
+export function DoubleMessages({ chat, policies, routing, team }: TeamProps & { chat: string }) {
+  const subscriptions = routing.routes
+    .filter(({ escalation, receiver }) => receiver === chat && !named(policies, escalation))
+    .map(({ subscription }) => subscription);
+  if (subscriptions.length === 0) return null;
+  const links = [...new Set(subscriptions)].map((name) => (
+    <a key={name} href={name ? editorLink(team, 'subscriptions', { name }) : linkTo(['routing'])}>
+      {name ? `the subscription ${name}` : 'a route'}
+    </a>
+  ));
+  return (
+    <Note tone="warn">
+      <bdi>{chat}</bdi> also gets alerts through {joined(links)}. If such an alert pages this team,
+      the chat gets the alert twice.
+    </Note>
+  );
 }

@@ -32,7 +32,7 @@ import './team.css';
 export function TeamPage({ name }: { readonly name: string }) {
   const { cluster, problem: clusterProblem } = useCluster({ team: name });
   const onCall = useOnCall();
-  const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config']);
+  const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config', 'notifications']);
   const targets = useData<PageList>('tocsin/v1/pages', ['config']).value?.targets ?? [];
   useLayoutEffect(() => {
     document.title = `Team ${name} · Tocsin`;
@@ -91,7 +91,7 @@ export function TeamPage({ name }: { readonly name: string }) {
           <PagedFor {...props} />
           <Sources {...props} />
           <Section title="Chat">
-            <TeamChat team={name} />
+            <TeamChat {...props} />
           </Section>
         </div>
       </div>
