@@ -54,7 +54,7 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   await api('PUT', 'checks/Slow', { team: 'search', series: 'search.ms', above: 500 });
   await admin.getByText('The team owns no policy that pages.').waitFor();
   await visit(admin, daemon.url('/#/on-call?show=teams&team=search'));
-  await admin.getByText('(may not page this team)').waitFor();
+  await admin.getByText('Checks: Slow').waitFor();
   await admin.getByText('whoever signs in with the group').waitFor();
   await expectUsable(admin);
 

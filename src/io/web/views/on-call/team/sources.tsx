@@ -1,6 +1,5 @@
-/** Says which alerts reach the policies of a team, and which checks, heartbeats and intakes raise such alerts. */
+/** Says which alerts reach the policies of a team, and lists the team's checks, heartbeats and intakes. */
 
-import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import { ButtonLink } from '../../../components/button.tsx';
 import { NameLink } from '../../../components/name-link.tsx';
@@ -8,12 +7,12 @@ import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { troubles } from '../../../core/attention.ts';
 import { useData } from '../../../core/data.ts';
-import { filtersText, filterText, type Filter } from '../../../core/filters.ts';
+import { filtersText, filterText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
+import { valueAt } from '../../definitions/forms/values.ts';
 import { notifiedBy } from '../../definitions/intakes/words.ts';
 import { maySave } from '../../definitions/ownership.ts';
 import { timingText } from '../../definitions/sentences.ts';
-import { textOf, type Definition } from '../../definitions/words.ts';
 import { storedChoice } from '../../setup/choices.ts';
 import { named } from '../../setup/names.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
@@ -53,44 +52,34 @@ export function PagedFor({ cluster, policies, routing, schedules, team }: TeamPr
     : [];
   return (
     <Section title="What the team is paged for">
-      {shown.map(
-        ({
-          activeTimeIntervals,
-          id,
-          matchers,
-          muteTimeIntervals,
-          otherwise,
-          policy,
-          subscription: name,
-        }) => {
-          const item = named(cluster.subscriptions, name);
-          const timing = timingText({
-            active_time_intervals: activeTimeIntervals,
-            mute_time_intervals: muteTimeIntervals,
-          });
-          return (
-            <p key={id}>
-              <WhichAlerts matchers={matchers.map(filterText)} />{' '}
-              {isQuietPolicy(policy)
-                ? 'arrive without a sound'
-                : policy === cluster.policy
-                  ? 'page the team'
-                  : `page the policy ${policy.name}`}
-              {timing && `, ${timing}`}
-              {otherwise && ', unless another team takes them'}
-              {name === undefined && (
-                <>
-                  , unless another <a href={linkTo(['routing'])}>route of the file</a> takes them
-                </>
-              )}
-              .{' '}
-              {item && !inStep.includes(item) && maySave('subscriptions', item.team) && (
-                <a href={editorLink(team, 'subscriptions', { name })}>Change</a>
-              )}
-            </p>
-          );
-        },
-      )}
+      {shown.map(({ id, matchers, otherwise, policy, subscription: name, ...route }) => {
+        const item = named(cluster.subscriptions, name);
+        const timing = timingText({
+          active_time_intervals: route.activeTimeIntervals,
+          mute_time_intervals: route.muteTimeIntervals,
+        });
+        return (
+          <p key={id}>
+            <WhichAlerts matchers={matchers.map(filterText)} />{' '}
+            {isQuietPolicy(policy)
+              ? 'arrive without a sound'
+              : policy === cluster.policy
+                ? 'page the team'
+                : `page the policy ${policy.name}`}
+            {timing && `, ${timing}`}
+            {otherwise && ', unless another team takes them'}
+            {name === undefined && (
+              <>
+                , unless another <a href={linkTo(['routing'])}>route of the file</a> takes them
+              </>
+            )}
+            .{' '}
+            {item && !inStep.includes(item) && maySave('subscriptions', item.team) && (
+              <a href={editorLink(team, 'subscriptions', { name })}>Change</a>
+            )}
+          </p>
+        );
+      })}
       {more}
       {otherPolicies.map(({ name }) => (
         <p key={name}>
@@ -169,6 +158,11 @@ export function Sources(props: TeamProps) {
       {SOURCE_KINDS.map((each) => (
         <SourcesOfKind key={each.kind} {...each} {...props} />
       ))}
+      <p class="soft">
+        A source is listed if it names the team as its owner or label, or names a policy of the
+        team. To learn whom an alert pages, try its labels in{' '}
+        <a href={linkTo(['routing'])}>Routing</a>.
+      </p>
       {policy && maySave('checks', team.name) && (
         <div class="bar">
           {SOURCE_KINDS.map(({ action, kind }) => (
@@ -182,35 +176,22 @@ export function Sources(props: TeamProps) {
   );
 }
 
-/** Lists the sources that the team owns, and the sources whose definition leads to a policy of the team. */
 function SourcesOfKind(props: TeamProps & (typeof SOURCE_KINDS)[number]) {
-  const { cluster, kind, policies, routing, team, title } = props;
+  const { kind, policies, team, title } = props;
   const { problem, value } = useData<readonly DefinitionItem[]>(`tocsin/v1/definitions/${kind}`, [
     'config',
   ]);
-  const routes = routesTo(cluster.policies, routing);
-  const isCatchAll = routes.some(
-    ({ policy, selector }) => policy.team === team.name && selector.length === 0,
+  const own = (value ?? []).filter(
+    ({ definition, team: owner }) =>
+      [owner, valueAt(definition, ['labels', 'team'])].includes(team.name) ||
+      notifiedBy(definition).some((to) => to.kind === 'escalations' && named(policies, to.name)),
   );
-  const leadsToTeam = ({ definition, name }: DefinitionItem): boolean => {
-    const labels = {
-      [kind === 'intakes' ? 'intake' : 'alertname']: name,
-      ...(definition['labels'] as object),
-    };
-    const reached = [
-      ...notifiedBy(definition).filter((each) => each.kind === 'escalations'),
-      ...routes.filter(({ selector }) => isSelected(labels, selector)).map(({ policy }) => policy),
-    ];
-    return reached.length === 0 ? isCatchAll : reached.some((each) => named(policies, each.name));
-  };
-  const own = value?.filter((each) => each.team === team.name || leadsToTeam(each)) ?? [];
   const [shown, more] = useShowMore(own, 8, 'source');
   if (value === null) return <Problem message={problem} />;
   const troubled = troubles.value.flatMap(({ names, tab }) => (tab === kind ? names : []));
   const links = shown.map((each) => (
     <>
       <NameLink kind={kind} name={each.name} />
-      {!leadsToTeam(each) && <span class="ink-bad"> (may not page this team)</span>}
       {troubled.includes(each.name) && <span class="ink-bad"> (has a problem)</span>}
     </>
   ));
@@ -219,13 +200,4 @@ function SourcesOfKind(props: TeamProps & (typeof SOURCE_KINDS)[number]) {
       <strong>{title}:</strong> {own.length === 0 ? 'none' : joined(links)}. {more}
     </p>
   );
-}
-
-/** Whether a selector asks for labels, and `labels` has them. A regular expression counts only as a list of values. */
-function isSelected(labels: Definition, selector: readonly Filter[]): boolean {
-  const isMet = ({ name, operator, value }: Filter): boolean =>
-    operator === '='
-      ? textOf(labels[name]) === value
-      : value.split('|').includes(quoteMeta(textOf(labels[name])));
-  return selector.length > 0 && selector.every(isMet);
 }
