@@ -9,8 +9,13 @@ import { read } from './request.ts';
 
 type Scope = AccessAnswer['scopes'][number];
 
-/** The lowest role that has a scope, unless that role is `admin`. */
-const LOWEST_ROLES: Partial<Record<Scope, string>> = { silence: 'responder', define: 'editor' };
+/** The lowest role that has each scope, from the highest role down. Only an admin has any other scope. */
+export const LOWEST_ROLES = new Map<Scope, string>([
+  ['admin', 'admin'],
+  ['define', 'editor'],
+  ['silence', 'responder'],
+  ['read', 'viewer'],
+]);
 
 /** The user's identity and scopes, according to the server. Null until the first answer. */
 export const access = signal<AccessAnswer | null>(null);
@@ -37,6 +42,6 @@ export function missingScopeMessage(scope: Scope | undefined): string | null {
   const { value } = access;
   if (scope === undefined || value === null || value.scopes.includes(scope)) return null;
   const { kind, name } = value.actor;
-  if (kind !== 'token') return `This needs the role ${LOWEST_ROLES[scope] ?? 'admin'}.`;
+  if (kind !== 'token') return `This needs the role ${LOWEST_ROLES.get(scope) ?? 'admin'}.`;
   return `This needs the scope ${scope}, which ${kind} ${name} does not have.`;
 }

@@ -1,7 +1,7 @@
 /** The dialog that shows who is signed in. In it, the user can sign out, or change the password. */
 
 import { useState } from 'preact/hooks';
-import { access } from '../../core/access.ts';
+import { access, LOWEST_ROLES } from '../../core/access.ts';
 import { credentials, signOut } from '../../core/credentials.ts';
 import { messageOf } from '../../core/data.ts';
 import { fetchResponse } from '../../core/request.ts';
@@ -11,14 +11,6 @@ import { Dialog } from '../dialog.tsx';
 import { showMessage } from '../messages.tsx';
 import { Problem } from '../notices.tsx';
 import { accountRequest, PasswordField, PasswordForm } from './password-form.tsx';
-
-/** The role that matches the highest scope of a user who has no account. */
-const ROLES = [
-  ['admin', 'admin'],
-  ['define', 'editor'],
-  ['silence', 'responder'],
-  ['read', 'viewer'],
-] as const;
 
 /** How long a sign-out waits for the server. */
 const TIMEOUT_MS = 15_000;
@@ -44,7 +36,7 @@ export function Account({ onClose }: { readonly onClose: () => void }) {
       (error) => setProblem(`You are still signed in. ${messageOf(error)}`),
     );
   };
-  const shownRole = role ?? ROLES.find(([scope]) => scopes.includes(scope))?.[1];
+  const shownRole = role ?? [...LOWEST_ROLES].find(([scope]) => scopes.includes(scope))?.[1];
   return (
     <>
       {isChanging && (

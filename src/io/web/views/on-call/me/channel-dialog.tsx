@@ -13,6 +13,7 @@ import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { request } from '../../definitions/editor/requests.ts';
+import { takesQuietMessages } from '../../definitions/forms/safe-defaults.ts';
 import { randomKey } from '../../definitions/forms/values.ts';
 import { SelectField, useAction } from '../../setup/parts.tsx';
 import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
@@ -34,13 +35,6 @@ function isPhone({ type }: Pick<OwnChannel, 'type'>): boolean {
   return type === 'sms' || type === 'call';
 }
 
-function takesQuietMessages(
-  { after, urgency }: Pick<OwnChannel, 'after' | 'urgency'>,
-  title: string,
-): boolean {
-  return !after && urgency !== 'high' && title !== TYPES.call.title;
-}
-
 function newTopic(): string {
   return `tocsin-${randomKey().slice(0, 24)}`;
 }
@@ -49,7 +43,7 @@ function newTopic(): string {
 function proposalOf(type: OwnChannel['type'], { integrations }: OwnOverview): OwnChannel {
   const number = integrations.find(({ channel }) => channel && isPhone(channel))?.channel?.to ?? '';
   const hasQuietChannel = integrations.some(
-    (each) => !each.integration.includes('/twilio[') && !each.after && each.urgency !== 'high',
+    (each) => !each.integration.includes('/twilio[') && takesQuietMessages(each),
   );
   if (type === 'call') return { type, to: number, after: '5m' };
   if (type === 'sms') return { type, to: number, urgency: hasQuietChannel ? 'high' : null };
@@ -76,7 +70,9 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
   );
   const moved = others.map((each) => (sharing.includes(each) ? { ...each, to: draft.to } : each));
   const { field, help, title } = TYPES[draft.type];
-  const quiet = integrations.filter((each) => takesQuietMessages(each, each.title));
+  const quiet = integrations.filter(
+    (each) => each.title !== TYPES.call.title && takesQuietMessages(each),
+  );
   const lastQuietNote = quiet.length === 1 && quiet[0]?.integration === integration && (
     <Note tone="warn">
       Quiet messages will no longer reach you: no other channel of yours takes them.
@@ -141,7 +137,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
           ]}
           onInput={(urgency) => change({ urgency: urgency || null })}
         />
-        {!takesQuietMessages(draft, title) && lastQuietNote}
+        {!takesQuietMessages(draft) && lastQuietNote}
         {/* The place of an error is an index in the request, which means nothing to the user. */}
         <Problem message={problem?.replace(/^channels\[\d+\]\.to:/i, 'This') ?? null} />
         <div class="actions">
