@@ -154,6 +154,7 @@ export class Company {
       onCall: [],
       refresh: () => undefined,
       write: write as Cluster['write'],
+      writeChecked: write as Cluster['write'],
     };
   }
 

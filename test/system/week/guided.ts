@@ -101,5 +101,6 @@ async function clusterOf(harness: ApiHarness): Promise<Cluster> {
     onCall: [],
     refresh: () => undefined,
     write: write as Cluster['write'],
+    writeChecked: write as Cluster['write'],
   };
 }

@@ -99,7 +99,7 @@ async function addSecondTeam(company: Company, ana: User): Promise<void> {
   await field('Name of the first team').fill('platform');
   await look('company-team-first');
   await button('Name the first team').click();
-  await field('Name of the first team').waitFor({ state: 'detached' });
+  await page.getByText('The first team is now the team platform.').waitFor();
   await link('Finish').click();
   await textOf(ana.step).toContain('The policy platform gets alerts that reach no other team.');
   await look('company-team-summary');

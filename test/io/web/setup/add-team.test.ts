@@ -102,7 +102,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await admin.field('Name of the first team').fill('platform');
     await admin.look('team-first');
     await admin.button('Name the first team').click();
-    await admin.field('Name of the first team').waitFor({ state: 'detached' });
+    await admin.page.getByText('The first team is now the team platform.').waitFor();
     await admin.link('Finish').click();
     await textOf(admin.step).toContain('The policy platform gets alerts that reach no other team.');
     expect([
@@ -216,9 +216,9 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     const section = (name: string) => page.getByRole('region', { name });
     const name = 'Ops <b> a/b #1';
     await link('Name your team').click();
-    await field('Name of the team').fill(name);
+    await field('Name of the first team').fill(name);
     await look('team-unnamed');
-    await button('Name the team').click();
+    await button('Name the first team').click();
     await link('Change the turns').click();
     expect(await policiesOf('severity=critical')).toEqual([name]);
     await button('Add ines').click();

@@ -13,7 +13,9 @@ import { Owner } from '../definitions/list/definition.tsx';
 import { ListItem, type TabProps } from '../definitions/list/listing.tsx';
 import { membersText } from '../definitions/sentences.ts';
 
-const UnnamedTeam = lazy(async () => (await import('./team/unnamed.tsx')).UnnamedTeam);
+const UnnamedTeam = lazy(
+  async () => (await import('../setup/new-team/first-team-form.tsx')).UnnamedTeam,
+);
 
 const PURPOSE = 'Each team has a page with its shifts, alerts, people, sources and chat.';
 

@@ -38,6 +38,8 @@ export interface Cluster extends Own<DefinitionItem> {
   readonly refresh: () => void;
   /** Saves or deletes one definition. */
   readonly write: typeof writeItem;
+  /** Like `write`, but first asks the user if the server has warnings. The warnings judge only this one write. */
+  readonly writeChecked: typeof writeItem;
 }
 
 /** `cluster` is null until everything has been read. */
@@ -95,8 +97,8 @@ export function useCluster(target: Target): { cluster: Cluster | null; problem: 
       onCall,
       ...own,
       refresh: () => parts.forEach(({ refresh }) => refresh()),
-      // The other kinds are saved in a series of writes, and the step previews the result of the whole series.
-      write: (kind, ...rest) => (kind === 'people' ? writeChecked : writeItem)(kind, ...rest),
+      write: writeItem,
+      writeChecked,
     },
   };
 }

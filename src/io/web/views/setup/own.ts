@@ -122,7 +122,7 @@ export function isQuietPolicy({ definition }: Item): boolean {
   return definition['urgency'] === 'low';
 }
 
-/** Returns the steps of a policy without the team's chats, which are the receivers that step 1 names beside others. */
+/** Returns the steps of a policy without the receivers, such as a team's chat, that step 1 names beside people or schedules. */
 export function pagingStepsOf(
   policy: Item | undefined,
   receivers: readonly Item[],

@@ -148,5 +148,3 @@ export function useAction(): Action {
   };
   return { isBusy, problem, run };
 }
-
-export { ServerWarnings } from '../definitions/warnings/warnings.tsx';

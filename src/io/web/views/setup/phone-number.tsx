@@ -61,7 +61,7 @@ export function AddNumber({
     // The list of people has masks without tags, which cannot be saved for a person with several channels.
     const stored = (await readItem('people', person.name)) ?? person;
     const definition = withNumber(stored.definition, number, progress);
-    await cluster.write('people', person.name, definition, stored).finally(cluster.refresh);
+    await cluster.writeChecked('people', person.name, definition, stored).finally(cluster.refresh);
   };
   return (
     <form class="flow" onSubmit={submitWith(() => run(add))}>

@@ -133,7 +133,7 @@ function Senders({ progress: { pushedAlert } }: ProgressProps) {
         )}
         Give any connected Prometheus{' '}
         <a href={linkTo(['setup', 'alerts'], { source: 'prometheus' })}>a token</a>, or its alerts
-        will be refused.
+        will be refused. Grafana and scrapes of <code>/metrics</code> need a token too.
       </p>
       {hasKeyless && (
         <p>

@@ -38,7 +38,7 @@ export function useSelector({ run, subscription, team, teams }: Cluster): Select
       />
       <TextField
         label="and one of these values"
-        help="Separated by commas."
+        help="Comma-separated."
         value={selector.values}
         onInput={(text) => setSelector({ ...selector, values: text })}
       />

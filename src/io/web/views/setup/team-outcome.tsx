@@ -2,11 +2,9 @@
 
 import type { ListedShift } from '../../../service/api/schedules.ts';
 import { Time } from '../../components/time/time.tsx';
-import { namesText } from '../definitions/sentences.ts';
+import { lengthText, namesText } from '../definitions/sentences.ts';
 import type { Step } from './own.ts';
 import type { Team } from './team.ts';
-
-export const waitText = (wait: string): string => wait.replace(/^(\d+)m$/, '$1 minutes');
 
 export function peopleOf(shift: ListedShift | undefined): string {
   return namesText(shift?.people ?? []);
@@ -25,7 +23,7 @@ interface OutcomeProps {
 export function Outcome({ laterSteps, running, stored, team }: OutcomeProps) {
   const [now] = team.turns.people;
   const before = stored?.turns.people[0] ?? now;
-  const wait = waitText(team.wait);
+  const wait = lengthText(team.wait);
   const [first, second = first] = running;
   const whom = (shift: ListedShift | undefined) => (
     <>
@@ -52,6 +50,7 @@ export function Outcome({ laterSteps, running, stored, team }: OutcomeProps) {
         </span>
       ))}
       , and repeats until acknowledged.
+      {stored === null && ' An acknowledgement holds the same alert on further hosts for an hour.'}
       {before !== now && (
         <strong>
           {' '}

@@ -11,7 +11,8 @@ import { submitWith } from '../../components/submit.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { AddedPersonDialog } from '../definitions/accounts/account-panel.tsx';
 import { isPortOpen } from '../definitions/accounts/logins.ts';
-import { namesText } from '../definitions/sentences.ts';
+import { lengthText, namesText } from '../definitions/sentences.ts';
+import { ServerWarnings } from '../definitions/warnings/warnings.tsx';
 import {
   hasChannels,
   hasOnlyOtherPolicies,
@@ -29,14 +30,13 @@ import {
   isSingleStep,
   Onward,
   SelectField,
-  ServerWarnings,
   stepLink,
   TextField,
   useAction,
 } from './parts.tsx';
 import { RequireLogin } from './restart.tsx';
 import { handOverOf, lastHandOver, wallTime, type HandOver } from './rotation.ts';
-import { Outcome, peopleOf, waitText } from './team-outcome.tsx';
+import { Outcome, peopleOf } from './team-outcome.tsx';
 import {
   membersText,
   newTeam,
@@ -272,7 +272,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
             <SelectField
               label="Wait for an answer"
               value={wait}
-              options={[...new Set([...WAITS, first.wait])].map((each) => [each, waitText(each)])}
+              options={[...new Set([...WAITS, first.wait])].map((each) => [each, lengthText(each)])}
               onInput={setWait}
             />
           )}

@@ -149,21 +149,29 @@ export async function saveTeam(
 ): Promise<void> {
   const { policy, progress, schedules } = cluster;
   const used = names.slice(0, Math.min(2, turns.people.length));
-  for (const [i, name] of used.entries()) {
+  const spare = used.length === 1 ? named(schedules, names[1]) : undefined;
+  // The server judges one write at a time, so it would warn of a backup that the next write repairs. The step previews both schedules instead.
+  const isOnlySchedule = used.length === 1 && spare === undefined;
+  const write = isOnlySchedule ? cluster.writeChecked : cluster.write;
+  const saveSchedule = async (name: string): Promise<void> => {
+    const i = used.indexOf(name);
     const over = named(schedules, name) ?? null;
     const schedule = scheduleOf(i === 0 ? turns : secondaryTurns(turns));
     const keys = over?.definition ?? withSafeDefaults('schedules', ownerKeys(cluster), progress);
     const backup = i === 1 && takesBackupKey(names, cluster) && { backs_up: names[0] };
-    await cluster.write('schedules', name, { ...keys, ...schedule, ...backup }, over);
-  }
+    await write('schedules', name, { ...keys, ...schedule, ...backup }, over);
+  };
+  // Stored turns change after the policy, so that they stay as they are if the user declines a warning about the policy.
+  const last = isOnlySchedule ? [] : used.filter((name) => named(schedules, name));
+  for (const name of used) if (!last.includes(name)) await saveSchedule(name);
   const keys =
     policy?.definition ??
     withSafeDefaults('escalations', { ack_hold: ACK_HOLD, ...ownerKeys(cluster) }, progress);
   const mark = (policy === undefined || cluster.isSetupPolicy) && setupMark(cluster);
   const definition = { ...keys, steps: stepsAfter(stepsOf(policy), used, wait), ...mark };
-  await cluster.write('escalations', policyName(cluster), definition, policy ?? null);
+  await cluster.writeChecked('escalations', policyName(cluster), definition, policy ?? null);
+  for (const name of last) await saveSchedule(name);
   await addMembers(turns.people, cluster);
-  const spare = used.length === 1 ? named(schedules, names[1]) : undefined;
   // The server refuses to delete a schedule that another policy pages. The schedule then stays.
   if (spare !== undefined)
     await cluster.write('schedules', spare.name, null, spare).catch(() => null);

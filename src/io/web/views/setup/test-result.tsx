@@ -4,6 +4,7 @@ import { answerText } from '../../../base/lib/text/failure-text.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
 import type { IntegrationAnswer, NotificationAnswer } from '../../../service/api/notifications.ts';
+import { isPageByHand } from '../../components/notifications/alert-names.ts';
 import { failureText } from '../../components/notifications/failure-text.ts';
 import { Sign } from '../../components/signs.tsx';
 import { withQuery } from '../../core/address.ts';
@@ -51,7 +52,7 @@ export function useTestResult(
   const version = channelsVersion(progress, person);
   const pages = sent.value.filter(
     ({ firing, groupLabels, index }) =>
-      groupLabels['alertname'] === 'TocsinPage' && firing.length > 0 && index > version,
+      isPageByHand(groupLabels) && firing.length > 0 && index > version,
   );
   const page = openPage ?? pages[0]?.firing[0];
   const tried = pages.filter(({ firing, tries }) => firing[0] === page && tries > 0);

@@ -87,6 +87,7 @@ export function Watches() {
         Set the outside service to expect a ping every{' '}
         {lengthText(httpOf(pinging).interval ?? '15s')}, and to tell you when the pings stop.
       </Watch>
+      <p class="soft small">Everybody who can read definitions sees the ping URL.</p>
       <Watch
         subject="Prometheus"
         label="Address of Prometheus, if you use it"

@@ -15,13 +15,8 @@ import { Time } from '../../../components/time/time.tsx';
 import { useData, usePolling } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
 import { send } from '../../../core/request.ts';
-import {
-  InputError,
-  SelectField,
-  ServerWarnings,
-  TextField,
-  useAction,
-} from '../../setup/parts.tsx';
+import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
+import { InputError, SelectField, TextField, useAction } from '../../setup/parts.tsx';
 import { useShowMore } from '../show-more.tsx';
 import './people.css';
 

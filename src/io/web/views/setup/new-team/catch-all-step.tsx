@@ -3,12 +3,9 @@
  * paged only for the alerts that no other team takes. It also names whoever else still gets the new team's alerts.
  */
 
-import { useState } from 'preact/hooks';
-import { Button, ButtonLink } from '../../../components/button.tsx';
-import { showMessage } from '../../../components/messages.tsx';
+import { Button } from '../../../components/button.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note, Sign } from '../../../components/signs.tsx';
-import { submitWith } from '../../../components/submit.ts';
 import { messageOf } from '../../../core/data.ts';
 import { previewSubscription } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
@@ -16,16 +13,9 @@ import { namesText } from '../../definitions/sentences.ts';
 import type { Cluster } from '../cluster.ts';
 import { named } from '../names.ts';
 import { isForSomeAlerts } from '../own.ts';
-import {
-  formLink,
-  InputError,
-  Onward,
-  ServerWarnings,
-  stepLink,
-  TextField,
-  useAction,
-} from '../parts.tsx';
-import { firstTeamOf, makeCatchAllsYield, nameFirstTeam } from './first-team.ts';
+import { formLink, Onward, stepLink, useAction } from '../parts.tsx';
+import { FirstTeamForm } from './first-team-form.tsx';
+import { firstTeamOf, makeCatchAllsYield } from './first-team.ts';
 
 interface Props {
   readonly cluster: Cluster;
@@ -37,10 +27,9 @@ export function isCatchAllDone(cluster: Cluster): boolean {
 
 export function CatchAllStep({ cluster }: Props) {
   const { isBusy, problem, run } = useAction();
-  const { unyielding } = firstTeamOf(cluster);
-  const [warnings, setWarnings] = useState<readonly string[]>([]);
-  const save = async (): Promise<void> =>
-    setWarnings(await makeCatchAllsYield(cluster).finally(cluster.refresh));
+  const { policies, unyielding } = firstTeamOf(cluster);
+  const mayName = cluster.isAdmin && policies[0]?.owner === 'api' && policies[0].team === undefined;
+  const save = (): Promise<void> => makeCatchAllsYield(cluster).finally(cluster.refresh);
   const namesOf = (owner: string): string =>
     unyielding.flatMap((each) => (each.owner === owner ? each.name : [])).join(', ');
   if (cluster.subscription === undefined) {
@@ -74,11 +63,13 @@ export function CatchAllStep({ cluster }: Props) {
         </Note>
       )}
       <Problem message={problem} />
-      <ServerWarnings warnings={warnings} />
-      {unyielding.length === 0 ? (
-        <FirstTeamName cluster={cluster} />
+      {unyielding.length === 0 && mayName ? (
+        <div class="flow source">
+          <p>Other teams can change an unnamed team's turns.</p>
+          <FirstTeamForm cluster={cluster} />
+        </div>
       ) : (
-        <Onward to="done" isDone={false}>
+        <Onward to="done" isDone={unyielding.length === 0}>
           {namesOf('api') !== '' && (
             <Button kind="primary" disabled={isBusy} onClick={() => run(save)}>
               Make the first team the catch-all
@@ -150,46 +141,5 @@ function StillNotified({ cluster }: Props) {
         </Note>
       ))}
     </>
-  );
-}
-
-/**
- * Ends the step, and first offers to make the first team a team too. Until then, anybody with the scope `define` can
- * change its schedules.
- */
-function FirstTeamName({ cluster }: Props) {
-  const [typed, setName] = useState('');
-  const { isBusy, problem, run } = useAction();
-  const [policy] = firstTeamOf(cluster).policies;
-  if (policy?.owner !== 'api' || policy.team !== undefined || !cluster.isAdmin)
-    return <Onward to="done" isDone />;
-  const save = async (): Promise<void> => {
-    const name = typed.trim();
-    if (name === cluster.team?.name)
-      throw new InputError(`${name} is the new team. Choose another name for the first team.`);
-    await nameFirstTeam(name, cluster).finally(cluster.refresh);
-    showMessage(`The first team is now the team ${name}.`);
-  };
-  return (
-    <form class="flow source" onSubmit={submitWith(() => run(save))}>
-      <p>Until the first team has a name, other teams can change its turns.</p>
-      <div class="abreast">
-        <TextField
-          label="Name of the first team"
-          placeholder="e.g. platform"
-          value={typed}
-          onInput={setName}
-        />
-      </div>
-      <Problem message={problem} />
-      <div class="onward">
-        <Button kind="primary" type="submit" disabled={isBusy}>
-          Name the first team
-        </Button>
-        <ButtonLink kind="quiet" href={stepLink('done')}>
-          Finish without a name
-        </ButtonLink>
-      </div>
-    </form>
   );
 }

@@ -1,7 +1,6 @@
 /** Finds the definitions of the first team, which so far gets every alert, and changes them when a further team is added. */
 
 import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
-import { renameItem } from '../../definitions/editor/requests.ts';
 import { mapsOf, textsOf } from '../../definitions/sentences.ts';
 import { QUIET_NAME } from '../choices.ts';
 import type { Cluster } from '../cluster.ts';
@@ -32,28 +31,24 @@ export function firstTeamOf(cluster: Cluster): FirstTeam {
 }
 
 async function addKeys(
-  cluster: Cluster,
+  write: Cluster['write'],
   kind: DefinitionKind,
   items: readonly DefinitionItem[],
   keys: object,
-): Promise<readonly string[]> {
-  const warnings: string[] = [];
-  for (const item of items.filter(({ owner }) => owner === 'api')) {
-    const saved = await cluster.write(kind, item.name, { ...item.definition, ...keys }, item);
-    warnings.push(...(saved.warnings ?? []));
-  }
-  return warnings;
+): Promise<void> {
+  for (const item of items.filter(({ owner }) => owner === 'api'))
+    await write(kind, item.name, { ...item.definition, ...keys }, item);
 }
 
-/** Gives `otherwise` to the first team's subscriptions, as far as the API owns them. Returns the server's warnings. */
-export function makeCatchAllsYield(cluster: Cluster): Promise<readonly string[]> {
-  return addKeys(cluster, 'subscriptions', firstTeamOf(cluster).unyielding, { otherwise: true });
+/** Gives `otherwise` to the first team's subscriptions, as far as the API owns them. */
+export function makeCatchAllsYield(cluster: Cluster): Promise<void> {
+  const { unyielding } = firstTeamOf(cluster);
+  return addKeys(cluster.writeChecked, 'subscriptions', unyielding, { otherwise: true });
 }
 
 /**
  * Makes the people of the first team's schedules the team `name`, and gives that team the schedules, the policies and the
  * catch-alls that have no team. The policies come last, so that the setup offers this again after a failure.
- * A policy that still has the name which the setup gave it is renamed after the team.
  */
 export async function nameFirstTeam(name: string, cluster: Cluster): Promise<void> {
   const { catchAlls, policies } = firstTeamOf(cluster);
@@ -70,16 +65,15 @@ export async function nameFirstTeam(name: string, cluster: Cluster): Promise<voi
   const owned = { schedules, subscriptions: catchAlls, escalations: policies.toReversed() };
   for (const kind of ['schedules', 'subscriptions', 'escalations'] as const) {
     const items = owned[kind].filter((each) => each.team === undefined);
-    await addKeys(cluster, kind, items, { team: name });
+    await addKeys(cluster.write, kind, items, { team: name });
   }
-  // A policy would take the pages by hand from a person or a schedule of the same name.
-  const taken = [...cluster.policies, ...cluster.people, ...cluster.schedules];
-  for (const [from, to] of [
-    [POLICY_NAME, name],
-    [QUIET_NAME, `${name}-${QUIET_NAME}`],
-  ] as const) {
-    if (named(policies, from)?.owner !== 'api' || named(taken, to) !== undefined) continue;
-    // If the server refuses the new name, the policy works as well under its old name.
-    await renameItem('escalations', from, to).catch(() => null);
-  }
+}
+
+/** Returns the new names, after the team `name`, for the first team's policies that still have their names from the setup. */
+export function policyRenames(name: string, cluster: Cluster) {
+  const { policies } = firstTeamOf(cluster);
+  return [
+    { from: POLICY_NAME, to: name },
+    { from: QUIET_NAME, to: `${name}-${QUIET_NAME}` },
+  ].filter(({ from, to }) => from !== to && named(policies, from)?.owner === 'api');
 }

@@ -34,7 +34,6 @@ export function NameStep({ cluster }: { readonly cluster: Cluster }) {
   };
   return (
     <form class="flow" onSubmit={submitWith(() => run(save))}>
-      <p>A team has its own turns and alerts.</p>
       <div class="abreast">
         <TextField
           label="Name of the team"

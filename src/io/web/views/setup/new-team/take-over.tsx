@@ -7,8 +7,8 @@ import { messageOf, usePolling } from '../../../core/data.ts';
 import { previewSubscription } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
+import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
 import type { Cluster } from '../cluster.ts';
-import { ServerWarnings } from '../parts.tsx';
 
 const PAUSE_MS = 250;
 
