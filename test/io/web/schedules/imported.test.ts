@@ -221,7 +221,7 @@ describe.skipIf(CHROMIUM === '')('imported definitions, in a browser', { timeout
     });
     await open('setup/team');
     await textOf(page.locator('main')).toMatch(
-      /pages gaps \(now mia\).*its schedules have settings/,
+      /notifies gaps \(now mia\).*its schedules have settings/,
     );
     expect(await button('Save the rotation').count()).toBe(0);
   });
