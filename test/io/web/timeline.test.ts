@@ -47,8 +47,10 @@ receivers: [{name: default}]`,
 
   const { complaints, page } = await openPage(browser, node.url + channel.links[0]);
   const { button, link } = controlsOf(page);
+  await page.getByText('More actions').click();
   await page.getByLabel('Comment').fill('<b>not</b> the backup');
   await button('Add note').click();
+  await page.getByText('More actions').click();
   await page.getByLabel('Comment').fill('I need help');
   await button('Escalate to ben').click();
   await textOf(page.locator('main > form > .note').last()).toMatch(

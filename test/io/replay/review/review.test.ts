@@ -114,7 +114,7 @@ it('leaves out test pages, but no page that is about a test system', async () =>
   const listed = await ask(incidentsCommand, directory, '--urgency', 'high');
 
   expect(summary.current).toMatchObject({ incidents: 1, escalations: 1, sleep: 1 });
-  expect(listed.lines.slice(1)).toEqual([expect.stringContaining('2026-01-05T00:40')]);
+  expect(listed.lines.slice(1)).toEqual([expect.stringMatching(/^40:00 /)]);
 });
 
 it('reviews the whole day if both flags name that day', async () => {
