@@ -15,7 +15,7 @@ import { serverUrl, withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
-import { linkTo, setQuery, type Route } from '../../core/router.ts';
+import { linkTo, route, setQuery, type Route } from '../../core/router.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
 import { NoteButton } from '../alerts/actions/note-buttons.tsx';
 import './incidents.css';
@@ -222,6 +222,7 @@ function Found({
               medianMs !== null &&
               `, which usually lasted ${spanText(medianMs)}`}
           </p>
+          {count > incidents.length && <HideStorm incidents={incidents} />}
           <ol class="card entries incidents" aria-label="Incidents">
             {incidents.map((incident) => (
               <Incident
@@ -234,6 +235,22 @@ function Found({
         </>
       )}
     </>
+  );
+}
+
+/** Offers to hide the alert name that most of the listed incidents have, because a storm buries all earlier incidents. */
+function HideStorm({ incidents }: Pick<FoundIncidents, 'incidents'>) {
+  const names = incidents.map(({ labels }) => labels['alertname'] ?? '').sort();
+  const name = names[names.length >> 1] ?? '';
+  if (names.filter((each) => each === name).length <= names.length / 2) return null;
+  const query = new URLSearchParams(route.value.query);
+  query.append('filter', `alertname!=${JSON.stringify(name)}`);
+  return (
+    <p class="incidents-found">
+      <a href={linkTo(['history'], query)}>
+        Hide the incidents of <bdi>{name}</bdi>
+      </a>
+    </p>
   );
 }
 

@@ -160,7 +160,8 @@ function keyOf({
   // All failed attempts of one outage share an entry, whichever alerts they were about.
   if (result === 'retry' && failingSince !== undefined) return [subject, failingSince];
   // An entry shows only its newest message, so a page and its resolution must not count as repeats of each other.
-  return [what, subject, result, group ?? text, firing.length, resolved.length, unrecovered.length];
+  // Neither do the resolutions of two hosts.
+  return [what, subject, result, group ?? text, firing.length, resolved, unrecovered.length];
 }
 
 /** Returns the word that labels an event. Without a `label`, nothing says that an alert has recovered, so it has `ended`. */

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import type { Compared, LoadFigures, Review, Totals } from '../../../service/api/review.ts';
+import { isPageByHand } from '../../components/notifications/alert-names.ts';
 import { Table, type Column } from '../../components/table.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo, route } from '../../core/router.ts';
@@ -228,7 +229,7 @@ export function Alerts({ review }: ReviewProps) {
     <Section
       review={review}
       title="The alerts that woke people most"
-      about="Healed is the share of incidents that recovered before anybody answered."
+      about="Healed is the share of incidents that recovered before anybody acknowledged. A silence is no acknowledgement."
       tables={{ alerts: 'CSV' }}
     >
       {review.alerts.length === 0 ? (
@@ -237,7 +238,14 @@ export function Alerts({ review }: ReviewProps) {
         <Table
           caption="The alerts that woke people most"
           columns={[
-            { title: 'Alert', cell: ({ alertname }) => <bdi>{alertname || '(no name)'}</bdi> },
+            {
+              title: 'Alert',
+              cell: ({ alertname }) => (
+                <bdi>
+                  {isPageByHand({ alertname }) ? 'Pages by hand' : alertname || '(no name)'}
+                </bdi>
+              ),
+            },
             ...figures,
             { title: 'Flaps', cell: flapsOf },
           ]}
