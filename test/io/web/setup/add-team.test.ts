@@ -242,6 +242,29 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     expect(complaints).toEqual([]);
   });
 
+  longIt('warns that a removed member is still in the turns or steps', async () => {
+    const { open, put } = await start();
+    const { button, field, link, look, page } = await open('ana', '#/on-call');
+    await link('Name your team').click();
+    await field('Name of the first team').fill('ops');
+    await button('Name the first team').click();
+    await link('Change the members or the name').click();
+    await put('escalations/lead', { team: 'ops', steps: [{ notify: ['ben'] }] });
+    await button('Remove person 2').click();
+    const main = page.getByRole('main');
+    await textOf(main).toMatch(
+      /ben is still in the team's turns.*ben is still in the policy lead/s,
+    );
+    await look('team-removed-member');
+    const opening = page.context().waitForEvent('page');
+    await link('Change the turns in a new tab').click();
+    const turns = userOf(await opening, '');
+    await turns.button('Add ines').click();
+    await turns.button('Take ben out of the rotation').click();
+    await turns.button('Save the rotation').click();
+    await textOf(main).not.toContain("the team's turns");
+  });
+
   it("repairs both rotations of a schedule's policy after somebody was appended to both", async () => {
     const { api, open, put } = await start();
     await put('schedules/primary', rotation('ana', 'ben', 'ines'));

@@ -36,6 +36,7 @@ import { faultOf } from './faults.ts';
 import './forms.css';
 import { GroupFields } from './fields.tsx';
 import { ownLogin } from './own-login.ts';
+import { RemovedMembers } from './removed-members.tsx';
 import {
   DeferralChoice,
   RunningShiftNotice,
@@ -138,6 +139,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     ),
     notices: {
       name: <RenameNotice editing={editing} />,
+      people: kind === 'teams' && item !== null && <RemovedMembers {...editing} />,
       rotations: <RunningShiftNotice shift={shift} />,
       time_intervals: <RunningShiftNotice shift={shift} />,
       matchers: <SubscriptionNotices editing={editing} preview={preview} />,
