@@ -121,7 +121,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       routes: { title: 'Notify', type: 'routes' },
       key: {
         title: 'Key',
-        help: 'Optional. With a key in its URL, the job needs no other credentials.',
+        help: 'With a key in its URL, the job needs no other credentials.',
         canGenerate: true,
       },
       severity: { title: 'Severity', placeholder: 'e.g. critical', isFolded: true },

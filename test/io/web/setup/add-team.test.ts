@@ -229,7 +229,14 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await link('Add a heartbeat').click();
     await field('Name').fill('backup');
     await button('Save').click();
+    const ping = page.getByRole('figure', { name: 'How the job pings' });
+    await page.getByRole('heading', { name: 'Heartbeats' }).waitFor();
+    const [url = ''] = /http:\S+/.exec(await ping.innerText()) ?? [];
+    expect((await fetch(url)).status).toBe(200);
     await link(`← Team ${name}`).click();
+    await link('backup').click();
+    await textOf(ping).toContain('/ping/KEY');
+    await page.goBack();
     await textOf(section('Sources')).toContain('Heartbeats of jobs: backup.');
 
     await button('Cover a shift').first().click();

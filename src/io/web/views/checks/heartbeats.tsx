@@ -8,6 +8,7 @@ import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { now } from '../../core/time.ts';
+import { newHeartbeatKey, useKeysOnce } from '../definitions/intakes/new-keys.ts';
 import { alertsLink, DefinitionText, Owner } from '../definitions/list/definition.tsx';
 import { Entry, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
 import { PingCommand } from '../definitions/ping-command.tsx';
@@ -35,6 +36,7 @@ function rankOf(heartbeat: Heartbeat): number {
 
 export function Heartbeats({ query }: TabProps) {
   const data = usePolledData<readonly Heartbeat[]>('tocsin/v1/heartbeats');
+  useKeysOnce();
   return (
     <Listing
       noun="heartbeats"
@@ -125,6 +127,8 @@ function Line(heartbeat: Heartbeat) {
 
 function Details(heartbeat: Heartbeat) {
   const { definition, name, status } = heartbeat;
+  const saved = newHeartbeatKey.value;
+  const withKey = saved?.name === name ? { ...definition, key: saved.key } : definition;
   return (
     <>
       <div class="halves">
@@ -148,7 +152,7 @@ function Details(heartbeat: Heartbeat) {
               )}
             </Fact>
           </dl>
-          <PingCommand name={name} definition={definition} isSaved />
+          <PingCommand name={name} definition={withKey} isSaved />
         </div>
         <DefinitionText kind="heartbeats" {...heartbeat} />
       </div>

@@ -14,7 +14,7 @@ interface PingCommandProps {
 export function PingCommand({ definition, isSaved, name }: PingCommandProps) {
   const { key = null } = definition;
   const hasKey = key !== null || 'key_file' in definition;
-  // The key is known only while the user is typing it. After saving, the server masks it.
+  // The key is known only in the form, and right after saving. The server masks a stored key.
   const typedKey = typeof key === 'string' && key !== '<secret>' ? key : null;
   const url = `${serverUrl('ping/')}${typedKey ?? (hasKey ? 'KEY' : name || 'NAME')}`;
   const word = /^[\w:/.-]+$/.test(url) ? url : `'${url.replaceAll("'", String.raw`'\''`)}'`;
@@ -26,9 +26,9 @@ export function PingCommand({ definition, isSaved, name }: PingCommandProps) {
         Run this line when the job has succeeded.{' '}
         {!isSaved && 'It works once the heartbeat is saved. '}
         {typedKey !== null ? (
-          <strong>Copy it now, because the key is not shown again after saving.</strong>
+          <strong>Copy the line now, because you cannot look up the key later.</strong>
         ) : hasKey ? (
-          `KEY is the key of this heartbeat, which is never shown here. With the scope push, /ping/${name} works too.`
+          `KEY is the key of this heartbeat, which cannot be shown again. With the scope push, /ping/${name} works too.`
         ) : (
           'If this server asks for credentials, the job needs the scope push, or the heartbeat needs a key.'
         )}

@@ -16,14 +16,14 @@ import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { route } from '../../../core/router.ts';
 import { proposedRoutes, setup } from '../../../core/setup.ts';
-import { addedPerson, managesAccounts } from '../accounts/logins.ts';
+import { addedPerson, isPortOpen, managesAccounts } from '../accounts/logins.ts';
 import { fieldText, routesOf } from '../editor/draft.ts';
 import { useEditing, type Editing } from '../editor/editing.ts';
 import { Frame, TextPanel } from '../editor/frame.tsx';
 import { isMask, maskIn } from '../editor/masks.ts';
 import { RenameNotice } from '../editor/renaming.tsx';
 import { BodyPanel, useBodyPreview } from '../intakes/body-preview.tsx';
-import { rememberKey } from '../intakes/new-keys.ts';
+import { newHeartbeatKey, rememberKey } from '../intakes/new-keys.ts';
 import { splitQuietRoute } from '../intakes/severities.ts';
 import { mayNeedMapping, type Tool } from '../intakes/tools.ts';
 import { NewlyPaging } from '../newly-paging.tsx';
@@ -54,7 +54,7 @@ import {
   SubscriptionNotices,
   useSubscriptionPreview,
 } from './subscription-preview.tsx';
-import { proposalOf } from './values.ts';
+import { proposalOf, randomKey } from './values.ts';
 
 /** Matches the warnings of the dry run that `RenameNotice`, `RunningShiftNotice` or `SubscriptionNotices` shows. */
 const OWN_NOTICES: Partial<Record<FormKind, RegExp>> = {
@@ -105,10 +105,12 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
   const status = item?.status as IntakeStatus | undefined;
   const isMapped = kind === 'intakes' && mayNeedMapping(first, tool, status);
   const form = isMapped ? withOpenMapping(given) : given;
+  // On a node with a login, a ping with neither a key nor credentials is refused.
+  const needsKey = kind === 'heartbeats' && item === null && !isPortOpen();
   const editing: Editing = useEditing({
     kind,
     item,
-    first,
+    first: needsKey ? { ...first, key: randomKey() } : first,
     isCopy: copy !== undefined,
     form,
     ownNotices: OWN_NOTICES[kind],
@@ -117,8 +119,9 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     onStored: (name, { key }) => {
       if (kind === 'people' && item === null && !isOwnPerson && managesAccounts())
         addedPerson.value = name;
-      if (kind !== 'intakes' || key === undefined || isMask(key)) return;
-      rememberKey(name, { key: fieldText(key), tool, before: status });
+      if (key === undefined || isMask(key)) return;
+      if (kind === 'heartbeats') newHeartbeatKey.value = { name, key: fieldText(key) };
+      if (kind === 'intakes') rememberKey(name, { key: fieldText(key), tool, before: status });
     },
   });
   const shift = useRunningShift(editing);

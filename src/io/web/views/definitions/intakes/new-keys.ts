@@ -19,6 +19,9 @@ interface NewKey {
 /** The new keys, by the name of their intake. */
 export const newKeys = signal<ReadonlyMap<string, NewKey>>(new Map());
 
+/** The heartbeat that this page has just saved with a new key. */
+export const newHeartbeatKey = signal<{ readonly name: string; readonly key: string } | null>(null);
+
 export function rememberKey(intake: string, key: NewKey): void {
   newKeys.value = new Map(newKeys.peek()).set(intake, key);
 }
@@ -26,4 +29,5 @@ export function rememberKey(intake: string, key: NewKey): void {
 /** Forgets all new keys when the calling component leaves the page. */
 export function useKeysOnce(): void {
   useEffect(() => () => void (newKeys.value = new Map()), []);
+  useEffect(() => () => void (newHeartbeatKey.value = null), []);
 }
