@@ -87,8 +87,9 @@ export function GroupFields({ field, path }: FieldProps) {
   const main = shown.filter(({ isMain }) => isMain);
   const more = shown.filter(({ isMain }) => !isMain);
   const channels = fields.filter(({ isChannel }) => isChannel);
-  const unknown = Object.keys(isMap(value) ? value : {}).filter((key) =>
-    fields.every((each) => each.key !== key),
+  // The key `setup` only marks what the guided setup has made, so the form does not show it.
+  const unknown = Object.keys(isMap(value) ? value : {}).filter(
+    (key) => key !== 'setup' && fields.every((each) => each.key !== key),
   );
   const render = (each: FormField) => (
     <Fragment key={each.key}>
