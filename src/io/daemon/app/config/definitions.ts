@@ -74,6 +74,7 @@ import { countTakenOverAlerts } from '../../../service/queries/notifications/tak
 import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
 import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
 import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
+import { returnedAlertWarnings } from '../../../service/queries/on-call/returned-alerts.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 import { stateAfter } from './dry-run.ts';
 import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
@@ -284,6 +285,7 @@ export class DefinitionChanges implements Definitions {
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
+    const returned = await runInTurns(clock, returnedAlertWarnings(before, state));
     const ofTokens = [
       ...tokenTeamWarnings(changes, this.#modules.webSettings()),
       ...(await runInTurns(clock, storedTokenTeamWarnings(before, state, now))),
@@ -291,7 +293,7 @@ export class DefinitionChanges implements Definitions {
     const ofAccounts = changes.some(isPlainDeletionOfPerson)
       ? await runInTurns(clock, removedPeopleWarnings(before, state, now))
       : [];
-    return [...lost, ...unrouted, ...moved, ...ofTokens, ...ofAccounts];
+    return [...lost, ...unrouted, ...returned, ...moved, ...ofTokens, ...ofAccounts];
   }
 
   async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {

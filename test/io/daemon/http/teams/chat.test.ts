@@ -102,3 +102,34 @@ it('the chat reads times in the zone of its team', async () => {
   const now = Date.parse('2027-01-04T22:30Z');
   expect(timeText(now + 3_600_000, now, zone)).toBe('2027-01-05 00:30 Berlin time (in 60 minutes)');
 });
+
+it('a policy that keeps only its chat warns of the catch-all, until the catch-all has the proposed matcher', async () => {
+  const { ok } = await paged();
+  const policy = (name: string) => ({ steps: [{ notify: [name] }] });
+  const putCatchAll = (...matchers: string[]) =>
+    ok(KEY, 'PUT definitions/subscriptions/rest', {
+      matchers,
+      escalation: 'others',
+      otherwise: true,
+    });
+  const preview = async (draft: object) =>
+    JSON.stringify(
+      (await ok(KEY, 'POST definitions/escalations/pay/dry-run', { definition: draft }))[
+        'warnings'
+      ],
+    ).replaceAll('\\', '');
+  await ok(KEY, 'PUT definitions/teams/core', { people: ['ana'] });
+  await ok(KEY, 'PUT definitions/escalations/others', { ...policy('east'), team: 'core' });
+  await ok(KEY, 'PUT definitions/subscriptions/pay', {
+    matchers: ['team="pay"'],
+    escalation: 'pay',
+  });
+  await putCatchAll('severity="warning"');
+  expect(await preview(policy('room'))).toMatch(
+    /catch-all "rest" of the team "core" also gets .* names no person .* team!="pay" to the subscription "rest"/,
+  );
+  expect(await preview({ ...policy('first'), urgency: 'low' })).toContain('"pay" has low urgency');
+  expect(await preview(policy('first'))).not.toContain('catch-all');
+  await putCatchAll('severity="warning"', 'team!="pay"');
+  expect(await preview(policy('room'))).not.toContain('catch-all');
+});
