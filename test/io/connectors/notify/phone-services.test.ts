@@ -96,6 +96,19 @@ test.for([
   },
 );
 
+test('the title of a bundle of resolutions counts the alerts that did not recover', async () => {
+  const states = ['resolved', 'ended'];
+  const alerts = states.map((state) =>
+    alert({ alertname: 'Disk' }, { fingerprint: state, resolved: true }),
+  );
+  const sets = states.map((state) => ({ state, count: 1, examples: [state] }));
+  const counts = { open: 0, held: 0, acknowledged: 0, resolved: 1, ended: 1 };
+  const onCall = { person: 'ana', bundle: { sets, counts } };
+  const bundle = notification({ alerts, onCall, reason: 'bundle', carries: ['1.0', '1.1'] });
+  const { body } = await viaNtfy(NTFY, { notification: bundle });
+  expect(body['title']).toBe('[RESOLVED:1] Disk; 1 other alert ended without a recovery');
+});
+
 describe('an SMS', () => {
   test('names the alert and has the link, which the outcome does not have', async () => {
     const { form, result, url } = await viaTwilio(SMS, paged('“/var” – 99 %'));

@@ -100,7 +100,12 @@ export function* bundleSummaryOf(
   const title = (): string => {
     const more = total - (sets[0]?.count ?? 0);
     const [first = ''] = setLines({ alerts: 1, characters: 0 });
-    return `[${word}:${total}] ${oneLine(first, CUT_LINE_MAX)}${more > 0 ? `; ${more} more` : ''}`;
+    // A title that says only RESOLVED would hide the alerts whose problem may still exist.
+    const ended =
+      lead === 'resolved' && counts.ended > 0
+        ? `; ${counted(counts.ended, 'other alert')} ${STATE_WORDS.ended}`
+        : '';
+    return `[${word}:${total}] ${oneLine(first, CUT_LINE_MAX)}${more > 0 ? `; ${more} more` : ''}${ended}`;
   };
   const body = (): string => {
     const rest = restLines('which Acknowledge does not cover. The link lists all');
