@@ -86,7 +86,7 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     await open('on-call?show=escalations');
     const rows = page.locator('.watched > li');
     await textOf(rows.first()).toContain(
-      'At once, it notifies whoever is on call in primary (now ana). 10 minutes later, it notifies ben and chat.',
+      'At once, it notifies whoever is on call in primary (now ana). 10 minutes later, it notifies ben and the receiver chat.',
     );
     await textOf(rows.first()).toContain(
       'It gets the alerts of the route team="db", severity="critical" and the heartbeat backup.',

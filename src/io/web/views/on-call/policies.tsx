@@ -109,7 +109,12 @@ export function PolicySteps({ policy: { definition }, routing, schedules }: Poli
     }
     const known = routing === null ? undefined : recipientsOf(routing).get(name);
     if (known === undefined) return <bdi>{name}</bdi>;
-    return <NameLink kind={known.isPerson ? 'people' : 'receivers'} name={name} />;
+    if (known.isPerson) return <NameLink kind="people" name={name} />;
+    return (
+      <>
+        the receiver <NameLink kind="receivers" name={name} />
+      </>
+    );
   };
 
   return (
