@@ -137,3 +137,11 @@ test('a new chat of a receiver hears the whole story, and a stored chat stays as
     ],
   });
 });
+
+test('a new receiver with a chat hears the end of a silenced alert, and a stored receiver keeps its contract', () => {
+  const edit = { before: {}, after: { slack_configs: [{}] } };
+  const contracts = [null, {}].map(
+    (stored) => withUpdatedDefaults('receivers', { ...edit, stored }, AROUND)['resolved_contract'],
+  );
+  expect(contracts).toEqual(['always', undefined]);
+});

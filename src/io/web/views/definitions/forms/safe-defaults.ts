@@ -25,6 +25,9 @@ export function chatDefaults(key: string): Definition {
   return { send_resolved: true, send_acknowledged: true, ...sender };
 }
 
+/** The keys with which a receiver also hears the end of a silenced alert, as a person does by default. */
+export const CHAT_RECEIVER_DEFAULTS = { resolved_contract: 'always' } as const;
+
 /** Returns a new definition with the defaults of the keys that it lacks. */
 export function withSafeDefaults(
   kind: FormKind,
@@ -62,7 +65,7 @@ export function withUpdatedDefaults(
     !listOf(after[TWILIO]).some(takesQuietMessages);
   const mayChange = (path: Path): boolean =>
     stored === null ||
-    (kind === 'receivers' && valueAt(before, path.slice(0, 2)) === undefined) ||
+    (kind === 'receivers' && path.length > 1 && valueAt(before, path.slice(0, 2)) === undefined) ||
     (losesQuietMessages && path.at(-1) === 'urgency') ||
     (path[0] === TWILIO &&
       !storedChannels.includes(JSON.stringify(valueAt(after, path.slice(0, 2)))));
@@ -94,7 +97,7 @@ function defaultsOf(
 }
 
 function receiverDefaults(receiver: Definition): readonly Default[] {
-  return CHAT_KEYS.flatMap((key) =>
+  const ofChannels = CHAT_KEYS.flatMap((key) =>
     listOf(receiver[key]).flatMap((channel, i) =>
       Object.entries(chatDefaults(key)).map(([name, value]): Default => {
         // Tocsin edits a message with buttons to say who has the alert, so a notice would say it twice.
@@ -104,6 +107,8 @@ function receiverDefaults(receiver: Definition): readonly Default[] {
       }),
     ),
   );
+  const contract = ofChannels.length > 0 ? CHAT_RECEIVER_DEFAULTS.resolved_contract : undefined;
+  return [...ofChannels, [['resolved_contract'], contract]];
 }
 
 function twilioDefaults(person: Definition, around: Surroundings): readonly Default[] {
