@@ -2,6 +2,11 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
+import { withQuery } from '../../core/address.ts';
+import { useData } from '../../core/data.ts';
+import { filterText } from '../../core/filters.ts';
 import type { Cluster } from './cluster.ts';
 import { selectorOf } from './own.ts';
 import { TextField } from './parts.tsx';
@@ -21,7 +26,12 @@ interface Selecting {
 export function useSelector({ run, subscription, team, teams }: Cluster): Selecting {
   const stored = selectorOf(subscription);
   const isNew = run === 'team' && subscription === undefined;
-  const first = isNew ? { label: 'team', values: team?.name ?? '' } : selectorIn(stored);
+  // Propose the team's name as a firing alert spells it. Without such an alert, lower case is the usual spelling.
+  const lowerCase = team?.name.toLowerCase() ?? '';
+  const filter = filterText({ name: 'team', operator: '=~', value: `(?i)${quoteMeta(lowerCase)}` });
+  const path = isNew ? withQuery('tocsin/v1/alerts', { first: '1', filter }) : null;
+  const proposed = useData<readonly AlertAnswer[]>(path).value?.[0]?.labels['team'] ?? lowerCase;
+  const first = isNew ? { label: 'team', values: proposed } : selectorIn(stored);
   const [selector = first, setSelector] = useState<Selector>();
   if (selector === null)
     return { matchers: stored, otherTeams: [], isSaved: true, isComplete: true, fields: null };
@@ -46,6 +56,9 @@ export function useSelector({ run, subscription, team, teams }: Cluster): Select
   );
   const otherTeams = teams
     .map(({ name }) => name)
-    .filter((name) => name !== team?.name && values.includes(name));
+    .filter(
+      (name) =>
+        name !== team?.name && (values.includes(name) || values.includes(name.toLowerCase())),
+    );
   return { matchers, otherTeams, isSaved: matchers.join() === stored.join(), isComplete, fields };
 }

@@ -184,6 +184,7 @@ function SourcesOfKind(props: TeamProps & (typeof SOURCE_KINDS)[number]) {
   const own = (value ?? []).filter(
     ({ definition, team: owner }) =>
       [owner, valueAt(definition, ['labels', 'team'])].includes(team.name) ||
+      valueAt(definition, ['labels', 'team']) === team.name.toLowerCase() ||
       notifiedBy(definition).some((to) => to.kind === 'escalations' && named(policies, to.name)),
   );
   const [shown, more] = useShowMore(own, 8, 'source');
