@@ -272,6 +272,41 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await textOf(main).not.toContain("the team's turns");
   });
 
+  longIt(
+    "proposes the label that alerts have, and lets no flood hide the team's other alerts",
+    async () => {
+      const { api, open } = await start();
+      const { button, field, go, link, look, page } = await open('ana', '#/on-call');
+      await link('Add a team').click();
+      await field('Name of the team').fill('Payments');
+      for (const name of ['Add the team', 'Add gita', 'Save the rotation'])
+        await button(name).click();
+      const proposed = () => field('and one of these values').inputValue();
+      expect(await proposed()).toBe('payments');
+      const fire = (alertname: string, length: number) => {
+        const labels = { alertname, severity: 'critical', team: 'PAYMENTS' };
+        return api(
+          'api/v2/alerts',
+          'POST',
+          Array.from({ length }, (_, i) => ({ labels: { ...labels, pod: `${i}` } })),
+        );
+      };
+      await fire('Flood', 2);
+      await page.reload();
+      await expect.poll(proposed).toBe('PAYMENTS');
+      await button('Turn on paging').click();
+      await link('Continue').waitFor();
+      await go('#/on-call?show=teams&team=Payments');
+      await button('Acknowledge all 2').click();
+      const list = page.getByRole('region', { name: /open alerts/i });
+      await textOf(list).toMatch(/Flood\s*2 alerts\s*ana has it/);
+      await fire('Flood', 400);
+      await fire('Checkout', 8);
+      await textOf(list).toMatch(/Checkout\s*at least 8 alerts\s*paging/);
+      await look('team-flood');
+    },
+  );
+
   it("repairs both rotations of a schedule's policy after somebody was appended to both", async () => {
     const { api, open, put } = await start();
     await put('schedules/primary', rotation('ana', 'ben', 'ines'));

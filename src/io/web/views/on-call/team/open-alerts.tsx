@@ -1,4 +1,4 @@
-/** Lists the firing alerts of a team. The alerts that page somebody come first. */
+/** Lists the firing alerts of a team, with one row for each name and state. The alerts that page somebody come first. */
 
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
@@ -9,7 +9,9 @@ import { alertName } from '../../../components/notifications/alert-names.ts';
 import { withQuery } from '../../../core/address.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
+import { filterText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
+import { alertsLink } from '../../definitions/list/definition.tsx';
 import { namesText } from '../../definitions/sentences.ts';
 import { useShowMore } from '../show-more.tsx';
 import { Section } from './parts.tsx';
@@ -18,51 +20,83 @@ import { Section } from './parts.tsx';
 const LISTED_MAX = 200;
 const TOPICS = ['alerts', 'escalations', 'acks', 'silences', 'overrides', 'config'] as const;
 
-export function OpenAlerts({ team }: { readonly team: string }) {
-  const path = withQuery('tocsin/v1/alerts/details', { team, limit: `${LISTED_MAX}` });
+/** With this many alerts of one name, the name counts as a flood. */
+const FLOOD_MIN = 10;
+
+type OpenAlert = AlertDetails & AlertAnswer;
+
+/** Loads the first alerts of a team that satisfy the matchers in `filter`. A null filter loads nothing. */
+function useAlerts(team: string, filter: readonly string[] | null) {
+  const path =
+    filter && withQuery('tocsin/v1/alerts/details', { team, filter, limit: `${LISTED_MAX}` });
   const { problem, value } = useData<readonly AlertDetails[]>(path, TOPICS);
-  const all = (value ?? []).toSorted((a, b) => Number(isUrgent(b)) - Number(isUrgent(a)));
-  const [shown, more] = useShowMore(all.slice(0, LISTED_MAX), 5, 'alert');
-  const query = { fingerprint: shown.map((each) => each.fingerprint) };
-  const alerts = useData<readonly AlertAnswer[]>(
-    shown.length === 0 ? null : withQuery('tocsin/v1/alerts', query),
+  const details = (filter && value) ?? [];
+  const query = { fingerprint: details.map((each) => each.fingerprint) };
+  const answers = useData<readonly AlertAnswer[]>(
+    details.length === 0 ? null : withQuery('tocsin/v1/alerts', query),
     ['silences'],
   );
-  const isCut = all.length >= LISTED_MAX;
-  const isLoading = value === null || (shown.length > 0 && alerts.value === null);
-  const failure = problem ?? alerts.problem;
+  const alerts = details.flatMap((each): OpenAlert[] => {
+    const answer = answers.value?.find(({ fingerprint }) => fingerprint === each.fingerprint);
+    return answer ? [{ ...answer, ...each }] : [];
+  });
+  const isLoading = value === null || (details.length > 0 && alerts.length === 0);
+  return {
+    alerts,
+    isLoading,
+    isCut: details.length >= LISTED_MAX,
+    problem: problem ?? answers.problem,
+  };
+}
+
+export function OpenAlerts({ team }: { readonly team: string }) {
+  const { alerts, isCut, isLoading, problem } = useAlerts(team, []);
+  // A flood can fill the first answer, so a second request asks for the alerts with other names.
+  const withoutFloods = grouped(alerts, ({ labels }) => labels['alertname'] ?? '')
+    .filter(([, group]) => group.length >= FLOOD_MIN)
+    .map(([value]) => filterText({ name: 'alertname', operator: '!=', value }));
+  const others = useAlerts(team, isCut ? withoutFloods : null);
+  const all = grouped([...alerts, ...others.alerts], (each) => each.fingerprint)
+    .map(([, [alert]]) => alert)
+    .sort((a, b) => Number(isUrgent(b)) - Number(isUrgent(a)));
+  const rows = grouped(all, (each) => `${nameOf(each)}\n${stateText(each)}`);
+  const [shown, more] = useShowMore(rows, 5, 'row');
+  const failure = problem ?? (isCut ? others.problem : null);
   // The list sorts again after the first click of a double click, so the second click would take another alert.
-  const ackOnce = (fingerprint: string) => (event: MouseEvent) =>
-    event.detail < 2 && acknowledge([fingerprint]);
+  const ackOnce = (group: readonly OpenAlert[]) => (event: MouseEvent) =>
+    event.detail < 2 && acknowledge(group.map((each) => each.fingerprint));
   return (
     <Section title={all.length === 0 || isCut ? 'Open alerts' : counted(all.length, 'open alert')}>
       {isLoading && failure === null ? <Loading /> : <Problem message={failure} />}
       {isCut && (
         <p>
-          This list stops at {LISTED_MAX} alerts, and may miss alerts that page somebody.{' '}
-          <a href={linkTo(['alerts'])}>Show all alerts</a>
+          The team has at least {LISTED_MAX} open alerts, so this list may miss alerts that page
+          somebody. <a href={linkTo(['alerts'])}>Show all alerts</a>
         </p>
       )}
-      {value?.length === 0 && <p>The team has no open alert.</p>}
+      {!isLoading && all.length === 0 && <p>The team has no open alert.</p>}
       <ul class="lines">
-        {shown.map((details) => {
-          const { acknowledgedBy, fingerprint } = details;
-          const alert = alerts.value?.find((each) => each.fingerprint === fingerprint);
-          if (alert === undefined) return null;
-          const name = alertName(alert.labels, alert.annotations) ?? 'Alert';
-          const summary = alert.annotations['summary'] ?? alert.labels['instance'];
+        {shown.map(([key, group]) => {
+          const [alert, count] = [group[0], group.length];
+          const { acknowledgedBy, annotations, fingerprint, labels } = alert;
+          const summary =
+            count > 1
+              ? `${isCut ? 'at least ' : ''}${count} alerts`
+              : (annotations['summary'] ?? labels['instance']);
+          const href =
+            count > 1 ? alertsLink(labels['alertname'] ?? '') : linkTo(['alerts', fingerprint]);
           return (
-            <li key={fingerprint}>
+            <li key={key}>
               <div class="subject">
-                <a href={linkTo(['alerts', fingerprint])}>
-                  <bdi>{name}</bdi>
+                <a href={href}>
+                  <bdi>{nameOf(alert)}</bdi>
                 </a>
-                {summary !== name && <bdi>{summary}</bdi>}
-                <bdi class={isUrgent(details) ? 'bad' : 'soft'}>{stateText(details, alert)}</bdi>
+                {summary !== nameOf(alert) && <bdi>{summary}</bdi>}
+                <bdi class={isUrgent(alert) ? 'bad' : 'soft'}>{stateText(alert)}</bdi>
               </div>
-              {acknowledgedBy === null && (
-                <Button needs="silence" onClick={ackOnce(fingerprint)}>
-                  Acknowledge
+              {acknowledgedBy === null && (count === 1 || !isCut) && (
+                <Button needs="silence" onClick={ackOnce(group)}>
+                  Acknowledge{count > 1 && ` all ${count}`}
                 </Button>
               )}
             </li>
@@ -74,14 +108,19 @@ export function OpenAlerts({ team }: { readonly team: string }) {
   );
 }
 
+function grouped(alerts: readonly OpenAlert[], keyOf: (alert: OpenAlert) => string) {
+  const groups = new Map<string, readonly [OpenAlert, ...OpenAlert[]]>();
+  for (const each of alerts) groups.set(keyOf(each), [each, ...(groups.get(keyOf(each)) ?? [])]);
+  return [...groups];
+}
+
+const nameOf = ({ annotations, labels }: OpenAlert) => alertName(labels, annotations) ?? 'Alert';
+
 function isUrgent({ acknowledgedBy, escalation, unstaffed }: AlertDetails): boolean {
   return acknowledgedBy === null && (unstaffed !== null || Boolean(escalation?.paging?.length));
 }
 
-function stateText(
-  { acknowledgedBy, escalation, failing, unstaffed }: AlertDetails,
-  { status }: AlertAnswer,
-): string {
+function stateText({ acknowledgedBy, escalation, failing, status, unstaffed }: OpenAlert): string {
   const { notifying = [], paging = [] } = escalation ?? {};
   const failure = failing.length > 0 ? ', but a channel fails' : '';
   if (acknowledgedBy !== null) return `${acknowledgedBy} has it`;
