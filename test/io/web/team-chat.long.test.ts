@@ -87,13 +87,16 @@ it.skipIf(CHROMIUM === '')(
     const home = daemon.url('/#/on-call?show=teams&team=pay');
     const { page } = await openPage(browser, home);
     const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
-    await page.getByText('misses some pages, acknowledgements and resolutions').waitFor();
+    await page
+      .getByText('misses some pages, acknowledgements, resolutions and the end of silenced alerts')
+      .waitFor();
     await expectUsableOnScreens(page);
     await press('Complete the chat');
     expect(await page.getByText('restart-bot').count()).toBe(0);
     await press('Save');
     await expectMessage(page, 'The chat old is saved.');
     await expectStep('quiet', 'old');
+    expect(await stored('receivers/old')).toHaveProperty('definition.resolved_contract', 'always');
     expect(await stored('subscriptions/pay')).not.toHaveProperty('definition.receiver');
     await put('subscriptions/bot', { ...stuck, receiver: 'old' });
     await page.getByRole('link', { name: 'the subscription bot' }).waitFor();
@@ -185,5 +188,23 @@ it.skipIf(CHROMIUM === '')(
       Tocsin: [RESOLVED] Page from fay to pay | Page from fay to pay is resolved. | The problem was: Customers cannot pay | 
       Tocsin: [FIRING:1] backup is late | backup is late: it was due at … Berlin time… | Escalation pay, step 1. <URL|Acknowledge> | last run: … Berlin time… | "
     `);
+
+    await daemon.post('/api/v2/silences', {
+      matchers: [{ name: 'alertname', value: 'Misspelt', isRegex: false }],
+      startsAt: new Date(),
+      endsAt: new Date(Date.now() + 3_600_000),
+      createdBy: 'dia',
+      comment: 'known',
+    });
+    await expect.poll(() => daemon.get('/api/v2/alerts?active=false')).toHaveLength(1);
+    await heard(() => push('Misspelt', 'pya', new Date()));
+    expect(ledger.at(-1)).toContain('[RESOLVED] Misspelt');
+
+    slack
+      .removeAllListeners('request')
+      .on('request', (_, response) => response.writeHead(404).end());
+    await push('Unheard', 'pay');
+    await page.goto(home);
+    await page.locator('.tone-warn', { hasText: 'Messages may not reach pay-chat' }).waitFor();
   },
 );

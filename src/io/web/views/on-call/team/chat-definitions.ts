@@ -4,7 +4,7 @@ import { isChatChannel } from '../../../../../commands/config/channel-traits.ts'
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { Filter } from '../../../core/filters.ts';
 import { readItem, writeItem } from '../../definitions/editor/requests.ts';
-import { chatDefaults } from '../../definitions/forms/safe-defaults.ts';
+import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
 import { maySave } from '../../definitions/ownership.ts';
 import { channelsOf } from '../../setup/cluster.ts';
 import { named } from '../../setup/names.ts';
@@ -22,12 +22,22 @@ export function isChat(receiver: DefinitionItem): boolean {
   );
 }
 
-/** Returns which of `send_acknowledged` and `send_resolved` a chat lacks. A message with buttons needs neither, because Tocsin edits it. */
+/** The keys that a chat needs, each with what the chat misses without that key. */
+export const MISSED_WITHOUT: Readonly<Record<string, string>> = {
+  send_acknowledged: 'acknowledgements',
+  send_resolved: 'resolutions',
+  'resolved_contract: always': 'the end of silenced alerts',
+};
+
+/** Returns the keys that a chat lacks. A channel with buttons needs none of these keys, because Tocsin edits its messages. */
 export function missingKeys(chat: DefinitionItem): readonly string[] {
-  return ['send_acknowledged', 'send_resolved'].filter((flag) =>
+  return Object.keys(MISSED_WITHOUT).filter((key) =>
     channelsOf(chat).some(({ settings, type }) => {
-      const byDefault = flag === 'send_resolved' && type !== 'slack' && type !== 'rocketchat';
-      return settings['interactive'] !== true && !(settings[flag] ?? byDefault);
+      if (settings['interactive'] === true) return false;
+      if (key === 'resolved_contract: always')
+        return chat.definition['resolved_contract'] !== 'always';
+      const byDefault = key === 'send_resolved' && type !== 'slack' && type !== 'rocketchat';
+      return !(settings[key] ?? byDefault);
     }),
   );
 }
@@ -49,7 +59,7 @@ export function receiversOf({ cluster, policies, routing, team }: TeamProps): It
   );
 }
 
-/** Gives the channels of a chat the keys that {@link missingKeys} names. */
+/** Gives a chat the keys that {@link missingKeys} names. */
 export async function addMissingKeys(name: string): Promise<void> {
   const chat = await readItem('receivers', name);
   if (chat === null) return;
@@ -58,7 +68,7 @@ export async function addMissingKeys(name: string): Promise<void> {
     const withDefaults = { ...chatDefaults(`${type}_configs`), ...settings };
     Object.assign(settings, withDefaults, { send_acknowledged: true, send_resolved: true });
   }
-  await writeItem('receivers', name, chat.definition, chat);
+  await writeItem('receivers', name, { ...chat.definition, ...CHAT_RECEIVER_DEFAULTS }, chat);
 }
 
 interface NewChat {

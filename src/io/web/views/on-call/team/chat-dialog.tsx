@@ -11,7 +11,7 @@ import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { linkTo } from '../../../core/router.ts';
 import { writeItem } from '../../definitions/editor/requests.ts';
-import { chatDefaults } from '../../definitions/forms/safe-defaults.ts';
+import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
 import { named, unusedName } from '../../setup/names.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
 import { TextField, useAction } from '../../setup/parts.tsx';
@@ -52,7 +52,9 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
   );
   const { isBusy, problem, run } = useAction();
   const [key, urlKey = ''] = SERVICES[choice] ?? [];
-  const draft = key ? { [key]: [{ [urlKey]: url.trim(), ...chatDefaults(key) }] } : null;
+  const draft = key
+    ? { [key]: [{ [urlKey]: url.trim(), ...chatDefaults(key) }], ...CHAT_RECEIVER_DEFAULTS }
+    : null;
   const newName = unusedName(`${team.name}-chat`, [...people, ...receivers, ...schedules]);
   const name = draft ? newName : choice.slice(1);
   const chosen = named(receivers, name);

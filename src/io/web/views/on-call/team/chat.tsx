@@ -1,13 +1,21 @@
 /** Says which chat hears what about a team, with the buttons that add, complete or change a chat. */
 
+import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
+import { Note } from '../../../components/signs.tsx';
 import { failureText, recipientsOf } from '../../../core/recipients.ts';
 import { maySave } from '../../definitions/ownership.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
-import { isChat, missingKeys, policiesWith, receiversOf } from './chat-definitions.ts';
+import {
+  isChat,
+  MISSED_WITHOUT,
+  missingKeys,
+  policiesWith,
+  receiversOf,
+} from './chat-definitions.ts';
 import { ChatDialog, DoubleMessages } from './chat-dialog.tsx';
 import type { TeamProps } from './parts.tsx';
 
@@ -38,16 +46,22 @@ export function TeamChat(props: TeamProps) {
         const gaps = gapsOf(chat, props);
         const [failure] = recipientsOf(routing).get(chat.name)?.failing ?? [];
         return (
-          <p key={chat.name}>
-            <bdi>{chat.name}</bdi>{' '}
-            {gaps.length === 0
-              ? 'hears what pages this team, who takes it, and its end.'
-              : `gets alerts of this team, but misses ${namesText(gaps)}.`}{' '}
-            {failure && <span class="ink-bad">Its channel {failureText(failure)}. </span>}
-            {button(gaps.length === 0 ? 'Test or change' : 'Complete the chat', {
-              chat: chat.name,
-            })}
-          </p>
+          <Fragment key={chat.name}>
+            {failure && (
+              <Note tone="warn">
+                Messages may not reach <bdi>{chat.name}</bdi>. Its channel {failureText(failure)}.
+              </Note>
+            )}
+            <p>
+              <bdi>{chat.name}</bdi>{' '}
+              {gaps.length === 0
+                ? 'hears what pages this team, who takes it, and its end.'
+                : `gets alerts of this team, but misses ${namesText(gaps)}.`}{' '}
+              {button(gaps.length === 0 ? 'Test or change' : 'Complete the chat', {
+                chat: chat.name,
+              })}
+            </p>
+          </Fragment>
         );
       })}
       {chats
@@ -67,8 +81,6 @@ function gapsOf(chat: DefinitionItem, { policies }: TeamProps): readonly string[
   const missesPages = withChat.length === 0 || !without.every(isQuietPolicy);
   return [
     ...(missesPages ? ['some pages'] : []),
-    ...missingKeys(chat).map((key) =>
-      key === 'send_resolved' ? 'resolutions' : 'acknowledgements',
-    ),
+    ...missingKeys(chat).flatMap((key) => MISSED_WITHOUT[key] ?? []),
   ];
 }
