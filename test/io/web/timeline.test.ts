@@ -79,7 +79,7 @@ receivers: [{name: default}]`,
     ]);
   expect(await timeline.innerText()).not.toMatch(/nobody|nothing|route|channel/i);
   await expectUsableOnScreens(page);
-  await button('Details').click();
+  await timeline.getByRole('button', { name: 'Details' }).click();
   await textOf(timeline).toMatch(/step 1 of the policy ops.*the subscription all/s);
   await expectUsableOnScreens(page);
 
