@@ -35,6 +35,8 @@ describe.skipIf(CHROMIUM === '')('the first night of a new user', () => {
       await page.setViewportSize({ width, height: 800 });
 
       // Why was it sent? The notification says so, with its attempts and the message.
+      if (width === 360)
+        await page.locator('header').getByRole('button', { name: /^More/ }).click();
       await page.getByRole('link', { name: 'Notifications' }).click();
       const sent = page.getByRole('button', {
         name: new RegExp(`delivered.*${receiver}.*${alert}`),
