@@ -23,7 +23,6 @@ import type { Alert } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { ackInForce, firingAmong } from './acks.ts';
-import { pagingPolicyOf } from './paging-policy.ts';
 
 /** The step that an `escalate` command would take in one group. */
 export interface NextStep {
@@ -132,8 +131,7 @@ export function* nextSteps(
     const last = isPending ? stepAfter(staff, policy, taken, true) : taken;
     const { round, step, targets } = stepAfter(staff, policy, last, true);
     if (targets.length === 0) continue;
-    const paged = notifiedBy(staff, pagingPolicyOf(config, policy.name) ?? policy, step);
-    const notifies = paged.length > 0 ? paged : notifiedBy(staff, policy, step);
+    const notifies = notifiedBy(staff, policy, step);
     startsNewRound ||= round > last.round;
     steps.push({ group, escalation: policy.name, round, step, notifies });
     for (const fingerprint of unmuted) alerts.add(fingerprint);
