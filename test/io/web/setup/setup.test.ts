@@ -251,7 +251,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     );
     await other.look('done');
     await other.link('Name your team').click();
-    await other.field('Name of the team').waitFor();
+    await other.field('Name of the first team').waitFor();
   });
 
   longIt('pages a team of one in the demo, but never for its Watchdog or its wave', async () => {
