@@ -20,9 +20,10 @@ interface AckMineProps extends Pick<Needs, 'pagingUser'> {
 
 /** The alerts of the first render count as seen. So keep this mounted while no alert pages the user. */
 export function AckMine({ kind, pagingUser, rows }: AckMineProps) {
+  // Each key of a search changes `rows`, so they are scanned only while an alert pages the user.
   const listed = useMemo(
     () =>
-      rows
+      (pagingUser.size === 0 ? [] : rows)
         .filter(({ ack, alert }) => ack === null && pagingUser.has(alert.fingerprint))
         .map(({ alert }) => alert.fingerprint),
     [rows, pagingUser],
