@@ -36,7 +36,7 @@ describe.skipIf(CHROMIUM === '')('the first night of a new user', () => {
 
       // Why was it sent? The notification says so, with its attempts and the message.
       if (width === 360)
-        await page.locator('header').getByRole('button', { name: /^More/ }).click();
+        await page.getByRole('navigation').getByRole('button', { name: /^More/ }).click();
       await page.getByRole('link', { name: 'Notifications' }).click();
       const sent = page.getByRole('button', {
         name: new RegExp(`delivered.*${receiver}.*${alert}`),
