@@ -125,7 +125,7 @@ function pairingRules(toleranceMs: number): PairingRules<WhatIfMessage> {
 
 /** A shift notice lists no alerts, so it is paired by what it says. */
 function noticeKey({ group, onCall }: WhatIfMessage): string {
-  return `${group} ${onCall?.shift ? noticeText(onCall.shift) : ''}`;
+  return `${group} ${onCall?.shift ? noticeText(onCall.shift, onCall.person, onCall.schedule) : ''}`;
 }
 
 export function differencesOf(
