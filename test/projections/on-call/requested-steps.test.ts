@@ -173,3 +173,12 @@ describe('a request for the next step', () => {
     });
   });
 });
+
+it('during group_wait, the button names the person whom a press pages', () => {
+  const waiting = { ...route({ wait: '5m' }), escalation: 'ops' };
+  const scenario = threeSteps({ route: waiting }).push(A).at('1:00');
+  const at = { state: scenario.state, now: scenario.now, localTimeIn };
+  const { notifies } = runToCompletion(nextSteps(at, [fingerprintOf(A)], Infinity, 'later'));
+  expect(notifies).toEqual(['ana']);
+  expect(toPeople(scenario.append(escalateCommand(A)))).toEqual([expect.stringContaining('ana')]);
+});

@@ -131,7 +131,10 @@ export function* nextSteps(
     const running = continuedEscalation(request, now);
     const taken = running ?? request.lastStep ?? { round: 1, step: 0 };
     const isAboutToBegin =
-      running === undefined && request.lastStep === undefined && hasUnacknowledged;
+      request.group.flushed &&
+      running === undefined &&
+      request.lastStep === undefined &&
+      hasUnacknowledged;
     const isPending = when === 'later' && (running?.isStepRequested === true || isAboutToBegin);
     const last = isPending ? stepAfter(staff, policy, taken, true) : taken;
     const { round, step, targets } = stepAfter(staff, policy, last, true);
