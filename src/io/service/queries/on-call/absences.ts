@@ -177,7 +177,7 @@ export function* shiftWhileAwayWarnings(
       const where = `in ${JSON.stringify(name)} ${spanText(shift, zone)}`;
       const effect = isStored
         ? `so ${JSON.stringify(coverIn(shift))} takes their shift ${where}`
-        : `but is on call ${where} (hint: once the change is saved, keep the absence, and enter it again)`;
+        : `but is on call ${where} (hint: once the change is saved, keep the absence, and enter it again; for an early return, end both entries)`;
       if (warnings.push(`${awayText(after, absence, zone)}, ${effect}`) === WARNINGS_MAX)
         return warnings;
     }
