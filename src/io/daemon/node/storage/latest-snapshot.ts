@@ -25,8 +25,9 @@ export interface LatestSnapshotModules {
 }
 
 /**
- * The most that is kept for an absent member. If the member becomes the leader, it notifies nobody until it has folded these
- * entries, so they must take only seconds to fold. Beyond these limits, the member gets a snapshot.
+ * Limits the entries that are kept for an absent member. If the member becomes the leader, it notifies nobody until it has
+ * folded these entries. The limits are checked only at each snapshot, so the entries of up to two more intervals between
+ * snapshots may be kept. A member that lacks older entries gets a snapshot.
  */
 const CATCH_UP_MAX = { entries: 10_000, readings: 3_000_000 } as const;
 
