@@ -10,7 +10,8 @@
  * CPU is the processor time of all members, or of Alertmanager, from the first push on. On a busy machine it is more
  * reliable than elapsed time.
  *
- * All bounds are ratios to the yardstick. A row that does not end in time fails, and the next row begins.
+ * All bounds and rates of readings are ratios to the yardstick. A row that does not end in time fails, and the next row
+ * begins.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -21,7 +22,7 @@ import { CarbonSenders } from './cluster/carbon-senders.ts';
 import { Cluster } from './cluster/members.ts';
 import { startAlertmanagers } from './cluster/peers.ts';
 import { cpuSeconds, inScratch, kill, mainThreadMs, pause, progress } from './cluster/process.ts';
-import { onThisMachine } from './cluster/yardstick.ts';
+import { onThisMachine, rateOnThisMachine } from './cluster/yardstick.ts';
 import { Receiver } from './storm/receiver.ts';
 import { STORMS, type Storm } from './storm/rows.ts';
 import { stallsSince, type Stalls } from './storm/stalls.ts';
@@ -118,7 +119,7 @@ async function onCluster(folder: string, storm: Storm): Promise<ClusterFigures> 
     sendReadings: async (series, perSecond) => {
       senders = await CarbonSenders.start(cluster, series);
       await senders.teach();
-      senders.steady(perSecond);
+      senders.steady(rateOnThisMachine(perSecond));
       await pause(SETTLE_MS);
     },
   };

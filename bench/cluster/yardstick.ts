@@ -21,6 +21,11 @@ export function onThisMachine(bound: number): number {
   return bound * Math.max(1, SLOWNESS);
 }
 
+/** Converts a rate of load for the reference machine, so that the load takes the same share of a slower machine. */
+export function rateOnThisMachine(rate: number): number {
+  return Math.round(rate / Math.max(1, SLOWNESS));
+}
+
 /** The fastest round varies least from run to run. */
 function fastestMs(): number {
   const times = Array.from({ length: ROUNDS }, () => {
