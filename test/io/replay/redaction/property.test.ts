@@ -109,7 +109,11 @@ function mergesAlerts({ log }: Scenario): boolean {
       each.kind === 'resolved' && each.replacedBy ? [each.replacedBy] : [],
     );
     const cleared = transitions.filter(({ kind }) => kind === 'alertCleared');
-    return replaced.length > 0 && replaced.length + cleared.length > new Set(replaced.flat()).size;
+    const successors = new Set(replaced.flat()).size;
+    const sharesSuccessor = replaced.flat().length > successors;
+    return (
+      sharesSuccessor || (replaced.length > 0 && replaced.length + cleared.length > successors)
+    );
   });
 }
 
