@@ -19,12 +19,23 @@ route: {receiver: privat-chat, group_by: [alertname], group_wait: 5s}
 receivers: [{name: privat-chat, webhook_configs: [${HOOK}]}]
 `;
 const PAGING = FILE.replace('group_by', 'escalation: privat-ops, group_by');
+const TWILIO = `api_url: 'http://127.0.0.1:1/', account_sid: AC${'0'.repeat(32)}, auth_token: privat`;
+const CALLING = `${PAGING}
+people: [{name: privat-ana, twilio_configs: [{${TWILIO}, type: call, from: '+4976543210', to: '+4976543211'}]}]`;
 const ALERT = { alertname: 'PrivatDown', host: 'privat-1' };
 const LABELS = Object.entries(ALERT).flat();
 
 function scenarioOf(file: string): Scenario {
   return new Scenario({ config: configOf(file), integrationTypes: ['webhook', 'twilio', 'email'] });
 }
+
+test('a redacted export from the middle of a storm knows which problems a phone has named', () => {
+  const scenario = scenarioOf(`${CALLING}
+escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1m}]}]`);
+  for (const name of 'ABCD') scenario.push({ alertname: `Privat${name}` });
+  const from = scenario.at('2:30').log.length + 1;
+  return checkExport(scenario.at('12:00'), { from });
+});
 
 /** The scenario's first two entries set the reducer version and the configuration. */
 describe.for([1, 4])('a redacted export from entry %i', (from) => {
@@ -121,9 +132,7 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
   );
 
   test('bundles calls sooner than text messages', () => {
-    const account = `api_url: 'http://127.0.0.1:1/', account_sid: AC${'0'.repeat(32)}, auth_token: privat`;
-    const scenario = scenarioOf(`${PAGING}
-people: [{name: privat-ana, twilio_configs: [{${account}, type: call, from: '+4976543210', to: '+4976543211'}]}]
+    const scenario = scenarioOf(`${CALLING}
 escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1h}]}]`);
     for (const name of 'ABCD') scenario.push({ alertname: `Privat${name}` });
     return checkExport(scenario.at('3:00'), { from });

@@ -54,6 +54,7 @@ import {
 } from '../../../../projections/fold/state/store/timers.ts';
 import type { Origin } from '../../../../projections/fold/state/tables/alerts.ts';
 import type { Track } from '../../../../projections/fold/state/tables/conditions.ts';
+import type { Allowances } from '../../../../projections/fold/state/tables/on-call/allowances.ts';
 import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import type { Context, RedactConfig } from './context.ts';
@@ -62,6 +63,7 @@ import { redactDefinitions } from './definitions.ts';
 import * as field from './fields.ts';
 import { fingerprint, fingerprints, generatorUrl, integration, labels } from './fields.ts';
 import { redactCaptures, redactInstanceKey } from './instances.ts';
+import { namedProblemsOf } from './named-problems.ts';
 import {
   each,
   emptyList,
@@ -297,7 +299,10 @@ const TABLES: Redactors<Tables, StateContext> = {
   }),
   reviewTimers: timersOf(field.schedule),
   followed: tableOf(keep, { receipt: omit }),
-  allowances: tableOf(integration, { pages: { named: emptyList }, quiet: { named: emptyList } }),
+  allowances: (table, context) => {
+    const named = namedProblemsOf(context.state);
+    return tableOf<Allowances>(integration, { pages: { named }, quiet: { named } })(table, context);
+  },
   digests: tableOf(integration, { groups: each(groupKey), owed: keep }),
   groups: tableOf(groupKey, GROUP),
   silences: tableOf(keep, { ...field.SILENCE, user: field.person }),

@@ -1,7 +1,7 @@
 /** Remembers which problems a channel has named. A problem is news to a channel that has not named it in the last hour. */
 
 import { fingerprint as hashOf } from '../../../../commands/labels.ts';
-import type { NotifiedAlert } from '../../state/state.ts';
+import type { NotifiedAlert, State } from '../../state/state.ts';
 import type { Allowance, NamedProblem } from '../../state/tables/on-call/allowances.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { AlertTexts } from '../alerts/machines.ts';
@@ -53,6 +53,7 @@ function stillNamed(tx: Transaction, allowance: Allowance | undefined): readonly
   return allowance?.named?.filter(({ at }) => tx.at - at < NAMED_KEEP_MS) ?? [];
 }
 
-function problemOf(tx: Transaction, alert: AlertTexts): string {
-  return hashOf([problemKeyOf(tx, alert)]);
+/** Returns the hash under which a channel remembers the problem of an alert. */
+export function problemOf(state: Pick<State, 'reducers'>, alert: AlertTexts): string {
+  return hashOf([problemKeyOf(state, alert)]);
 }

@@ -1,0 +1,25 @@
+/** Redacts the problems that a channel has named. They decide how long the channel's next page waits for a bundle. */
+
+import type { Labels } from '../../../../commands/labels.ts';
+import { problemOf } from '../../../../projections/fold/alerting/bundles/news.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { entries } from '../../../../projections/fold/state/store/table.ts';
+import type { NamedProblem } from '../../../../projections/fold/state/tables/on-call/allowances.ts';
+import type { Redactor } from './redactors.ts';
+
+/**
+ * Returns the redactor for the named problems of `state`. A problem is stored as a hash, from which its labels could be
+ * guessed. So it is hashed again from the redacted labels, or dropped if all its alerts are gone.
+ */
+export function namedProblemsOf(state: State): Redactor<readonly NamedProblem[]> {
+  const labelsOf = new Map<string, Labels>();
+  // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
+  for (const [, alert] of entries(state.alerts))
+    labelsOf.set(problemOf(state, alert), alert.labels);
+  return (named, { names }) =>
+    named.flatMap(({ at, problem }) => {
+      const labels = labelsOf.get(problem);
+      if (labels === undefined) return [];
+      return { at, problem: problemOf(state, { labels: names.labels(labels), annotations: [] }) };
+    });
+}
