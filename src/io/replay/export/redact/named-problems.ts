@@ -13,7 +13,6 @@ import type { Redactor } from './redactors.ts';
  */
 export function namedProblemsOf(state: State): Redactor<readonly NamedProblem[]> {
   const labelsOf = new Map<string, Labels>();
-  // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
   for (const [, alert] of entries(state.alerts))
     labelsOf.set(problemOf(state, alert), alert.labels);
   return (named, { names }) =>
