@@ -19,11 +19,13 @@ export class Cluster {
   readonly daemons: Daemon[] = [];
   readonly config: string;
   readonly #folder: string;
+  readonly #retention: string;
   readonly #flags: (readonly string[])[] = [];
   readonly #builds: string[] = [];
 
-  private constructor(folder: string, config: string) {
+  private constructor(folder: string, config: string, retention: string) {
     this.#folder = folder;
+    this.#retention = retention;
     this.config = config;
   }
 
@@ -34,7 +36,7 @@ export class Cluster {
     retention = SMALL_RETENTION,
   ): Promise<Cluster> {
     const folder = await scratch();
-    const cluster = new Cluster(folder, await configFile(folder, text));
+    const cluster = new Cluster(folder, await configFile(folder, text), retention);
     for (let i = 0; i < size; i++) {
       const join = cluster.daemons
         .slice(0, 1)
@@ -87,7 +89,7 @@ export class Cluster {
       other.addresses.peer,
       ...(await lasting('--peer')),
       '--retention',
-      retention,
+      this.#retention,
     ];
     await this.start(i, main);
     await together(this.daemons);
