@@ -343,7 +343,7 @@ describe('the story of an alert', () => {
 
   test('JSON is what its schema says', async () => {
     const { text } = await explained(outage(), 'HighCpu', '-o', 'json');
-    const stories: Stories = storiesSchema.strict().parse(JSON.parse(text));
+    const stories: Stories = storiesSchema.unwrap().strict().parse(JSON.parse(text));
     expect(stories.stories).toHaveLength(1);
     expect(stories.stories[0]?.annotations).toEqual({ summary: 'CPU at 99 %' });
   });

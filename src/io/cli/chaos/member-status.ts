@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { alertSchema } from '../../service/api/alertmanager.ts';
 import { nodeStatusSchema } from '../../service/api/status.ts';
 
-const statusSchema = nodeStatusSchema.pick({
+const statusSchema = nodeStatusSchema.unwrap().pick({
   role: true,
   term: true,
   leader: true,

@@ -157,7 +157,7 @@ function selectionOf(matchers: readonly Matcher[]): Pick<NoteRequest, 'alerts' |
 
 /** Returns why the cluster cannot amend an incident yet, or null. Release 0.5.0 would ignore `incident`, and note another incident. */
 async function upgradeRefusal(flags: NoteFlags): Promise<string | null> {
-  const schema = z.object({ upgrade: upgradeSchema.pick({ reducerVersion: true }) });
+  const schema = z.object({ upgrade: upgradeSchema.unwrap().pick({ reducerVersion: true }) });
   const asked = await askNode({ method: 'GET', path: `${TOCSIN_API}/status` }, schema, flags);
   if (!asked.ok) return null;
   const reducers = { version: asked.value.upgrade.reducerVersion, since: 0 };

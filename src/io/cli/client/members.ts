@@ -91,6 +91,7 @@ Examples:
 /** Nodes of earlier builds report neither `fitness` nor `health`, so the schema does not require them. */
 const listSchema = z.array(
   memberSchema
+    .unwrap()
     .omit({ fitness: true })
     .partial({ health: true })
     .transform((member) => ({ ...member, health: healthOf(member) })),

@@ -334,7 +334,7 @@ async function nodeShifts(name: string, flags: ListFlags): Promise<NodeResponse<
   const path = pathOf(name, 'shifts');
   const asked = await askNode(
     { method: 'GET', path, query },
-    z.array(shiftSchema.partial({ people: true }).transform(withPeople)),
+    z.array(shiftSchema.unwrap().partial({ people: true }).transform(withPeople)),
     flags,
   );
   return asked.ok ? { ok: true, value: { zone, rows: asked.value } } : asked;

@@ -197,6 +197,7 @@ function attentionLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): reado
 
 /** Only the fields that this command reads. Members of an earlier build may lack the other fields. */
 const nodeSchema = nodeStatusSchema
+  .unwrap()
   .pick({
     name: true,
     nodeId: true,
@@ -241,6 +242,7 @@ const nodeSchema = nodeStatusSchema
     members: z
       .array(
         memberSchema
+          .unwrap()
           .pick({
             name: true,
             nodeId: true,

@@ -22,6 +22,7 @@ type Hashes = Row['hashes'][number];
 
 const STATUS_PATH = '/tocsin/v1/status';
 const statusSchema = nodeStatusSchema
+  .unwrap()
   .pick({ name: true, nodeId: true, clusterId: true, firstIndex: true, appliedIndex: true })
   .extend({
     members: z.array(z.object({ name: z.string(), nodeId: z.string(), httpAddress: z.string() })),

@@ -61,7 +61,7 @@ const ROWS = {
   tokens: tokenSchema,
   sessions: signedInUserSchema,
   definitions: listedDefinitionSchema,
-  members: memberSchema.omit({ fitness: true }),
+  members: memberSchema.unwrap().omit({ fitness: true }),
   replicas: z.object({
     name: z.string().nullable(),
     nodeId: z.string().optional(),
@@ -75,8 +75,11 @@ const ROWS = {
       z.object({ index: z.number(), root: z.string(), chain: z.string().nullable() }),
     ),
   }),
-  channels: ownOverviewSchema.shape.integrations.unwrap().element.extend({ number: z.number() }),
-  deliveries: receiverTestedSchema.shape.sent.unwrap().element,
+  channels: ownOverviewSchema
+    .unwrap()
+    .shape.integrations.unwrap()
+    .element.extend({ number: z.number() }),
+  deliveries: receiverTestedSchema.unwrap().shape.sent.unwrap().element,
   configurations: z.object({
     number: z.number(),
     index: z.number(),
@@ -231,7 +234,7 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
       }),
     ),
   }),
-  message: messageSchema.extend({
+  message: messageSchema.unwrap().extend({
     schema: z.literal('tocsin.message/1'),
     notification: z.string(),
     at: time.describe('When it was decided.'),

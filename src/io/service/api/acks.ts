@@ -164,30 +164,34 @@ export const reassignAnswerSchema = z.object({
 
 export type ReassignAnswer = z.infer<typeof reassignAnswerSchema>;
 
-export const escalationSchema = z.object({
-  group: z.string().describe('The group key, as in a webhook.'),
-  groupLabels: labels,
-  escalation: z.string().describe('The name of the policy.'),
-  urgency: z.literal('low').optional().describe('Present if the policy has low urgency.'),
-  round: z.number(),
-  step: z
-    .number()
-    .describe(
-      'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
+export const escalationSchema = z.lazy(() =>
+  z.object({
+    group: z.string().describe('The group key, as in a webhook.'),
+    groupLabels: labels,
+    escalation: z.string().describe('The name of the policy.'),
+    urgency: z.literal('low').optional().describe('Present if the policy has low urgency.'),
+    round: z.number(),
+    step: z
+      .number()
+      .describe(
+        'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
+      ),
+    nextAt: time.describe('When the next step is due.'),
+    notified: stringList.describe(
+      'The people and receivers that a confirmed delivery has reached.',
     ),
-  nextAt: time.describe('When the next step is due.'),
-  notified: stringList.describe('The people and receivers that a confirmed delivery has reached.'),
-  tried: stringList
-    .optional()
-    .describe(
-      'The people and receivers whose notifications have failed or are not confirmed yet. Absent if there are none.',
-    ),
-  alerts: stringList
-    .optional()
-    .describe(
-      'The fingerprints of the alerts that are being escalated. Present only if the request has `group` or `alerts`.',
-    ),
-});
+    tried: stringList
+      .optional()
+      .describe(
+        'The people and receivers whose notifications have failed or are not confirmed yet. Absent if there are none.',
+      ),
+    alerts: stringList
+      .optional()
+      .describe(
+        'The fingerprints of the alerts that are being escalated. Present only if the request has `group` or `alerts`.',
+      ),
+  }),
+);
 
 export type EscalationAnswer = z.infer<typeof escalationSchema>;
 

@@ -107,37 +107,39 @@ export const configSchema = z.object({
 
 export type ConfigAnswer = z.infer<typeof configSchema>;
 
-export const configurationsSchema = z
-  .array(
-    z.object({
-      index: z
-        .number()
-        .describe(
-          'The log index at which the configuration was applied. `config?at=INDEX` returns its text.',
-        ),
-      at: optionalTime,
-      origin: z.string().describe('The file that the configuration was read from.'),
-      actor: actorSchema
-        .nullable()
-        .describe('Who applied the configuration, or null if that is unknown.'),
-      definitions: z
-        .array(
-          z.object({
-            index: z.number(),
-            at: optionalTime,
-            kind: z.string(),
-            name: z.string(),
-            change: z.enum(['created', 'changed', 'deleted']),
-            actor: actorSchema.nullable(),
-          }),
-        )
-        .optional()
-        .describe(
-          'The definitions that the API changed while this configuration was in force, newest first. Absent if there are none.',
-        ),
-    }),
-  )
-  .readonly();
+export const configurationsSchema = z.lazy(() =>
+  z
+    .array(
+      z.object({
+        index: z
+          .number()
+          .describe(
+            'The log index at which the configuration was applied. `config?at=INDEX` returns its text.',
+          ),
+        at: optionalTime,
+        origin: z.string().describe('The file that the configuration was read from.'),
+        actor: actorSchema
+          .nullable()
+          .describe('Who applied the configuration, or null if that is unknown.'),
+        definitions: z
+          .array(
+            z.object({
+              index: z.number(),
+              at: optionalTime,
+              kind: z.string(),
+              name: z.string(),
+              change: z.enum(['created', 'changed', 'deleted']),
+              actor: actorSchema.nullable(),
+            }),
+          )
+          .optional()
+          .describe(
+            'The definitions that the API changed while this configuration was in force, newest first. Absent if there are none.',
+          ),
+      }),
+    )
+    .readonly(),
+);
 
 export type ConfigurationsAnswer = z.infer<typeof configurationsSchema>;
 
@@ -161,34 +163,36 @@ export const finalizedSchema = doneSchema.extend({
 
 export type FinalizedAnswer = z.infer<typeof finalizedSchema>;
 
-export const auditSchema = z.object({
-  recording: z
-    .boolean()
-    .describe(
-      'Whether actions are being recorded. After an upgrade from a release without an audit log, it is false until the upgrade is finalized.',
-    ),
-  events: z
-    .array(
-      z.object({
-        id: z.number(),
-        index: z.number(),
-        at: optionalTime,
-        action: z.string(),
-        subject: z.string(),
-        detail: z.string(),
-        actor: actorSchema.nullable(),
-        createdBy: z
-          .string()
-          .nullable()
-          .describe('The author of the silence, as given by the client.'),
-      }),
-    )
-    .readonly(),
-  next: z
-    .number()
-    .nullable()
-    .describe('Pass this as `before` to get the next older events. Null if there are none.'),
-});
+export const auditSchema = z.lazy(() =>
+  z.object({
+    recording: z
+      .boolean()
+      .describe(
+        'Whether actions are being recorded. After an upgrade from a release without an audit log, it is false until the upgrade is finalized.',
+      ),
+    events: z
+      .array(
+        z.object({
+          id: z.number(),
+          index: z.number(),
+          at: optionalTime,
+          action: z.string(),
+          subject: z.string(),
+          detail: z.string(),
+          actor: actorSchema.nullable(),
+          createdBy: z
+            .string()
+            .nullable()
+            .describe('The author of the silence, as given by the client.'),
+        }),
+      )
+      .readonly(),
+    next: z
+      .number()
+      .nullable()
+      .describe('Pass this as `before` to get the next older events. Null if there are none.'),
+  }),
+);
 
 export type AuditAnswer = z.infer<typeof auditSchema>;
 

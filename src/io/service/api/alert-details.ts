@@ -19,132 +19,134 @@ export const failingIntegrationSchema = z.object({
 
 export type FailingIntegration = z.infer<typeof failingIntegrationSchema>;
 
-export const alertDetailsSchema = z.object({
-  fingerprint: z.string(),
-  value: z
-    .number()
-    .nullable()
-    .describe(
-      'The newest value of a check or a Prometheus rule. Null for a pushed alert, and if no value is compared or known.',
-    ),
-  breach: z
-    .string()
-    .nullable()
-    .describe('The value and the threshold in a sentence. Null unless a check raises the alert.'),
-  noDataSince: time
-    .optional()
-    .describe(
-      'Since when the series of the alert have had no reading. Present once that has lasted for `stale_after` of its check.',
-    ),
-  keepsReturning: trueOrAbsent.describe(
-    'Present if the alert has resolved and fired again at least twice since it was acknowledged.',
-  ),
-  isStale: trueOrAbsent.describe(
-    'Present if the Prometheus rule of the alert has had no result for four intervals.',
-  ),
-  job: z
-    .string()
-    .optional()
-    .describe(
-      'What is wrong with the job, in a few words. Absent unless a heartbeat raises the alert.',
-    ),
-  intake: z
-    .string()
-    .optional()
-    .describe('The name of the intake through which the alert came. Absent for any other alert.'),
-  canClose: trueOrAbsent.describe(
-    'Present if a person can close the alert: it came through an intake, or is a page by hand.',
-  ),
-  failing: z
-    .array(failingIntegrationSchema)
-    .readonly()
-    .describe('The channels that fail to deliver the alert, the longest failure first.'),
-  escalation: z
-    .object({
-      name: z.string().describe('The name of the policy.'),
-      round: z.number(),
-      step: z
-        .number()
-        .describe(
-          'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
-        ),
-      nextAt: time.describe('When the next step is due.'),
-      paging: stringList
-        .optional()
-        .describe(
-          'The people and receivers that any escalation of high urgency has named so far, and that are still on call. It does not say that a message has arrived. Absent from earlier releases.',
-        ),
-      notifying: stringList
-        .optional()
-        .describe(
-          'Like `paging`, for the escalations of low urgency, which send only quiet messages. Absent if there are none.',
-        ),
-      urgency: z.literal('low').optional().describe('Present if the policy has low urgency.'),
-      next: stringList.describe(
-        'The people and receivers that the next step will notify, if there are any.',
+export const alertDetailsSchema = z.lazy(() =>
+  z.object({
+    fingerprint: z.string(),
+    value: z
+      .number()
+      .nullable()
+      .describe(
+        'The newest value of a check or a Prometheus rule. Null for a pushed alert, and if no value is compared or known.',
       ),
-    })
-    .nullable()
-    .describe('The running escalation of the alert. Of several, the escalation that steps next.'),
-  policies: stringList
-    .optional()
-    .describe('The policies of the alert, also if no escalation runs. Absent if it has none.'),
-  teams: stringList
-    .optional()
-    .describe('The teams that own the policies of the alert. Absent if there are none.'),
-  unstaffed: z
-    .string()
-    .nullable()
-    .describe(
-      'The policy that cannot escalate the alert, because nobody is on call in any step. Null if a catch-all escalates the alert.',
+    breach: z
+      .string()
+      .nullable()
+      .describe('The value and the threshold in a sentence. Null unless a check raises the alert.'),
+    noDataSince: time
+      .optional()
+      .describe(
+        'Since when the series of the alert have had no reading. Present once that has lasted for `stale_after` of its check.',
+      ),
+    keepsReturning: trueOrAbsent.describe(
+      'Present if the alert has resolved and fired again at least twice since it was acknowledged.',
     ),
-  receiversWithoutChannel: stringList
-    .optional()
-    .describe('The receivers of the alert that have no channel. Absent if there are none.'),
-  reachesNobody: z
-    .object({
-      isOnPurpose: z
-        .boolean()
-        .describe('Whether its route drops the alert on purpose, as a receiver `null` does.'),
-      receiver: z.string().describe('The receiver of its route, which has no channel.'),
-      policy: z
-        .string()
-        .nullable()
-        .describe('The policy of its route, which has nobody to notify, or null.'),
-      emptySchedule: z
-        .string()
-        .optional()
-        .describe(
-          'Present if nobody is on call in any step of the policy. It names the first schedule that the policy pages.',
+    isStale: trueOrAbsent.describe(
+      'Present if the Prometheus rule of the alert has had no result for four intervals.',
+    ),
+    job: z
+      .string()
+      .optional()
+      .describe(
+        'What is wrong with the job, in a few words. Absent unless a heartbeat raises the alert.',
+      ),
+    intake: z
+      .string()
+      .optional()
+      .describe('The name of the intake through which the alert came. Absent for any other alert.'),
+    canClose: trueOrAbsent.describe(
+      'Present if a person can close the alert: it came through an intake, or is a page by hand.',
+    ),
+    failing: z
+      .array(failingIntegrationSchema)
+      .readonly()
+      .describe('The channels that fail to deliver the alert, the longest failure first.'),
+    escalation: z
+      .object({
+        name: z.string().describe('The name of the policy.'),
+        round: z.number(),
+        step: z
+          .number()
+          .describe(
+            'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
+          ),
+        nextAt: time.describe('When the next step is due.'),
+        paging: stringList
+          .optional()
+          .describe(
+            'The people and receivers that any escalation of high urgency has named so far, and that are still on call. It does not say that a message has arrived. Absent from earlier releases.',
+          ),
+        notifying: stringList
+          .optional()
+          .describe(
+            'Like `paging`, for the escalations of low urgency, which send only quiet messages. Absent if there are none.',
+          ),
+        urgency: z.literal('low').optional().describe('Present if the policy has low urgency.'),
+        next: stringList.describe(
+          'The people and receivers that the next step will notify, if there are any.',
         ),
-      matchesNoRoute: trueOrAbsent.describe(
-        'Present if the alert is dropped on purpose, and no route below the root matches it.',
+      })
+      .nullable()
+      .describe('The running escalation of the alert. Of several, the escalation that steps next.'),
+    policies: stringList
+      .optional()
+      .describe('The policies of the alert, also if no escalation runs. Absent if it has none.'),
+    teams: stringList
+      .optional()
+      .describe('The teams that own the policies of the alert. Absent if there are none.'),
+    unstaffed: z
+      .string()
+      .nullable()
+      .describe(
+        'The policy that cannot escalate the alert, because nobody is on call in any step. Null if a catch-all escalates the alert.',
       ),
-      matchesNoSubscription: trueOrAbsent.describe(
-        'Present if there are subscriptions, but none of them matches the alert.',
+    receiversWithoutChannel: stringList
+      .optional()
+      .describe('The receivers of the alert that have no channel. Absent if there are none.'),
+    reachesNobody: z
+      .object({
+        isOnPurpose: z
+          .boolean()
+          .describe('Whether its route drops the alert on purpose, as a receiver `null` does.'),
+        receiver: z.string().describe('The receiver of its route, which has no channel.'),
+        policy: z
+          .string()
+          .nullable()
+          .describe('The policy of its route, which has nobody to notify, or null.'),
+        emptySchedule: z
+          .string()
+          .optional()
+          .describe(
+            'Present if nobody is on call in any step of the policy. It names the first schedule that the policy pages.',
+          ),
+        matchesNoRoute: trueOrAbsent.describe(
+          'Present if the alert is dropped on purpose, and no route below the root matches it.',
+        ),
+        matchesNoSubscription: trueOrAbsent.describe(
+          'Present if there are subscriptions, but none of them matches the alert.',
+        ),
+      })
+      .optional()
+      .describe(
+        'Present if the alert is not muted, and no channel and no policy will notify it on any of its routes.',
       ),
-    })
-    .optional()
-    .describe(
-      'Present if the alert is not muted, and no channel and no policy will notify it on any of its routes.',
-    ),
-  acknowledgedBy: z.string().nullable(),
-  notes: z
-    .array(noteSchema)
-    .readonly()
-    .optional()
-    .describe('The newest 20 notes of this firing, the oldest first. Absent if there are none.'),
-  isWithCatchAll: z
-    .literal(true)
-    .optional()
-    .describe(
-      'Present if the subscriptions with `otherwise` have the alert too, because its team could wake nobody.',
-    ),
-  reassigned: z
-    .object({ to: z.string(), author: z.string(), at: time })
-    .optional()
-    .describe('Present while the policy `to` replaces the policies of the routes.'),
-});
+    acknowledgedBy: z.string().nullable(),
+    notes: z
+      .array(noteSchema)
+      .readonly()
+      .optional()
+      .describe('The newest 20 notes of this firing, the oldest first. Absent if there are none.'),
+    isWithCatchAll: z
+      .literal(true)
+      .optional()
+      .describe(
+        'Present if the subscriptions with `otherwise` have the alert too, because its team could wake nobody.',
+      ),
+    reassigned: z
+      .object({ to: z.string(), author: z.string(), at: time })
+      .optional()
+      .describe('Present while the policy `to` replaces the policies of the routes.'),
+  }),
+);
 
 export type AlertDetails = z.infer<typeof alertDetailsSchema>;
 

@@ -93,23 +93,25 @@ export const silenceIdSchema = z.object({
 export type SilenceIdAnswer = z.infer<typeof silenceIdSchema>;
 
 /** The answer of `GET /api/v2/status`. */
-export const clusterStatusSchema = z.object({
-  cluster: z.object({
-    name: z.string(),
-    peers: z.array(z.object({ address: z.string(), name: z.string() })).readonly(),
-    status: z.enum(['ready', 'settling']),
+export const clusterStatusSchema = z.lazy(() =>
+  z.object({
+    cluster: z.object({
+      name: z.string(),
+      peers: z.array(z.object({ address: z.string(), name: z.string() })).readonly(),
+      status: z.enum(['ready', 'settling']),
+    }),
+    config: z.object({ original: z.string() }),
+    uptime: time,
+    versionInfo: z.object({
+      branch: z.string(),
+      buildDate: z.string(),
+      buildUser: z.string(),
+      goVersion: z.string(),
+      revision: z.string(),
+      version: z.string(),
+    }),
   }),
-  config: z.object({ original: z.string() }),
-  uptime: time,
-  versionInfo: z.object({
-    branch: z.string(),
-    buildDate: z.string(),
-    buildUser: z.string(),
-    goVersion: z.string(),
-    revision: z.string(),
-    version: z.string(),
-  }),
-});
+);
 
 export type ClusterStatusAnswer = z.infer<typeof clusterStatusSchema>;
 

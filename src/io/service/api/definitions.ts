@@ -48,66 +48,70 @@ const unmatchedSchema = z.object({
 
 export type UnmatchedInput = z.infer<typeof unmatchedSchema>;
 
-export const checkStatusSchema = z.object({
-  series: z.number().describe('The number of series that the check matches.'),
-  pending: z.number().describe('The number of pending alerts, including deferred alerts.'),
-  firing: z.number(),
-  unmatched: z
-    .array(unmatchedSchema)
-    .readonly()
-    .optional()
-    .describe('The patterns that match no series. Absent if there are none.'),
-  unknown: unknownSchema
-    .extend({
-      count: z
-        .number()
-        .describe(
-          'The number of instances that have no alert and either have no value or were not evaluated.',
-        ),
-      of: z.number().describe('The total number of instances of the check.'),
-      instance: z
-        .string()
-        .describe('The name of the instance that `cause` and `reason` are about.'),
-    })
-    .optional()
-    .describe(
-      'A summary of the unknown instances. Absent if there are none, or if no pattern matches a series.',
-    ),
-  notes: z
-    .array(
-      z.object({
-        kind: z
-          .string()
+export const checkStatusSchema = z.lazy(() =>
+  z.object({
+    series: z.number().describe('The number of series that the check matches.'),
+    pending: z.number().describe('The number of pending alerts, including deferred alerts.'),
+    firing: z.number(),
+    unmatched: z
+      .array(unmatchedSchema)
+      .readonly()
+      .optional()
+      .describe('The patterns that match no series. Absent if there are none.'),
+    unknown: unknownSchema
+      .extend({
+        count: z
+          .number()
           .describe(
-            '`estimate` if a window has too many points to be exact, or `waits-for-point` if a pending alert cannot fire before the next point.',
+            'The number of instances that have no alert and either have no value or were not evaluated.',
           ),
-        count: z.number().describe('The number of instances to which the note applies.'),
-        instance: z.string().describe('The name of one of these instances.'),
-        text: z.string(),
-      }),
-    )
-    .readonly()
-    .optional()
-    .describe(
-      'What else to know about the values and alerts of the check. Absent if there is nothing.',
-    ),
-});
+        of: z.number().describe('The total number of instances of the check.'),
+        instance: z
+          .string()
+          .describe('The name of the instance that `cause` and `reason` are about.'),
+      })
+      .optional()
+      .describe(
+        'A summary of the unknown instances. Absent if there are none, or if no pattern matches a series.',
+      ),
+    notes: z
+      .array(
+        z.object({
+          kind: z
+            .string()
+            .describe(
+              '`estimate` if a window has too many points to be exact, or `waits-for-point` if a pending alert cannot fire before the next point.',
+            ),
+          count: z.number().describe('The number of instances to which the note applies.'),
+          instance: z.string().describe('The name of one of these instances.'),
+          text: z.string(),
+        }),
+      )
+      .readonly()
+      .optional()
+      .describe(
+        'What else to know about the values and alerts of the check. Absent if there is nothing.',
+      ),
+  }),
+);
 
 export type CheckStatus = z.infer<typeof checkStatusSchema>;
 
-const pingSchema = z.object({
-  at: z.string().describe('RFC 3339.'),
-  kind: z.enum(['success', 'fail', 'start', 'log']),
-  exitStatus: z.number().nullable(),
-  runId: z.string().nullable().describe('The query parameter `rid`.'),
-  durationMs: z
-    .number()
-    .nullable()
-    .describe(
-      'The duration of the run. Null unless this is a success or failure whose start is known.',
-    ),
-  output: z.string().describe('The end of the request body of the ping.'),
-});
+const pingSchema = z.lazy(() =>
+  z.object({
+    at: z.string().describe('RFC 3339.'),
+    kind: z.enum(['success', 'fail', 'start', 'log']),
+    exitStatus: z.number().nullable(),
+    runId: z.string().nullable().describe('The query parameter `rid`.'),
+    durationMs: z
+      .number()
+      .nullable()
+      .describe(
+        'The duration of the run. Null unless this is a success or failure whose start is known.',
+      ),
+    output: z.string().describe('The end of the request body of the ping.'),
+  }),
+);
 
 export type PingAnswer = z.infer<typeof pingSchema>;
 
@@ -129,33 +133,37 @@ export const heartbeatStatusSchema = z.looseObject({
     ),
 });
 
-export const intakeStatusSchema = z.object({
-  open: z.number().describe('The number of alerts that the intake has open.'),
-  maxOpen: z.number().describe('With this many open alerts, the intake refuses new ids.'),
-  lastEvent: z
-    .object({
-      at: z.string(),
-      format: intakeFormat,
-      action: intakeAction,
-      id: z.string(),
-      effect: z
-        .enum(['opened', 'updated', 'raised', 'closed', 'answered', 'not open', 'outdated'])
-        .describe('What the event has done.'),
-      warning: z
-        .string()
-        .optional()
-        .describe('Present if the event had no id, so that its sender can never close its alert.'),
-    })
-    .nullable(),
-  lastRefusal: z
-    .object({ at: z.string(), reason: z.string() })
-    .nullable()
-    .describe('The last request with the right key that a member has refused.'),
-  hasRecentRefusal: z
-    .boolean()
-    .optional()
-    .describe('True if the last refusal is at most 24 hours old, and otherwise absent.'),
-});
+export const intakeStatusSchema = z.lazy(() =>
+  z.object({
+    open: z.number().describe('The number of alerts that the intake has open.'),
+    maxOpen: z.number().describe('With this many open alerts, the intake refuses new ids.'),
+    lastEvent: z
+      .object({
+        at: z.string(),
+        format: intakeFormat,
+        action: intakeAction,
+        id: z.string(),
+        effect: z
+          .enum(['opened', 'updated', 'raised', 'closed', 'answered', 'not open', 'outdated'])
+          .describe('What the event has done.'),
+        warning: z
+          .string()
+          .optional()
+          .describe(
+            'Present if the event had no id, so that its sender can never close its alert.',
+          ),
+      })
+      .nullable(),
+    lastRefusal: z
+      .object({ at: z.string(), reason: z.string() })
+      .nullable()
+      .describe('The last request with the right key that a member has refused.'),
+    hasRecentRefusal: z
+      .boolean()
+      .optional()
+      .describe('True if the last refusal is at most 24 hours old, and otherwise absent.'),
+  }),
+);
 
 export type IntakeStatus = z.infer<typeof intakeStatusSchema>;
 
@@ -215,28 +223,30 @@ export const doneSchema = z.object({
   warnings: z.array(z.string()).optional().describe('Present only if there are warnings.'),
 });
 
-const dependentsSchema = z.object({
-  count: z
-    .number()
-    .describe('The number of users. Only a definition without users can be deleted.'),
-  usedBy: z
-    .array(
-      z.object({
-        kind: z.enum(DEFINITION_KINDS),
-        name: z.string(),
-        owner: z.enum(['file', 'api']),
-        override: z
-          .object({ id: z.string(), startsAt: z.string(), endsAt: z.string() })
-          .optional()
-          .describe('Present if the user is this override of the schedule.'),
-      }),
-    )
-    .readonly()
-    .describe('The first 50 users. Of the file, only schedules, policies and teams are listed.'),
-  consequences: stringList.describe(
-    'What a deletion would do to firing alerts, acknowledgements and overrides.',
-  ),
-});
+const dependentsSchema = z.lazy(() =>
+  z.object({
+    count: z
+      .number()
+      .describe('The number of users. Only a definition without users can be deleted.'),
+    usedBy: z
+      .array(
+        z.object({
+          kind: z.enum(DEFINITION_KINDS),
+          name: z.string(),
+          owner: z.enum(['file', 'api']),
+          override: z
+            .object({ id: z.string(), startsAt: z.string(), endsAt: z.string() })
+            .optional()
+            .describe('Present if the user is this override of the schedule.'),
+        }),
+      )
+      .readonly()
+      .describe('The first 50 users. Of the file, only schedules, policies and teams are listed.'),
+    consequences: stringList.describe(
+      'What a deletion would do to firing alerts, acknowledgements and overrides.',
+    ),
+  }),
+);
 
 export type Dependents = z.infer<typeof dependentsSchema>;
 

@@ -90,46 +90,48 @@ export const unknownSchema = z.object({
   reason: z.string(),
 });
 
-export const evaluationSchema = z.object({
-  check: z.string(),
-  name: z
-    .string()
-    .describe(
-      'The name of the instance: its series, or its captures such as `dc=eu`. Empty if there are no captures.',
+export const evaluationSchema = z.lazy(() =>
+  z.object({
+    check: z.string(),
+    name: z
+      .string()
+      .describe(
+        'The name of the instance: its series, or its captures such as `dc=eu`. Empty if there are no captures.',
+      ),
+    state: instanceStateSchema.describe('The most urgent state among the levels.'),
+    text: z.string().describe('The reason for `state`, in words.'),
+    unknown: unknownSchema.optional().describe('Present if, and only if, `state` is `no-data`.'),
+    value: value.describe('The value that is compared with the threshold. Null if there is none.'),
+    readAt: optionalTime.describe('The time of the newest reading of any input.'),
+    when: z
+      .boolean()
+      .nullable()
+      .describe('The result of `when`. Null if the check has no `when`, or if it has no value.'),
+    terms: termsSchema.describe(
+      'The value of each function in the expressions, innermost first, followed by `value` and `when`.',
     ),
-  state: instanceStateSchema.describe('The most urgent state among the levels.'),
-  text: z.string().describe('The reason for `state`, in words.'),
-  unknown: unknownSchema.optional().describe('Present if, and only if, `state` is `no-data`.'),
-  value: value.describe('The value that is compared with the threshold. Null if there is none.'),
-  readAt: optionalTime.describe('The time of the newest reading of any input.'),
-  when: z
-    .boolean()
-    .nullable()
-    .describe('The result of `when`. Null if the check has no `when`, or if it has no value.'),
-  terms: termsSchema.describe(
-    'The value of each function in the expressions, innermost first, followed by `value` and `when`.',
-  ),
-  step: z
-    .object({
-      endsAt: z.string().describe("The end of the step, in the senders' time."),
-      durationMs: z.number(),
-      waitsUntil: z
-        .string()
-        .optional()
-        .describe(
-          'Present if all series are silent: until then, the next step waits for a stalled relay.',
-        ),
-      waitsFor: stringList.describe('The inputs for which the next step waits.'),
-    })
-    .optional()
-    .describe(
-      'The newest closed step, to which the values belong. Absent if the check has no steps, or has had no point.',
-    ),
-  inputs: z.array(inputSchema).readonly(),
-  levels: z
-    .array(levelSchema)
-    .readonly()
-    .describe('The levels of the check, with the highest last.'),
-});
+    step: z
+      .object({
+        endsAt: z.string().describe("The end of the step, in the senders' time."),
+        durationMs: z.number(),
+        waitsUntil: z
+          .string()
+          .optional()
+          .describe(
+            'Present if all series are silent: until then, the next step waits for a stalled relay.',
+          ),
+        waitsFor: stringList.describe('The inputs for which the next step waits.'),
+      })
+      .optional()
+      .describe(
+        'The newest closed step, to which the values belong. Absent if the check has no steps, or has had no point.',
+      ),
+    inputs: z.array(inputSchema).readonly(),
+    levels: z
+      .array(levelSchema)
+      .readonly()
+      .describe('The levels of the check, with the highest last.'),
+  }),
+);
 
 export type EvaluationAnswer = z.infer<typeof evaluationSchema>;

@@ -80,26 +80,28 @@ const absenceWarningsSchema = z
     'Sentences that say who gets a shift while they are away, and who takes that shift. Absent if there are none.',
   );
 
-const onCallPreviewSchema = z.object({
-  movedShifts: z.array(movedShiftSchema),
-  absenceWarnings: absenceWarningsSchema,
-  ownBackups: ownBackupsSchema,
-  endedRotations: z
-    .array(z.number())
-    .describe("The positions of the draft's rotations that have ended, counted from 0."),
-  deferred: z
-    .object({
-      definition: z.record(z.string(), z.unknown()),
-      from: time.describe('When the first new list of people applies.'),
-      movedShifts: z.array(movedShiftSchema).describe('The shifts that would still move.'),
-      absenceWarnings: absenceWarningsSchema,
-      ownBackups: ownBackupsSchema,
-    })
-    .nullable()
-    .describe(
-      'The draft, rewritten so that new lists of people apply from the next change of shifts. Null if that is not needed or not possible.',
-    ),
-});
+const onCallPreviewSchema = z.lazy(() =>
+  z.object({
+    movedShifts: z.array(movedShiftSchema),
+    absenceWarnings: absenceWarningsSchema,
+    ownBackups: ownBackupsSchema,
+    endedRotations: z
+      .array(z.number())
+      .describe("The positions of the draft's rotations that have ended, counted from 0."),
+    deferred: z
+      .object({
+        definition: z.record(z.string(), z.unknown()),
+        from: time.describe('When the first new list of people applies.'),
+        movedShifts: z.array(movedShiftSchema).describe('The shifts that would still move.'),
+        absenceWarnings: absenceWarningsSchema,
+        ownBackups: ownBackupsSchema,
+      })
+      .nullable()
+      .describe(
+        'The draft, rewritten so that new lists of people apply from the next change of shifts. Null if that is not needed or not possible.',
+      ),
+  }),
+);
 
 export type OnCallPreview = z.infer<typeof onCallPreviewSchema>;
 
@@ -163,24 +165,26 @@ const signsSchema = z.object({
 
 export type SetupSigns = z.infer<typeof signsSchema>;
 
-const reachSchema = z.object({
-  externalUrl: z.string().describe('The URL to which the links in notifications lead.'),
-  linkProblem: z
-    .enum(['url', 'listener'])
-    .nullable()
-    .describe(
-      'Why these links work only on this machine: `url` names loopback, or the `listener` of its port is bound to loopback. Null if neither is so.',
-    ),
-  isUrlPublic: z
-    .boolean()
-    .describe('False if the host of `externalUrl` is a name or an address of a private network.'),
-  machine: z.string().nullable().describe('An address of this machine in its network, or null.'),
-  machines: z.array(z.string()).describe('All IPv4 addresses of this machine in its networks.'),
-  httpPort: z.number(),
-  isHttpLocal: z.boolean().describe('Whether HTTP is served only on loopback.'),
-  carbonPort: z.number().nullable().describe('Null if the node does not listen for carbon.'),
-  isCarbonLocal: z.boolean().describe('Whether carbon lines are accepted only on loopback.'),
-});
+const reachSchema = z.lazy(() =>
+  z.object({
+    externalUrl: z.string().describe('The URL to which the links in notifications lead.'),
+    linkProblem: z
+      .enum(['url', 'listener'])
+      .nullable()
+      .describe(
+        'Why these links work only on this machine: `url` names loopback, or the `listener` of its port is bound to loopback. Null if neither is so.',
+      ),
+    isUrlPublic: z
+      .boolean()
+      .describe('False if the host of `externalUrl` is a name or an address of a private network.'),
+    machine: z.string().nullable().describe('An address of this machine in its network, or null.'),
+    machines: z.array(z.string()).describe('All IPv4 addresses of this machine in its networks.'),
+    httpPort: z.number(),
+    isHttpLocal: z.boolean().describe('Whether HTTP is served only on loopback.'),
+    carbonPort: z.number().nullable().describe('Null if the node does not listen for carbon.'),
+    isCarbonLocal: z.boolean().describe('Whether carbon lines are accepted only on loopback.'),
+  }),
+);
 
 export type Reach = z.infer<typeof reachSchema>;
 
@@ -207,28 +211,30 @@ const providersSchema = z.object({
   ntfy: z.object({ url: z.string().describe('The server, without credentials.') }).nullable(),
 });
 
-const progressSchema = setupSchema.extend(signsSchema.shape).extend({
-  providers: providersSchema.describe(
-    'For each kind of channel, its provider in `global`, or null. With a provider, a channel needs only its destination.',
-  ),
-  omittedKeys: z
-    .array(z.string())
-    .describe(
-      'The keys that a new definition should not get by default: they need a finalized upgrade, the file has a value for them, or the cluster chooses their value itself.',
+const progressSchema = z.lazy(() =>
+  setupSchema.extend(signsSchema.shape).extend({
+    providers: providersSchema.describe(
+      'For each kind of channel, its provider in `global`, or null. With a provider, a channel needs only its destination.',
     ),
-  fileUsers: z
-    .array(z.object({ name: z.string(), person: z.string().nullable() }))
-    .optional()
-    .describe(
-      'The users of `basic_auth_users`, each with their person. Only a client with the scope `admin` gets them.',
-    ),
-  reach: reachSchema.optional().describe('How other machines reach the node that answers.'),
-  started: startCommandSchema
-    .optional()
-    .describe(
-      'How the node that answers was started. Only a client with the scope `admin` gets it.',
-    ),
-});
+    omittedKeys: z
+      .array(z.string())
+      .describe(
+        'The keys that a new definition should not get by default: they need a finalized upgrade, the file has a value for them, or the cluster chooses their value itself.',
+      ),
+    fileUsers: z
+      .array(z.object({ name: z.string(), person: z.string().nullable() }))
+      .optional()
+      .describe(
+        'The users of `basic_auth_users`, each with their person. Only a client with the scope `admin` gets them.',
+      ),
+    reach: reachSchema.optional().describe('How other machines reach the node that answers.'),
+    started: startCommandSchema
+      .optional()
+      .describe(
+        'How the node that answers was started. Only a client with the scope `admin` gets it.',
+      ),
+  }),
+);
 
 export type SetupProgress = z.infer<typeof progressSchema>;
 

@@ -28,23 +28,25 @@ export const timelineLineSchema = z
       'that part, the last line has them in `outages`, as the history of an alert does.',
   );
 
-const recordedPageSchema = z.object({
-  at: time.describe('When the result became known.'),
-  index: z.number().describe('The log index of the result.'),
-  person: z.string(),
-  notification: z.string().describe('The id of the notification.'),
-  integration: z.string(),
-  result: z
-    .enum(['delivered', 'unconfirmed', 'rejected'])
-    .describe('`unconfirmed` means that the page may have arrived.'),
-  reason: z.string(),
-  policy: z.string().optional(),
-  schedule: z.string().optional(),
-  alertCount: z.number().describe('The number of firing alerts.'),
-  alerts: z
-    .array(z.object({ fingerprint: z.string(), labels, summary: z.string() }))
-    .describe('The first five firing alerts.'),
-});
+const recordedPageSchema = z.lazy(() =>
+  z.object({
+    at: time.describe('When the result became known.'),
+    index: z.number().describe('The log index of the result.'),
+    person: z.string(),
+    notification: z.string().describe('The id of the notification.'),
+    integration: z.string(),
+    result: z
+      .enum(['delivered', 'unconfirmed', 'rejected'])
+      .describe('`unconfirmed` means that the page may have arrived.'),
+    reason: z.string(),
+    policy: z.string().optional(),
+    schedule: z.string().optional(),
+    alertCount: z.number().describe('The number of firing alerts.'),
+    alerts: z
+      .array(z.object({ fingerprint: z.string(), labels, summary: z.string() }))
+      .describe('The first five firing alerts.'),
+  }),
+);
 
 const recordedPagesSchema = z.object({
   pages: z.array(recordedPageSchema).describe('One item for each page and channel, newest first.'),

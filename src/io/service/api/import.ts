@@ -45,17 +45,19 @@ export type ImportedSilence = z.infer<typeof silenceSchema>;
 export type ImportedNotification = z.infer<typeof notificationSchema>;
 export type ImportRequest = z.infer<typeof importSchema>;
 
-export const importedSchema = z.object({
-  silences: z.number().describe('The number of silences that were imported.'),
-  ended: z.number().describe('The number of silences that were skipped because they have ended.'),
-  known: z
-    .number()
-    .describe('The number of silences that were skipped because their id already exists.'),
-  groups: z.number().describe('The number of groups whose last notifications were imported.'),
-  refused: z
-    .array(z.object({ id: z.string(), reason: z.string() }))
-    .describe('Silences that cannot be stored.'),
-});
+export const importedSchema = z.lazy(() =>
+  z.object({
+    silences: z.number().describe('The number of silences that were imported.'),
+    ended: z.number().describe('The number of silences that were skipped because they have ended.'),
+    known: z
+      .number()
+      .describe('The number of silences that were skipped because their id already exists.'),
+    groups: z.number().describe('The number of groups whose last notifications were imported.'),
+    refused: z
+      .array(z.object({ id: z.string(), reason: z.string() }))
+      .describe('Silences that cannot be stored.'),
+  }),
+);
 
 export type ImportAnswer = z.infer<typeof importedSchema>;
 

@@ -6,49 +6,51 @@ import { AT_ANY_TIME, inQuery, json, limitParameter, type Operation } from './op
 
 export const INCIDENT_ANSWERS = ['acknowledged', 'held', 'unanswered'] as const;
 
-export const incidentSchema = z
-  .object({
-    fingerprint: z.string(),
-    labels,
-    title: z.string(),
-    summary: z.string(),
-    description: z.string(),
-    startedAt: time,
-    isCarried: z
-      .boolean()
-      .describe(
-        'Whether the incident began before the range or in an unknown part. Its earlier pages and notes are then missing.',
-      ),
-    endedAt: time.nullable().describe('Null if the alert still fires, or if its end is unknown.'),
-    ending: z
-      .string()
-      .nullable()
-      .describe(
-        '`resolved` after a recovery; otherwise `expired`, `edited`, `closed`, `replaced` or `unknown`. Null while the alert fires.',
-      ),
-    dips: z.number().describe('How often the alert resolved briefly and returned.'),
-    policies: stringList.describe('The policies of the alert, also after a reassignment.'),
-    isUrgent: z
-      .boolean()
-      .describe(
-        'Whether the firing began or joined an escalation of high urgency in the range. False for a test page.',
-      ),
-    answer: z.enum(INCIDENT_ANSWERS).describe('`held` means that a hold took the alert first.'),
-    acknowledged: z
-      .object({ at: time, by: z.string() })
-      .nullable()
-      .describe('The first acknowledgement by a person.'),
-    lastOwner: z.string().nullable().describe('The author of the last acknowledgement or hold.'),
-    pages: z
-      .array(
-        z.object({ at: time, person: z.string(), result: z.enum(['delivered', 'unconfirmed']) }),
-      )
-      .describe('The first 100 pages, oldest first.'),
-    notes: z
-      .array(z.object({ at: time, author: z.string(), text: z.string() }))
-      .describe('The newest 20 notes and comments, oldest first.'),
-  })
-  .describe('One firing of an alert, dips included.');
+export const incidentSchema = z.lazy(() =>
+  z
+    .object({
+      fingerprint: z.string(),
+      labels,
+      title: z.string(),
+      summary: z.string(),
+      description: z.string(),
+      startedAt: time,
+      isCarried: z
+        .boolean()
+        .describe(
+          'Whether the incident began before the range or in an unknown part. Its earlier pages and notes are then missing.',
+        ),
+      endedAt: time.nullable().describe('Null if the alert still fires, or if its end is unknown.'),
+      ending: z
+        .string()
+        .nullable()
+        .describe(
+          '`resolved` after a recovery; otherwise `expired`, `edited`, `closed`, `replaced` or `unknown`. Null while the alert fires.',
+        ),
+      dips: z.number().describe('How often the alert resolved briefly and returned.'),
+      policies: stringList.describe('The policies of the alert, also after a reassignment.'),
+      isUrgent: z
+        .boolean()
+        .describe(
+          'Whether the firing began or joined an escalation of high urgency in the range. False for a test page.',
+        ),
+      answer: z.enum(INCIDENT_ANSWERS).describe('`held` means that a hold took the alert first.'),
+      acknowledged: z
+        .object({ at: time, by: z.string() })
+        .nullable()
+        .describe('The first acknowledgement by a person.'),
+      lastOwner: z.string().nullable().describe('The author of the last acknowledgement or hold.'),
+      pages: z
+        .array(
+          z.object({ at: time, person: z.string(), result: z.enum(['delivered', 'unconfirmed']) }),
+        )
+        .describe('The first 100 pages, oldest first.'),
+      notes: z
+        .array(z.object({ at: time, author: z.string(), text: z.string() }))
+        .describe('The newest 20 notes and comments, oldest first.'),
+    })
+    .describe('One firing of an alert, dips included.'),
+);
 
 export type IncidentAnswer = z.infer<typeof incidentSchema>;
 

@@ -49,36 +49,38 @@ export const intakePreviewRequestSchema = z.strictObject({
 
 export type IntakePreviewRequest = z.infer<typeof intakePreviewRequestSchema>;
 
-export const intakePreviewSchema = z.object({
-  format: intakeFormat.describe('The format in which the body was read.'),
-  refusal: z
-    .string()
-    .nullable()
-    .describe('Why the intake would refuse the body. Null if the intake would accept it.'),
-  events: z
-    .array(
-      z.object({
-        action: intakeAction,
-        id: z.string(),
-        hasNewId: z
-          .boolean()
-          .describe('True if the body gives no id. The sender then cannot close the alert.'),
-        labels: labels.describe('Empty unless the action is `trigger`.'),
-        annotations: labels,
-        url: z.string().describe("The address of the problem in the sender's tool, or empty."),
-      }),
-    )
-    .describe('The first 20 events of the body.'),
-  eventCount: z.number().describe('The number of all events of the body.'),
-  failures: z
-    .array(
-      z.object({
-        template: z.string().describe('The key of the template: `mapping.id` or `labels.host`.'),
-        message: z.string().describe('Where and why the template failed.'),
-      }),
-    )
-    .describe('The templates that failed with this body. The events are made without them.'),
-});
+export const intakePreviewSchema = z.lazy(() =>
+  z.object({
+    format: intakeFormat.describe('The format in which the body was read.'),
+    refusal: z
+      .string()
+      .nullable()
+      .describe('Why the intake would refuse the body. Null if the intake would accept it.'),
+    events: z
+      .array(
+        z.object({
+          action: intakeAction,
+          id: z.string(),
+          hasNewId: z
+            .boolean()
+            .describe('True if the body gives no id. The sender then cannot close the alert.'),
+          labels: labels.describe('Empty unless the action is `trigger`.'),
+          annotations: labels,
+          url: z.string().describe("The address of the problem in the sender's tool, or empty."),
+        }),
+      )
+      .describe('The first 20 events of the body.'),
+    eventCount: z.number().describe('The number of all events of the body.'),
+    failures: z
+      .array(
+        z.object({
+          template: z.string().describe('The key of the template: `mapping.id` or `labels.host`.'),
+          message: z.string().describe('Where and why the template failed.'),
+        }),
+      )
+      .describe('The templates that failed with this body. The events are made without them.'),
+  }),
+);
 
 export type IntakePreview = z.infer<typeof intakePreviewSchema>;
 

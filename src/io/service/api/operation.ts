@@ -1,4 +1,9 @@
-/** The type that describes one operation of the HTTP API, and helpers for writing such descriptions. */
+/**
+ * The type that describes one operation of the HTTP API, and helpers for writing such descriptions.
+ *
+ * The large schemas of answers are wrapped in `z.lazy`, because a node needs them only for the OpenAPI document. Under a
+ * memory limit of 100 MiB, these schemas would take the room of 1,000 alerts.
+ */
 
 import { z } from 'zod';
 

@@ -55,25 +55,27 @@ const pageSchema = z.object({
 
 export type PageAnswer = z.infer<typeof pageSchema>;
 
-const pageListSchema = z.object({
-  pages: z.array(pageSchema).readonly().describe('The open pages, newest first.'),
-  targets: z
-    .array(
-      z.object({
-        name: z.string(),
-        kind: z.enum(['escalation', 'schedule', 'person']),
-        urgency: z.literal('low').optional().describe('Present for a policy of low urgency.'),
-        team: owningTeam.describe(
-          'The team of the policy or the schedule, or the first team of the person.',
-        ),
-        course: pageCourseSchema
-          .optional()
-          .describe('With `courses`: whom a page would reach now if nobody acknowledged it.'),
-      }),
-    )
-    .readonly()
-    .describe('The names that can be paged.'),
-});
+const pageListSchema = z.lazy(() =>
+  z.object({
+    pages: z.array(pageSchema).readonly().describe('The open pages, newest first.'),
+    targets: z
+      .array(
+        z.object({
+          name: z.string(),
+          kind: z.enum(['escalation', 'schedule', 'person']),
+          urgency: z.literal('low').optional().describe('Present for a policy of low urgency.'),
+          team: owningTeam.describe(
+            'The team of the policy or the schedule, or the first team of the person.',
+          ),
+          course: pageCourseSchema
+            .optional()
+            .describe('With `courses`: whom a page would reach now if nobody acknowledged it.'),
+        }),
+      )
+      .readonly()
+      .describe('The names that can be paged.'),
+  }),
+);
 
 export type PageList = z.infer<typeof pageListSchema>;
 

@@ -23,35 +23,37 @@ export const receiverTestSchema = z.object({
     .describe('What `definition` is. Default: `receivers`.'),
 });
 
-export const receiverTestedSchema = z.object({
-  receiver: z.string(),
-  sent: z
-    .array(
-      z.object({
-        integration: z.string().describe('The key of the channel, such as `team/webhook[0]`.'),
-        alert: z.enum(['firing', 'resolved']),
-        result: z
-          .enum(['delivered', 'retry', 'rejected', 'unknown', 'unconfirmed'])
-          .describe(
-            '`unconfirmed` means that a service accepted the message, but did not report its delivery in time.',
-          ),
-        status: z.number().describe('The HTTP or SMTP status, or 0 if there was no response.'),
-        detail: z.string(),
-        tookMs: z.number(),
-        wayBack: z
-          .object({
-            problem: z.string().nullable().describe('Null if answers can arrive.'),
-            warning: z
-              .string()
-              .optional()
-              .describe('A setting at the service that probably disturbs answers.'),
-          })
-          .optional()
-          .describe('Present for the firing message of a channel with `interactive: true`.'),
-      }),
-    )
-    .readonly(),
-});
+export const receiverTestedSchema = z.lazy(() =>
+  z.object({
+    receiver: z.string(),
+    sent: z
+      .array(
+        z.object({
+          integration: z.string().describe('The key of the channel, such as `team/webhook[0]`.'),
+          alert: z.enum(['firing', 'resolved']),
+          result: z
+            .enum(['delivered', 'retry', 'rejected', 'unknown', 'unconfirmed'])
+            .describe(
+              '`unconfirmed` means that a service accepted the message, but did not report its delivery in time.',
+            ),
+          status: z.number().describe('The HTTP or SMTP status, or 0 if there was no response.'),
+          detail: z.string(),
+          tookMs: z.number(),
+          wayBack: z
+            .object({
+              problem: z.string().nullable().describe('Null if answers can arrive.'),
+              warning: z
+                .string()
+                .optional()
+                .describe('A setting at the service that probably disturbs answers.'),
+            })
+            .optional()
+            .describe('Present for the firing message of a channel with `interactive: true`.'),
+        }),
+      )
+      .readonly(),
+  }),
+);
 
 export type ReceiverTestAnswer = z.infer<typeof receiverTestedSchema>;
 

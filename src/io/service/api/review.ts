@@ -73,78 +73,82 @@ const alertFigures = z.object({
   healed: z.number().describe('Incidents that recovered before anybody answered.'),
 });
 
-const periodSchema = z.object({
-  from: time,
-  to: time.describe('The period ends just before this time.'),
-  unknown: z
-    .array(z.object({ from: time, to: time, reason: z.string() }))
-    .describe('The times that the history lacks. The figures may then be too low.'),
-  outages: outageList,
-  days: z.array(
-    z.object({
-      day: z.string().describe('The date in `zone`.'),
-      from: time,
-      to: time,
-      isComplete: z.boolean().describe('False if a part of the day is unknown.'),
-      incidents: z.number().nullable().describe('Null in place of 0 if the day is not complete.'),
-    }),
-  ),
-  dominantDay: z
-    .string()
-    .optional()
-    .describe(
-      'The day that has most of the incidents, as after a storm. Absent if there is no such day, or if the period is short or quiet.',
+const periodSchema = z.lazy(() =>
+  z.object({
+    from: time,
+    to: time.describe('The period ends just before this time.'),
+    unknown: z
+      .array(z.object({ from: time, to: time, reason: z.string() }))
+      .describe('The times that the history lacks. The figures may then be too low.'),
+    outages: outageList,
+    days: z.array(
+      z.object({
+        day: z.string().describe('The date in `zone`.'),
+        from: time,
+        to: time,
+        isComplete: z.boolean().describe('False if a part of the day is unknown.'),
+        incidents: z.number().nullable().describe('Null in place of 0 if the day is not complete.'),
+      }),
     ),
-  hours: z
-    .array(z.array(z.number()))
-    .nullable()
-    .describe('Interruptions by weekday, from Monday on, and by hour. Null if nothing is known.'),
-});
-
-export const reviewSchema = z.object({
-  schema: z.literal('tocsin.review/1'),
-  zone: z.string().describe('The time zone of the days.'),
-  hoursZone: z
-    .string()
-    .nullable()
-    .describe("The time zone of people's hours. Null means the zone of each person's schedule."),
-  team: z.string().optional().describe('The team to which the review is limited.'),
-  periods: z.object({ current: periodSchema, previous: periodSchema }),
-  summary: z.object(compared(totals)),
-  teams: z
-    .array(
-      z.object({
-        team: z.string().nullable().describe('Null for whatever belongs to no team.'),
-        policies: stringList.describe("The names that the policies of the team's incidents had."),
-        ...compared(totals),
-      }),
-    )
-    .optional()
-    .describe('Absent if there are no teams. What belongs to several teams counts for each.'),
-  people: z.array(
-    z.object({
-      person: z.string().describe('The latest name of the person.'),
-      formerNames: stringList.describe('Other names under which the person was paged.'),
-      ...compared(loadFigures),
-      schedules: z.array(
-        z.object({ schedule: z.string(), ...compared(z.object({ onCallMs: z.number() })) }),
+    dominantDay: z
+      .string()
+      .optional()
+      .describe(
+        'The day that has most of the incidents, as after a storm. Absent if there is no such day, or if the period is short or quiet.',
       ),
-    }),
-  ),
-  alerts: z
-    .array(
+    hours: z
+      .array(z.array(z.number()))
+      .nullable()
+      .describe('Interruptions by weekday, from Monday on, and by hour. Null if nothing is known.'),
+  }),
+);
+
+export const reviewSchema = z.lazy(() =>
+  z.object({
+    schema: z.literal('tocsin.review/1'),
+    zone: z.string().describe('The time zone of the days.'),
+    hoursZone: z
+      .string()
+      .nullable()
+      .describe("The time zone of people's hours. Null means the zone of each person's schedule."),
+    team: z.string().optional().describe('The team to which the review is limited.'),
+    periods: z.object({ current: periodSchema, previous: periodSchema }),
+    summary: z.object(compared(totals)),
+    teams: z
+      .array(
+        z.object({
+          team: z.string().nullable().describe('Null for whatever belongs to no team.'),
+          policies: stringList.describe("The names that the policies of the team's incidents had."),
+          ...compared(totals),
+        }),
+      )
+      .optional()
+      .describe('Absent if there are no teams. What belongs to several teams counts for each.'),
+    people: z.array(
       z.object({
-        alertname: z.string(),
-        ...compared(alertFigures),
-        flaps: z.number().describe('As in `tocsin noise`, for the current period.'),
-        quietForMs: z
-          .number()
-          .nullable()
-          .describe('The `for` with which the alerts that flapped would not have fired.'),
+        person: z.string().describe('The latest name of the person.'),
+        formerNames: stringList.describe('Other names under which the person was paged.'),
+        ...compared(loadFigures),
+        schedules: z.array(
+          z.object({ schedule: z.string(), ...compared(z.object({ onCallMs: z.number() })) }),
+        ),
       }),
-    )
-    .describe('The ten alerts with the most interruptions during sleep, and then at any time.'),
-});
+    ),
+    alerts: z
+      .array(
+        z.object({
+          alertname: z.string(),
+          ...compared(alertFigures),
+          flaps: z.number().describe('As in `tocsin noise`, for the current period.'),
+          quietForMs: z
+            .number()
+            .nullable()
+            .describe('The `for` with which the alerts that flapped would not have fired.'),
+        }),
+      )
+      .describe('The ten alerts with the most interruptions during sleep, and then at any time.'),
+  }),
+);
 
 export type Review = z.infer<typeof reviewSchema>;
 export type ReviewPeriod = z.infer<typeof periodSchema>;

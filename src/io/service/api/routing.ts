@@ -126,85 +126,89 @@ const offeredLabelSchema = z.object({
 
 export type OfferedLabel = z.infer<typeof offeredLabelSchema>;
 
-const subscriptionPreviewSchema = z.object({
-  matching: z
-    .number()
-    .describe('How many alerts match that fire now, or began in the last 24 hours.'),
-  firing: z.number().describe('How many of the matching alerts fire now.'),
-  yielded: z
-    .number()
-    .optional()
-    .describe(
-      'How many further alerts match, but are yielded to other subscriptions because of `otherwise`. Absent if there are none.',
+const subscriptionPreviewSchema = z.lazy(() =>
+  z.object({
+    matching: z
+      .number()
+      .describe('How many alerts match that fire now, or began in the last 24 hours.'),
+    firing: z.number().describe('How many of the matching alerts fire now.'),
+    yielded: z
+      .number()
+      .optional()
+      .describe(
+        'How many further alerts match, but are yielded to other subscriptions because of `otherwise`. Absent if there are none.',
+      ),
+    alerts: z
+      .array(
+        z.object({
+          fingerprint: z.string(),
+          labels,
+          firedAt: time.describe('When the alert last began to fire.'),
+          isFiring: z.boolean(),
+          isMuted: z
+            .boolean()
+            .describe('Whether a time interval of the subscription muted it then.'),
+          paged: stringList.describe('Whom the policy would have paged first.'),
+        }),
+      )
+      .describe('The newest of the matching alerts.'),
+    paged: z
+      .array(z.object({ name: z.string(), alerts: z.number() }))
+      .describe('Who would have been paged first, and for how many alerts.'),
+    pagedNow: stringList.describe('Whom the policy would page first now.'),
+    newlyPaging: stringList
+      .optional()
+      .describe(
+        'Up to 20 names of the firing alerts that saving the subscription would send to its policy. Absent if there are none.',
+      ),
+    takenOver: z
+      .number()
+      .optional()
+      .describe(
+        'How many firing alerts saving would take from subscriptions with `otherwise`. Absent if there are none.',
+      ),
+    losses: z
+      .array(z.string())
+      .describe(
+        'For an edit of a saved subscription: sentences that say which firing alerts would lose their policy or receiver.',
+      ),
+    alwaysFiring: stringList.describe(
+      'The names of matching alerts that always fire, such as Watchdog.',
     ),
-  alerts: z
-    .array(
-      z.object({
-        fingerprint: z.string(),
-        labels,
-        firedAt: time.describe('When the alert last began to fire.'),
-        isFiring: z.boolean(),
-        isMuted: z.boolean().describe('Whether a time interval of the subscription muted it then.'),
-        paged: stringList.describe('Whom the policy would have paged first.'),
-      }),
-    )
-    .describe('The newest of the matching alerts.'),
-  paged: z
-    .array(z.object({ name: z.string(), alerts: z.number() }))
-    .describe('Who would have been paged first, and for how many alerts.'),
-  pagedNow: stringList.describe('Whom the policy would page first now.'),
-  newlyPaging: stringList
-    .optional()
-    .describe(
-      'Up to 20 names of the firing alerts that saving the subscription would send to its policy. Absent if there are none.',
+    ownRouted: stringList.describe(
+      'The checks, heartbeats and intakes whose alerts match, but have own routes that replace the routing tree.',
     ),
-  takenOver: z
-    .number()
-    .optional()
-    .describe(
-      'How many firing alerts saving would take from subscriptions with `otherwise`. Absent if there are none.',
-    ),
-  losses: z
-    .array(z.string())
-    .describe(
-      'For an edit of a saved subscription: sentences that say which firing alerts would lose their policy or receiver.',
-    ),
-  alwaysFiring: stringList.describe(
-    'The names of matching alerts that always fire, such as Watchdog.',
-  ),
-  ownRouted: stringList.describe(
-    'The checks, heartbeats and intakes whose alerts match, but have own routes that replace the routing tree.',
-  ),
-  labels: z
-    .array(offeredLabelSchema)
-    .describe(
-      'The frequent labels of the matching alerts that fire now. Without matchers, of all firing alerts.',
-    ),
-  dropped: z
-    .array(
-      z.object({
-        route: z.string().describe('The matchers of the route.'),
-        exclusion: z
-          .string()
-          .nullable()
-          .describe('The matcher that leaves its alerts out, or null if no single matcher does.'),
-      }),
-    )
-    .describe(
-      'The routes that drop matching alerts on purpose. The subscription would notify of these alerts all the same.',
-    ),
-  alsoPaged: z
-    .array(
-      z.object({
-        policy: z.string(),
-        subscription: z.string().nullable().describe('Null for a route of the routing tree.'),
-        example: labels.describe('The labels of an alert that would page both policies.'),
-      }),
-    )
-    .describe('The other policies that matching alerts can page.'),
-  warnings: stringList.describe('The warnings that saving would give.'),
-  unknown: stringList.describe('The parts of the last 24 hours that could not be read.'),
-});
+    labels: z
+      .array(offeredLabelSchema)
+      .describe(
+        'The frequent labels of the matching alerts that fire now. Without matchers, of all firing alerts.',
+      ),
+    dropped: z
+      .array(
+        z.object({
+          route: z.string().describe('The matchers of the route.'),
+          exclusion: z
+            .string()
+            .nullable()
+            .describe('The matcher that leaves its alerts out, or null if no single matcher does.'),
+        }),
+      )
+      .describe(
+        'The routes that drop matching alerts on purpose. The subscription would notify of these alerts all the same.',
+      ),
+    alsoPaged: z
+      .array(
+        z.object({
+          policy: z.string(),
+          subscription: z.string().nullable().describe('Null for a route of the routing tree.'),
+          example: labels.describe('The labels of an alert that would page both policies.'),
+        }),
+      )
+      .describe('The other policies that matching alerts can page.'),
+    warnings: stringList.describe('The warnings that saving would give.'),
+    unknown: stringList.describe('The parts of the last 24 hours that could not be read.'),
+  }),
+);
 
 export type SubscriptionPreview = z.infer<typeof subscriptionPreviewSchema>;
 

@@ -26,26 +26,30 @@ const ruleAlertSchema = z.object({
 
 export type RuleAlertAnswer = z.infer<typeof ruleAlertSchema>;
 
-const ruleSchema = z.object({
-  type: z.literal('alerting'),
-  name: z.string(),
-  query: z.string(),
-  duration: z.number().describe('The `for` of the rule, in seconds.'),
-  keepFiringFor: seconds,
-  labels,
-  annotations: labels,
-  health: z.enum(['unknown', 'ok', 'err']),
-  lastError: z.string().describe('Empty unless health is err.'),
-  lastEvaluation,
-  evaluationTime: seconds,
-  stale,
-  failingReplicas: z
-    .number()
-    .optional()
-    .describe('The number of URLs that did not contribute to the last result. Absent if all did.'),
-  alerts: z.array(ruleAlertSchema).readonly(),
-  state: z.enum(['inactive', 'pending', 'firing']),
-});
+const ruleSchema = z.lazy(() =>
+  z.object({
+    type: z.literal('alerting'),
+    name: z.string(),
+    query: z.string(),
+    duration: z.number().describe('The `for` of the rule, in seconds.'),
+    keepFiringFor: seconds,
+    labels,
+    annotations: labels,
+    health: z.enum(['unknown', 'ok', 'err']),
+    lastError: z.string().describe('Empty unless health is err.'),
+    lastEvaluation,
+    evaluationTime: seconds,
+    stale,
+    failingReplicas: z
+      .number()
+      .optional()
+      .describe(
+        'The number of URLs that did not contribute to the last result. Absent if all did.',
+      ),
+    alerts: z.array(ruleAlertSchema).readonly(),
+    state: z.enum(['inactive', 'pending', 'firing']),
+  }),
+);
 
 export type RuleAnswer = z.infer<typeof ruleSchema>;
 

@@ -23,29 +23,31 @@ export const onCallNowSchema = z.object({
 
 export type OnCallNow = z.infer<typeof onCallNowSchema>;
 
-export const shiftSchema = z.object({
-  person,
-  people,
-  startsAt: time,
-  endsAt: time,
-  override: z.string().optional().describe('The id of the override; absent for a rotation.'),
-  away: z
-    .array(z.object({ person: z.string(), cover: z.string() }))
-    .readonly()
-    .optional()
-    .describe('The people who would be on call but are away, each with who is on call instead.'),
-  passedOver: stringList
-    .optional()
-    .describe('The people whom `backs_up` passes over, because they are on call already.'),
-  unknown: z
-    .literal(true)
-    .optional()
-    .describe('Marks past time for which it is not known who was on call. `people` is empty.'),
-  noSchedule: z
-    .literal(true)
-    .optional()
-    .describe('Marks past time in which the schedule did not exist. `people` is empty.'),
-});
+export const shiftSchema = z.lazy(() =>
+  z.object({
+    person,
+    people,
+    startsAt: time,
+    endsAt: time,
+    override: z.string().optional().describe('The id of the override; absent for a rotation.'),
+    away: z
+      .array(z.object({ person: z.string(), cover: z.string() }))
+      .readonly()
+      .optional()
+      .describe('The people who would be on call but are away, each with who is on call instead.'),
+    passedOver: stringList
+      .optional()
+      .describe('The people whom `backs_up` passes over, because they are on call already.'),
+    unknown: z
+      .literal(true)
+      .optional()
+      .describe('Marks past time for which it is not known who was on call. `people` is empty.'),
+    noSchedule: z
+      .literal(true)
+      .optional()
+      .describe('Marks past time in which the schedule did not exist. `people` is empty.'),
+  }),
+);
 
 export type ListedShift = z.infer<typeof shiftSchema>;
 
@@ -149,56 +151,60 @@ export const addedOverrideSchema = overrideIdSchema.extend({
 
 export type AddedOverride = z.infer<typeof addedOverrideSchema>;
 
-const overrideSchema = z.object({
-  id: z.string(),
-  person: z.string().describe('The first of `people`, or an empty string.'),
-  people: stringList.describe('The people of the override. Empty if it puts nobody on call.'),
-  missingPeople: stringList
-    .optional()
-    .describe(
-      'The people of the override who are no longer in the configuration. Absent if there are none.',
-    ),
-  startsAt: time,
-  endsAt: time,
-  author: z.string(),
-  user: z.string().optional().describe('The authenticated user who has created the override.'),
-  comment: z.string(),
-  absence: z
-    .object({
-      id: z.string().optional().describe('Absent if an earlier release has stored the absence.'),
-      person: z.string(),
-      startsAt: time,
-      endsAt: time,
-    })
-    .optional()
-    .describe(
-      'Present if the override covers an absence: who is away, and the times of the whole absence.',
-    ),
-  createdAt: time,
-  ignored: z
-    .boolean()
-    .describe(
-      'True if all its people have left the configuration, so that the override has no effect.',
-    ),
-});
+const overrideSchema = z.lazy(() =>
+  z.object({
+    id: z.string(),
+    person: z.string().describe('The first of `people`, or an empty string.'),
+    people: stringList.describe('The people of the override. Empty if it puts nobody on call.'),
+    missingPeople: stringList
+      .optional()
+      .describe(
+        'The people of the override who are no longer in the configuration. Absent if there are none.',
+      ),
+    startsAt: time,
+    endsAt: time,
+    author: z.string(),
+    user: z.string().optional().describe('The authenticated user who has created the override.'),
+    comment: z.string(),
+    absence: z
+      .object({
+        id: z.string().optional().describe('Absent if an earlier release has stored the absence.'),
+        person: z.string(),
+        startsAt: time,
+        endsAt: time,
+      })
+      .optional()
+      .describe(
+        'Present if the override covers an absence: who is away, and the times of the whole absence.',
+      ),
+    createdAt: time,
+    ignored: z
+      .boolean()
+      .describe(
+        'True if all its people have left the configuration, so that the override has no effect.',
+      ),
+  }),
+);
 
 export type ListedOverride = z.infer<typeof overrideSchema>;
 
-const scheduleSchema = onCallNowSchema.extend({
-  location: z.string().describe('The IANA time zone of the schedule.'),
-  backsUp: z.string().optional().describe('The schedule that this schedule backs up.'),
-  override: z.string().nullable().describe('The id of the override that is in force.'),
-  next: z
-    .object({ person: z.string(), people, startsAt: time, endsAt: optionalTime })
-    .nullable()
-    .describe('The first people on call from `until` on; null if none within 400 days.'),
-  people: stringList.describe('The people in the rotations of the schedule.'),
-  peopleOnCall: people,
-  overrides: z
-    .array(overrideSchema)
-    .readonly()
-    .describe('The overrides, newest first. Each is kept for 30 days after its end.'),
-});
+const scheduleSchema = z.lazy(() =>
+  onCallNowSchema.extend({
+    location: z.string().describe('The IANA time zone of the schedule.'),
+    backsUp: z.string().optional().describe('The schedule that this schedule backs up.'),
+    override: z.string().nullable().describe('The id of the override that is in force.'),
+    next: z
+      .object({ person: z.string(), people, startsAt: time, endsAt: optionalTime })
+      .nullable()
+      .describe('The first people on call from `until` on; null if none within 400 days.'),
+    people: stringList.describe('The people in the rotations of the schedule.'),
+    peopleOnCall: people,
+    overrides: z
+      .array(overrideSchema)
+      .readonly()
+      .describe('The overrides, newest first. Each is kept for 30 days after its end.'),
+  }),
+);
 
 export type ScheduleDetails = z.infer<typeof scheduleSchema>;
 

@@ -65,37 +65,39 @@ export const silenceDetailsSchema = listedSilenceSchema.extend({
 
 export type SilenceDetails = z.infer<typeof silenceDetailsSchema>;
 
-export const silencePreviewSchema = z.object({
-  index: z.number().describe('The log index of the state that this answer describes.'),
-  matchers: z
-    .array(matcherSchema)
-    .readonly()
-    .describe('The matchers that were parsed from `filter`.'),
-  problem: z
-    .string()
-    .nullable()
-    .describe('Why a silence with these matchers would be refused; null when it would not.'),
-  firing: z.number().describe('The number of all firing alerts.'),
-  matching: z.number().describe('The number of firing alerts that match.'),
-  silenced: z.number().describe('The number of matching alerts that are already silenced.'),
-  receivers: z
-    .array(z.object({ name: z.string(), alerts: z.number() }))
-    .readonly()
-    .describe(
-      'The receivers that would no longer be notified, each with its number of matching alerts.',
-    ),
-  teams: z
-    .array(z.object({ name: z.string(), alerts: z.number() }))
-    .readonly()
-    .optional()
-    .describe(
-      'The teams of the matching alerts, each with its number of alerts. Absent if there are none.',
-    ),
-  alerts: z
-    .array(matchedAlertSchema)
-    .readonly()
-    .describe('Alerts that match, at most 100, the latest first.'),
-});
+export const silencePreviewSchema = z.lazy(() =>
+  z.object({
+    index: z.number().describe('The log index of the state that this answer describes.'),
+    matchers: z
+      .array(matcherSchema)
+      .readonly()
+      .describe('The matchers that were parsed from `filter`.'),
+    problem: z
+      .string()
+      .nullable()
+      .describe('Why a silence with these matchers would be refused; null when it would not.'),
+    firing: z.number().describe('The number of all firing alerts.'),
+    matching: z.number().describe('The number of firing alerts that match.'),
+    silenced: z.number().describe('The number of matching alerts that are already silenced.'),
+    receivers: z
+      .array(z.object({ name: z.string(), alerts: z.number() }))
+      .readonly()
+      .describe(
+        'The receivers that would no longer be notified, each with its number of matching alerts.',
+      ),
+    teams: z
+      .array(z.object({ name: z.string(), alerts: z.number() }))
+      .readonly()
+      .optional()
+      .describe(
+        'The teams of the matching alerts, each with its number of alerts. Absent if there are none.',
+      ),
+    alerts: z
+      .array(matchedAlertSchema)
+      .readonly()
+      .describe('Alerts that match, at most 100, the latest first.'),
+  }),
+);
 
 export type SilencePreview = z.infer<typeof silencePreviewSchema>;
 

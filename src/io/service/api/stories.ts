@@ -18,35 +18,37 @@ export const unrecoveredSchema = z.enum(['closed', 'expired', 'ended']);
 
 export type Unrecovered = z.infer<typeof unrecoveredSchema>;
 
-const latencySchema = z
-  .object({
-    forMs: z.number().describe('Time spent waiting for the `for` of the check.'),
-    deferredMs: z
-      .number()
-      .default(0)
-      .describe('Time for which the alert was deferred for lack of capacity.'),
-    groupMs: z
-      .number()
-      .describe(
-        'Time spent waiting for `group_wait` or `group_interval`, while nothing muted the alert.',
-      ),
-    mutedMs: z
-      .number()
-      .describe('Time for which a silence, an inhibition or a time interval muted the alert.'),
-    routingMs: z
-      .number()
-      .describe(
-        'Time in which no route led to the receiver, or that was lost because a reload dropped a pending notification.',
-      ),
-    queueMs: z.number().describe('Time between the decision and the first attempt.'),
-    receiverMs: z
-      .number()
-      .describe('Time from the first attempt until the receiver accepted the notification.'),
-    leaderMs: z.number().describe('Time without a leader. It is not counted in any other key.'),
-  })
-  .describe(
-    'How the time from the breach, or from the push of the alert, until the notification was spent.',
-  );
+const latencySchema = z.lazy(() =>
+  z
+    .object({
+      forMs: z.number().describe('Time spent waiting for the `for` of the check.'),
+      deferredMs: z
+        .number()
+        .default(0)
+        .describe('Time for which the alert was deferred for lack of capacity.'),
+      groupMs: z
+        .number()
+        .describe(
+          'Time spent waiting for `group_wait` or `group_interval`, while nothing muted the alert.',
+        ),
+      mutedMs: z
+        .number()
+        .describe('Time for which a silence, an inhibition or a time interval muted the alert.'),
+      routingMs: z
+        .number()
+        .describe(
+          'Time in which no route led to the receiver, or that was lost because a reload dropped a pending notification.',
+        ),
+      queueMs: z.number().describe('Time between the decision and the first attempt.'),
+      receiverMs: z
+        .number()
+        .describe('Time from the first attempt until the receiver accepted the notification.'),
+      leaderMs: z.number().describe('Time without a leader. It is not counted in any other key.'),
+    })
+    .describe(
+      'How the time from the breach, or from the push of the alert, until the notification was spent.',
+    ),
+);
 
 export type Latency = z.infer<typeof latencySchema>;
 
@@ -84,158 +86,164 @@ export const STORY_EVENTS = [
   'note',
 ] as const;
 
-const storyLineSchema = z.object({
-  what: z.enum(STORY_EVENTS),
-  at: time,
-  index: z.number().describe('Log index of the first event.'),
-  until: time.describe('The time of the last event, if several similar events share this line.'),
-  untilIndex: z.number(),
-  times: z.number(),
-  receiver: z.string().describe('Empty if the line is not about a receiver.'),
-  text: z.string().describe('A sentence, followed by what a person wrote and by details.'),
-  shortText: z.string().optional().describe('The sentence alone. If it is absent, use `text`.'),
-  note: z.string().optional().describe('What a person wrote.'),
-  isDetail: trueOrAbsent.describe(
-    'Present if the web interface shows the line only under Details, as it does for a decision to send nothing.',
-  ),
-  latency: latencySchema
-    .nullable()
-    .describe('Set for the first notification of a firing alert, and null otherwise.'),
-  groupIntervalMs: z
-    .number()
-    .optional()
-    .describe(
-      'The part of `latency.groupMs` that was spent waiting for `group_interval`. Absent if it is 0.',
+const storyLineSchema = z.lazy(() =>
+  z.object({
+    what: z.enum(STORY_EVENTS),
+    at: time,
+    index: z.number().describe('Log index of the first event.'),
+    until: time.describe('The time of the last event, if several similar events share this line.'),
+    untilIndex: z.number(),
+    times: z.number(),
+    receiver: z.string().describe('Empty if the line is not about a receiver.'),
+    text: z.string().describe('A sentence, followed by what a person wrote and by details.'),
+    shortText: z.string().optional().describe('The sentence alone. If it is absent, use `text`.'),
+    note: z.string().optional().describe('What a person wrote.'),
+    isDetail: trueOrAbsent.describe(
+      'Present if the web interface shows the line only under Details, as it does for a decision to send nothing.',
     ),
-  outage: outageSchema
-    .optional()
-    .describe(
-      'In a `no leader` line, the outage itself. In the first line of a problem, an outage that ended at most two minutes earlier.',
-    ),
-});
+    latency: latencySchema
+      .nullable()
+      .describe('Set for the first notification of a firing alert, and null otherwise.'),
+    groupIntervalMs: z
+      .number()
+      .optional()
+      .describe(
+        'The part of `latency.groupMs` that was spent waiting for `group_interval`. Absent if it is 0.',
+      ),
+    outage: outageSchema
+      .optional()
+      .describe(
+        'In a `no leader` line, the outage itself. In the first line of a problem, an outage that ended at most two minutes earlier.',
+      ),
+  }),
+);
 
 export type StoryLine = z.infer<typeof storyLineSchema>;
 
-const storySchema = z.object({
-  fingerprint: z.string(),
-  labels,
-  annotations: labels,
-  generatorUrl: z.string(),
-  check: z.string().nullable().describe('Null for a pushed alert.'),
-  firings: z.number().describe('How often the alert started to fire within the range.'),
-  firedAt: optionalTime.describe(
-    'When the alert first fired within the range. Null if it fired before the range, or never.',
-  ),
-  lastFiredAt: optionalTime,
-  resolvedAt: optionalTime.describe('When the alert last resolved. Null while it fires.'),
-  replacedBy: stringList
-    .optional()
-    .describe(
-      'The fingerprints of the successors, if an edit or a rise of the severity ended the alert last.',
+const storySchema = z.lazy(() =>
+  z.object({
+    fingerprint: z.string(),
+    labels,
+    annotations: labels,
+    generatorUrl: z.string(),
+    check: z.string().nullable().describe('Null for a pushed alert.'),
+    firings: z.number().describe('How often the alert started to fire within the range.'),
+    firedAt: optionalTime.describe(
+      'When the alert first fired within the range. Null if it fired before the range, or never.',
     ),
-  unrecovered: unrecoveredSchema
-    .optional()
-    .describe('Present if the alert last ended within the range, and without a recovery.'),
-  hasRisen: trueOrAbsent.describe(
-    'Present if the sender of an intake has replaced the alert by raising its severity.',
-  ),
-  intakeText: z
-    .string()
-    .optional()
-    .describe(
-      'For the alert of an intake that is open at the end of the range: its id, its last trigger and its expiry, in words.',
-    ),
-  state: z
-    .enum(['pending', 'firing', 'resolved'])
-    .describe('`pending` until the alert has fired. See `breach`.'),
-  breach: z
-    .object({
-      state: z.enum(['pending', 'deferred', 'ended']),
-      firesAt: optionalTime.describe('When a pending alert will fire if the breach lasts.'),
-      waitsFor: waitsForSchema.optional(),
-      endedAt: optionalTime.describe(
-        'When the breach ended. Null if it has not ended, or if a reload ended it.',
+    lastFiredAt: optionalTime,
+    resolvedAt: optionalTime.describe('When the alert last resolved. Null while it fires.'),
+    replacedBy: stringList
+      .optional()
+      .describe(
+        'The fingerprints of the successors, if an edit or a rise of the severity ended the alert last.',
       ),
-      limit: z
-        .enum(['max_alerts', 'memory'])
-        .nullable()
-        .describe('The limit that defers or deferred the alert.'),
-    })
-    .nullable()
-    .describe(
-      'The last breach, if it had not fired by the end of the range. Null otherwise, or if that is unknown.',
+    unrecovered: unrecoveredSchema
+      .optional()
+      .describe('Present if the alert last ended within the range, and without a recovery.'),
+    hasRisen: trueOrAbsent.describe(
+      'Present if the sender of an intake has replaced the alert by raising its severity.',
     ),
-  noDataSince: optionalTime
-    .optional()
-    .describe(
-      'Present if the alert fires at the end of the range, and its series have had no reading for `stale_after`.',
+    intakeText: z
+      .string()
+      .optional()
+      .describe(
+        'For the alert of an intake that is open at the end of the range: its id, its last trigger and its expiry, in words.',
+      ),
+    state: z
+      .enum(['pending', 'firing', 'resolved'])
+      .describe('`pending` until the alert has fired. See `breach`.'),
+    breach: z
+      .object({
+        state: z.enum(['pending', 'deferred', 'ended']),
+        firesAt: optionalTime.describe('When a pending alert will fire if the breach lasts.'),
+        waitsFor: waitsForSchema.optional(),
+        endedAt: optionalTime.describe(
+          'When the breach ended. Null if it has not ended, or if a reload ended it.',
+        ),
+        limit: z
+          .enum(['max_alerts', 'memory'])
+          .nullable()
+          .describe('The limit that defers or deferred the alert.'),
+      })
+      .nullable()
+      .describe(
+        'The last breach, if it had not fired by the end of the range. Null otherwise, or if that is unknown.',
+      ),
+    noDataSince: optionalTime
+      .optional()
+      .describe(
+        'Present if the alert fires at the end of the range, and its series have had no reading for `stale_after`.',
+      ),
+    whenFired: evaluationSchema
+      .optional()
+      .describe('For an expression check, the values when the alert last fired within the range.'),
+    atEnd: evaluationSchema
+      .optional()
+      .describe(
+        'For an expression check, the values at the end of the range, if the alert did not fire within it or is pending again.',
+      ),
+    receivers: stringList.describe(
+      'The receivers to which the alert is routed at the end of the range.',
     ),
-  whenFired: evaluationSchema
-    .optional()
-    .describe('For an expression check, the values when the alert last fired within the range.'),
-  atEnd: evaluationSchema
-    .optional()
-    .describe(
-      'For an expression check, the values at the end of the range, if the alert did not fire within it or is pending again.',
-    ),
-  receivers: stringList.describe(
-    'The receivers to which the alert is routed at the end of the range.',
-  ),
-  lines: z.array(storyLineSchema).readonly(),
-  whyNot: z
-    .object({
-      receiver: z.string(),
-      stage: z
-        .enum([
-          'notified',
-          'not firing',
-          'no route',
-          'muted',
-          'given up',
-          'receiver',
-          'no leader',
-          'waiting',
-          'not known',
-          'escalation',
-        ])
-        .describe('The first stage that stopped the alert, or `notified` if none did.'),
-      kind: z.string().optional().describe('The `kind` of the blocker, as in `GET explain`.'),
-      text: z.string(),
-      shortText: z
-        .string()
-        .optional()
-        .describe('The text without ids, as the web interface shows it.'),
-    })
-    .nullable()
-    .describe('Why a receiver was not notified. Null unless `why-not` was given.'),
-});
+    lines: z.array(storyLineSchema).readonly(),
+    whyNot: z
+      .object({
+        receiver: z.string(),
+        stage: z
+          .enum([
+            'notified',
+            'not firing',
+            'no route',
+            'muted',
+            'given up',
+            'receiver',
+            'no leader',
+            'waiting',
+            'not known',
+            'escalation',
+          ])
+          .describe('The first stage that stopped the alert, or `notified` if none did.'),
+        kind: z.string().optional().describe('The `kind` of the blocker, as in `GET explain`.'),
+        text: z.string(),
+        shortText: z
+          .string()
+          .optional()
+          .describe('The text without ids, as the web interface shows it.'),
+      })
+      .nullable()
+      .describe('Why a receiver was not notified. Null unless `why-not` was given.'),
+  }),
+);
 
 export type Story = z.infer<typeof storySchema>;
 
-export const storiesSchema = z.object({
-  schema: z.literal('tocsin.explain/1'),
-  alert: z.string().describe('The name, fingerprint or matchers of the query.'),
-  from: z
-    .object({ index: z.number(), at: optionalTime })
-    .describe('The first entry that was read.'),
-  to: z.object({ index: z.number(), at: optionalTime }),
-  stories: z.array(storySchema).readonly(),
-  checks: explanationSchema.shape.checks
-    .optional()
-    .describe('If no alert was found: the checks with that name at the end of the range.'),
-  hint: z.string().optional().describe('If no alert was found: what is known about the name.'),
-  more: z.number().describe('The number of further matching alerts that are left out.'),
-  unknown: stringList.describe('Parts of the range that are not known.'),
-  outages: outageList,
-  breachesLeftOut: z
-    .number()
-    .optional()
-    .describe(
-      'About how many breaches, of any alert, the journal has left out in the range. An alert that fired keeps the start of its breach. Absent if there are none.',
+export const storiesSchema = z.lazy(() =>
+  z.object({
+    schema: z.literal('tocsin.explain/1'),
+    alert: z.string().describe('The name, fingerprint or matchers of the query.'),
+    from: z
+      .object({ index: z.number(), at: optionalTime })
+      .describe('The first entry that was read.'),
+    to: z.object({ index: z.number(), at: optionalTime }),
+    stories: z.array(storySchema).readonly(),
+    checks: explanationSchema.shape.checks
+      .optional()
+      .describe('If no alert was found: the checks with that name at the end of the range.'),
+    hint: z.string().optional().describe('If no alert was found: what is known about the name.'),
+    more: z.number().describe('The number of further matching alerts that are left out.'),
+    unknown: stringList.describe('Parts of the range that are not known.'),
+    outages: outageList,
+    breachesLeftOut: z
+      .number()
+      .optional()
+      .describe(
+        'About how many breaches, of any alert, the journal has left out in the range. An alert that fired keeps the start of its breach. Absent if there are none.',
+      ),
+    hasEarlier: trueOrAbsent.describe(
+      'Present if `days` has left out earlier days on which the alert occurs.',
     ),
-  hasEarlier: trueOrAbsent.describe(
-    'Present if `days` has left out earlier days on which the alert occurs.',
-  ),
-});
+  }),
+);
 
 export type Stories = z.infer<typeof storiesSchema>;

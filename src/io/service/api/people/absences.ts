@@ -24,36 +24,38 @@ export type PostedAway = z.infer<typeof postedAwaySchema>;
 
 export type ResultingCalendar = z.infer<typeof calendarSchema>;
 
-export const awaySchema = z.object({
-  id: z.string().nullish().describe('The id of the absence. Null in a dry run.'),
-  overrides: z
-    .array(
-      z.object({
-        schedule: z.string(),
-        id: z.string().nullable().describe('Null in a dry run.'),
-        people: stringList,
-        startsAt: time,
-        endsAt: time,
-      }),
-    )
-    .readonly()
-    .describe(
-      'The shifts that the cover takes, if the person has any. Cancelling one of these overrides gives back its shift.',
+export const awaySchema = z.lazy(() =>
+  z.object({
+    id: z.string().nullish().describe('The id of the absence. Null in a dry run.'),
+    overrides: z
+      .array(
+        z.object({
+          schedule: z.string(),
+          id: z.string().nullable().describe('Null in a dry run.'),
+          people: stringList,
+          startsAt: time,
+          endsAt: time,
+        }),
+      )
+      .readonly()
+      .describe(
+        'The shifts that the cover takes, if the person has any. Cancelling one of these overrides gives back its shift.',
+      ),
+    partlyCovered: z
+      .array(z.object({ schedule: z.string(), startsAt: time, endsAt: time }))
+      .readonly()
+      .optional()
+      .describe('What the person keeps of the shifts in which the absence begins or ends.'),
+    schedules: z
+      .array(calendarSchema)
+      .readonly()
+      .describe('The resulting shifts during the absence, for the first 20 changed schedules.'),
+    warnings: stringList.describe(
+      'When the cover is away too, who is their own backup, and which policies name the person directly.',
     ),
-  partlyCovered: z
-    .array(z.object({ schedule: z.string(), startsAt: time, endsAt: time }))
-    .readonly()
-    .optional()
-    .describe('What the person keeps of the shifts in which the absence begins or ends.'),
-  schedules: z
-    .array(calendarSchema)
-    .readonly()
-    .describe('The resulting shifts during the absence, for the first 20 changed schedules.'),
-  warnings: stringList.describe(
-    'When the cover is away too, who is their own backup, and which policies name the person directly.',
-  ),
-  backupOffers: backupOffersSchema,
-});
+    backupOffers: backupOffersSchema,
+  }),
+);
 
 export type AwayAnswer = z.infer<typeof awaySchema>;
 
@@ -67,34 +69,38 @@ export const postedLeaveSchema = z.object({
   dryRun,
 });
 
-export const leaveSchema = z.object({
-  changed: z
-    .array(z.object({ kind: z.string(), name: z.string() }))
-    .readonly()
-    .describe('The definitions that named the leaver.'),
-  handedOver: z
-    .object({ overrides: z.number(), pages: z.number() })
-    .describe('How many overrides and open pages by hand the successor takes.'),
-  ended: z
-    .object({
-      acknowledgements: z.number(),
-      sessions: z.number(),
-      calendarLinks: z.number(),
-      accounts: z.number().optional(),
-    })
-    .describe('How many of these end. Held alerts count as acknowledgements.'),
-  schedules: z
-    .array(calendarSchema)
-    .readonly()
-    .describe('The resulting shifts of the next 12 weeks, for the first 20 changed schedules.'),
-  warnings: stringList.describe(
-    'When the successor is away or their own backup, and each grant or password that still lets the leaver in.',
-  ),
-  tokens: stringList
-    .optional()
-    .describe('The tokens that the leaver has made, which keep working. Absent if there are none.'),
-  backupOffers: backupOffersSchema,
-});
+export const leaveSchema = z.lazy(() =>
+  z.object({
+    changed: z
+      .array(z.object({ kind: z.string(), name: z.string() }))
+      .readonly()
+      .describe('The definitions that named the leaver.'),
+    handedOver: z
+      .object({ overrides: z.number(), pages: z.number() })
+      .describe('How many overrides and open pages by hand the successor takes.'),
+    ended: z
+      .object({
+        acknowledgements: z.number(),
+        sessions: z.number(),
+        calendarLinks: z.number(),
+        accounts: z.number().optional(),
+      })
+      .describe('How many of these end. Held alerts count as acknowledgements.'),
+    schedules: z
+      .array(calendarSchema)
+      .readonly()
+      .describe('The resulting shifts of the next 12 weeks, for the first 20 changed schedules.'),
+    warnings: stringList.describe(
+      'When the successor is away or their own backup, and each grant or password that still lets the leaver in.',
+    ),
+    tokens: stringList
+      .optional()
+      .describe(
+        'The tokens that the leaver has made, which keep working. Absent if there are none.',
+      ),
+    backupOffers: backupOffersSchema,
+  }),
+);
 
 export type LeaveAnswer = z.infer<typeof leaveSchema>;
 

@@ -64,32 +64,34 @@ export const ownTestSchema = z.strictObject({
     .describe('The key of one channel, such as `ana/twilio[0]`. By default, all are tested.'),
 });
 
-export const ownOverviewSchema = z.object({
-  person: z.string(),
-  isOfFile: z.boolean().describe('Whether the configuration file defines the person.'),
-  types: z.array(type).readonly().describe('The types of channel that the person can add.'),
-  ntfyServer: z.string().nullable().describe('The ntfy server of `global`, or null.'),
-  integrations: z
-    .array(
-      z.object({
-        integration: z.string().describe('The key of the channel, such as `ana/twilio[0]`.'),
-        title: z.string().describe('The kind of channel in words, such as `SMS`.'),
-        after: z.string().optional(),
-        urgency: urgency.optional(),
-        channel: ownChannelSchema.optional().describe('Present if the person can change it.'),
-      }),
-    )
-    .readonly()
-    .describe('All channels of the person, in the order in which a page uses them.'),
-  topics: z
-    .array(z.object({ server: z.string(), name: z.string() }))
-    .readonly()
-    .optional()
-    .describe(
-      'The secret ntfy topics of a person of the API. Present only with `topics=true` and `--accounts`, for a signed-in person with the scope `silence`.',
-    ),
-  pending: pendingSchema.nullable().describe('The code that waits to be verified, or null.'),
-});
+export const ownOverviewSchema = z.lazy(() =>
+  z.object({
+    person: z.string(),
+    isOfFile: z.boolean().describe('Whether the configuration file defines the person.'),
+    types: z.array(type).readonly().describe('The types of channel that the person can add.'),
+    ntfyServer: z.string().nullable().describe('The ntfy server of `global`, or null.'),
+    integrations: z
+      .array(
+        z.object({
+          integration: z.string().describe('The key of the channel, such as `ana/twilio[0]`.'),
+          title: z.string().describe('The kind of channel in words, such as `SMS`.'),
+          after: z.string().optional(),
+          urgency: urgency.optional(),
+          channel: ownChannelSchema.optional().describe('Present if the person can change it.'),
+        }),
+      )
+      .readonly()
+      .describe('All channels of the person, in the order in which a page uses them.'),
+    topics: z
+      .array(z.object({ server: z.string(), name: z.string() }))
+      .readonly()
+      .optional()
+      .describe(
+        'The secret ntfy topics of a person of the API. Present only with `topics=true` and `--accounts`, for a signed-in person with the scope `silence`.',
+      ),
+    pending: pendingSchema.nullable().describe('The code that waits to be verified, or null.'),
+  }),
+);
 
 export type OwnOverview = z.infer<typeof ownOverviewSchema>;
 
