@@ -319,6 +319,8 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.locator('details li a').last().click();
     await page.getByText('This is the past').waitFor();
     await page.getByRole('button', { name: 'Flap', exact: true }).waitFor();
+    const views = page.getByRole('navigation', { name: 'Views' });
+    await views.getByRole('button', { name: 'More' }).click();
     await page.getByRole('link', { name: 'History' }).click();
     await page.getByRole('list', { name: 'Events' }).getByText('Flap').first().waitFor();
     expect(await page.getByText('fired 3 times').count()).toBe(0);

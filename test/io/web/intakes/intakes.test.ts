@@ -307,7 +307,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     };
     await textOf(await mainFor(tokens.admin)).toContain('ID only-for-admins');
     const ofDeveloper = await mainFor(tokens.define);
-    await textOf(ofDeveloper).toContain('Only a user with the scope admin sees the last body');
+    await textOf(ofDeveloper).toContain('Only an admin sees the last body');
     expect(await ofDeveloper.innerHTML()).not.toContain('only-for-admins');
   });
 
