@@ -86,11 +86,13 @@ async function responseTo(
   if (target.pathname === HISTORY_PATHS.output) {
     const { runTool } = await import('./node-tools.ts');
     const whyBehind = target.searchParams.get('behind') || undefined;
+    const behind = behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) });
     return runTool(target.searchParams.getAll('arg'), {
       directory: settings.dataDirectory,
       lastIndex: asked.present.appliedIndex,
       checkpoint: asked.checkpoint,
-      behind: behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) }),
+      behind,
+      quietUntil: behind === undefined ? asked.present.now : undefined,
       whyBehind,
       isAdmin,
       columns: Math.trunc(Number(target.searchParams.get('columns'))) || undefined,

@@ -29,6 +29,7 @@ export interface ToolNode {
   readonly columns?: number | undefined;
   readonly checkpoint?: Checkpoint;
   readonly behind?: Terminals['behind'];
+  readonly quietUntil?: Terminals['quietUntil'];
   readonly closedTables?: Terminals['closedTables'];
   /** Whether the client has the scope `admin`, which `log` needs. */
   readonly isAdmin?: boolean | undefined;
@@ -74,10 +75,11 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
       decodeStrings: false,
       write: (chunk: unknown, _, done) => say(line(String(chunk)), done),
     });
-  const { behind, checkpoint, closedTables, directory, lastIndex, whyBehind } = node;
+  const { behind, checkpoint, closedTables, directory, lastIndex, quietUntil, whyBehind } = node;
   const io = {
     lastIndex,
     behind,
+    quietUntil,
     checkpoint,
     closedTables,
     stdout: Object.assign(

@@ -22,7 +22,7 @@ interface ReaderIo extends Omit<Terminals, 'stdout'> {
  */
 export async function inRecording(
   directory: string,
-  { acceptsBackup = false, behind, checkpoint, lastIndex, stderr }: ReaderIo,
+  { acceptsBackup = false, behind, checkpoint, lastIndex, quietUntil, stderr }: ReaderIo,
   run: (recording: Recording) => Promise<ExitCode>,
   range?: WrittenRange,
 ): Promise<ExitCode> {
@@ -32,7 +32,7 @@ export async function inRecording(
   await new Output(stderr).lines(recording.notes);
   try {
     const applied = lastIndex === undefined ? recording : limitedTo(recording, lastIndex);
-    return await run(await withTimes(applied, { behind, range }));
+    return await run(await withTimes({ ...applied, quietUntil }, { behind, range }));
   } finally {
     await recording.close();
   }

@@ -20,6 +20,8 @@ export interface Terminals {
   readonly lastIndex?: number;
   /** That node's last applied entry, if the node may lack later entries that the cluster has committed. */
   readonly behind?: { readonly index: number; readonly at: number } | undefined;
+  /** That node's current log time, if the node has caught up. */
+  readonly quietUntil?: number | undefined;
   /** Set by a node that runs a tool for a client, to pause and cancel the tool. */
   readonly checkpoint?: Checkpoint | undefined;
   /** The tables of the state that the client of that node may not read. */

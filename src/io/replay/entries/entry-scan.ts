@@ -5,7 +5,7 @@
 
 import type { LogEntry } from '../../../log/entry.ts';
 import { isAfter, isBefore, type Range } from '../recording/point.ts';
-import type { Recording } from '../recording/recording.ts';
+import { knownUntil, type Recording } from '../recording/recording.ts';
 import { isInRange } from '../recording/run.ts';
 import { touches, unknownOf, type Unknown, type UnknownCause } from '../recording/unknown.ts';
 
@@ -137,7 +137,7 @@ export class EntryScan {
     const required = to?.kind === 'index' ? to.index : this.#recording.manifests.at(-1)?.index;
     if (endsInDamage) this.#mark('entries missing', Infinity);
     else if (required !== undefined && required > index) this.#mark('entries missing', required);
-    else if (from !== null && isAfter(from, index, at))
+    else if (from !== null && isAfter(from, index, knownUntil(this.#recording, at)))
       this.#mark('after the log', Infinity, NOTHING_MISSING);
   }
 }

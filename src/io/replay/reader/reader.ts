@@ -17,7 +17,7 @@ import { isThin } from '../journal/sections.ts';
 import { stretchesOf, type Stretch } from '../journal/stretches.ts';
 import { isAfter, isBefore } from '../recording/point.ts';
 import { earliestKnown } from '../recording/range.ts';
-import type { Recording } from '../recording/recording.ts';
+import { knownUntil, type Recording } from '../recording/recording.ts';
 import type { Replay } from '../recording/run.ts';
 import { stateAt } from '../recording/state-at.ts';
 import { touches, type Unknown, type UnknownCause } from '../recording/unknown.ts';
@@ -299,7 +299,7 @@ export class HistoryReader {
     if (first !== null || unknown.length > 0 || to?.kind === 'index') return [];
     const nothing = { missingFrom: 0, missingTo: 0 };
     const { beganAt } = this.#fromJournal;
-    if (from !== null && isAfter(from, last.to, last.toAt)) {
+    if (from !== null && isAfter(from, last.to, knownUntil(this.recording, last.toAt))) {
       const bounds = { from: last.to + 1, fromAt: last.toAt, to: null, toAt: 0 };
       unknown.push({ cause: 'after the log', ...bounds, ...nothing });
     } else if (to !== null && to.at < beganAt) {

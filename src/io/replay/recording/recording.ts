@@ -58,6 +58,8 @@ export interface Recording {
   readonly clock: BelievedClock;
   /** The times in which the cluster may have acted, although the log lacks no index. `withTimes` finds them. */
   readonly unrecorded: readonly Unknown[];
+  /** The log time until which no entry has followed the last entry. Only a running node that has caught up knows it. */
+  readonly quietUntil?: number | undefined;
   /** The journal's files, if they are in a backup, or if `withTimes` has listed all of them. A query then needs no second listing. */
   readonly journal?: Journal;
   /** Yields the entries of a range, and any damage between them. */
@@ -409,4 +411,9 @@ async function manifestsIn(snapshots: ReadOnlySnapshots | null): Promise<{
     else problems.push(read.problem);
   }
   return { manifests, problems };
+}
+
+/** Returns the log time at which the known history ends. `lastAt` is the time of the recording's last entry. */
+export function knownUntil({ quietUntil = 0 }: Recording, lastAt: number): number {
+  return Math.max(lastAt, quietUntil);
 }

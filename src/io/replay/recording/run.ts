@@ -21,7 +21,7 @@ import { Fold, type Folded, type FoldOptions, type Tally } from './fold.ts';
 import { isAfter, isBefore, type Range } from './point.ts';
 import { Proof } from './proof.ts';
 import { RecordedLookup } from './recorded-lookup.ts';
-import { recordedState, type ManifestHead, type Recording } from './recording.ts';
+import { knownUntil, recordedState, type ManifestHead, type Recording } from './recording.ts';
 import { touches, type Unknown } from './unknown.ts';
 
 /** A consumer that receives every state and entry of the replay, including the entries before the range. */
@@ -270,7 +270,8 @@ export class Replay {
       const lost = { to: null, toAt: 0, missingFrom: last + 1, missingTo: null };
       return this.#markUnknown({ ...afterLast, cause: 'entries missing', ...lost });
     }
-    if (from === null || !isAfter(from, last, this.endedAt)) return NONE;
+    if (from === null || !isAfter(from, last, knownUntil(this.#recording, this.endedAt)))
+      return NONE;
     const nothing = { to: null, toAt: 0, missingFrom: 0, missingTo: 0 };
     return this.#markUnknown({ ...afterLast, cause: 'after the log', ...nothing });
   }

@@ -1,7 +1,9 @@
 /** Every answer about the past, in every order and format, says which time its member does not know. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../../../../src/io/base/lib/time/durations.ts';
+import { reviewSchema } from '../../../../src/io/service/api/review.ts';
 import { Leaping } from '../../../support/leaping-clock.ts';
 import { hasTool } from '../../../support/tools.ts';
 import { inProcess } from '../in-process.ts';
@@ -98,6 +100,27 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
   });
 });
 
+it('a quiet node knows that nothing has happened since its last entry', async () => {
+  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const config = await configFile(folder, onCallConfig(receiver.url));
+  const node = await start({ config, dataDir: `${folder}/n1` });
+  await pageAna(node, receiver);
+  await sleep(1_000);
+  const from = new Date().toISOString();
+  const future = new Date(Date.now() + HOUR_MS).toISOString();
+
+  for (const command of ['replay', 'log', 'explain Down', 'incidents', 'noise', 'report']) {
+    const text = expect.not.stringContaining('unknown');
+    expect.soft(await ask(node, `${command} --from ${from}`), command).toEqual({ code: 0, text });
+    expect.soft((await ask(node, `${command} --from ${future}`)).code, command).toBe(3);
+  }
+  const askedAt = Date.now();
+  const review = await inProcess('review', '--url', node.url(''), '-o', 'json');
+  const { to, unknown } = reviewSchema.parse(JSON.parse(review.stdout)).periods.current;
+  expect(unknown).toEqual([]);
+  expect(Date.parse(to)).toBeGreaterThan(askedAt - 500);
+}, 180_000);
+
 it('a member without a leader does not know the time after its last entry', async () => {
   const [folder, receiver] = [await scratch(), await Receiver.listen()];
   const config = await configFile(folder, onCallConfig(receiver.url));
@@ -116,6 +139,7 @@ it('a member without a leader does not know the time after its last entry', asyn
   await until(async () => !(await isReady(n2)));
 
   await expectUnknownSince(n2, from, 'has no leader, or has not caught up', 0);
+  expect((await ask(n2, `log --from ${new Date().toISOString()}`)).text).toContain('unknown: ');
   expect((await ask(n2, `/history/shifts?from=${from}`)).code).toBe(503);
   const latest = await fetch(n2.url('/api/v2/alerts?at=now'));
   expect([latest.status, await latest.text()]).toEqual([200, expect.stringContaining('Later')]);
