@@ -74,8 +74,7 @@ it('the route and the command give the same review, and the route refuses bad pa
   expect(await (await ask(`${QUARTER}&tz=Europe/Berlin&csv=people`)).text()).toBe(
     (await tocsin('review', ...flags, '-o', 'csv')).stdout,
   );
-  const untilNow = await tocsin('review', '--url', node.url(''), '--to', 'now');
-  expect(untilNow.code, untilNow.stdout + untilNow.stderr).toBe(0);
+  expect((await tocsin('review', '--url', node.url(''), '--to', 'now')).code).toBe(0);
   for (const query of [
     'tz=Mars',
     'days_tz=Mars',
