@@ -17,7 +17,10 @@ import type { Flush, Reason } from '../../../src/commands/notifications/decision
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import type { LocalTimeIn } from '../../../src/projections/fold/alerting/muting/muting.ts';
 import { hasObstacle } from '../../../src/projections/fold/alerting/notifications/obstacles.ts';
-import { recipientOf } from '../../../src/projections/fold/alerting/on-call/directory.ts';
+import {
+  receiverOfKey,
+  recipientOf,
+} from '../../../src/projections/fold/alerting/on-call/directory.ts';
 import { offTickAt } from '../../../src/projections/fold/state/off-ticks.ts';
 import type { Notification, State } from '../../../src/projections/fold/state/state.ts';
 import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
@@ -148,9 +151,11 @@ export class EscalationLaws {
     const ticks = new Set<Flush>();
     for (const transition of transitions) {
       this.#follow(transition, index, batch.at);
-      if (transition.kind === 'decision') this.#noteOffCall(transition.flush, index);
-      if (transition.kind === 'decision' && transition.flush.isOffTick !== true)
-        ticks.add(transition.flush);
+      if (transition.kind === 'decision') {
+        this.#noteOffCall(transition.flush, index);
+        this.#noteSkippedWait(transition.flush, batch.at);
+        if (transition.flush.isOffTick !== true) ticks.add(transition.flush);
+      }
       // `state` is the state after the entry, in which a reload may have given the groups of these ticks other keys.
       if (transition.kind === 'config') ticks.clear();
     }
@@ -186,10 +191,7 @@ export class EscalationLaws {
     if (transition.kind === 'config') {
       [this.#config, this.#reloadedAt] = [transition.config, index];
     } else if (transition.kind === 'escalationMoved') {
-      this.#count('escalation moved');
-      const running = this.#running.get(transition.from);
-      this.#running.delete(transition.from);
-      if (running !== undefined) this.#running.set(transition.group, running);
+      this.#onMove(transition);
     } else if (transition.kind === 'firing') {
       // An alert that fires again after a dip returns to its escalation. An acknowledgement of the occurrence before
       // the dip still applies to it.
@@ -241,6 +243,24 @@ export class EscalationLaws {
       this.#onPause(transition, at);
     } else if (transition.kind === 'escalated') this.#onStep(transition, at);
     else if (transition.kind === 'notification') this.#onNotification(transition, index);
+  }
+
+  /** If only some of its alerts move, the escalation goes on in both groups. */
+  #onMove({ escalation, from, group }: TransitionOf<'escalationMoved'>): void {
+    this.#count('escalation moved');
+    const running = this.#running.get(from);
+    const left = this.#state && get(this.#state.groups, from)?.escalation;
+    if (left === undefined || left.alerts.some((each) => escalation.alerts.includes(each)))
+      this.#running.delete(from);
+    if (running !== undefined) this.#running.set(group, structuredClone(running));
+  }
+
+  /** Notes that a decision has rightly ended the wait of a step. The obstacle may be gone when the next step is taken. */
+  #noteSkippedWait({ escalation, group }: Flush, at: number): void {
+    const [next, running] = [escalation?.next ?? null, this.#running.get(group)];
+    if (next === null || running === undefined || next.nextAt > at) return;
+    if (this.#reachesNoPerson(next, running))
+      this.#running.set(group, { ...running, nextAt: next.nextAt });
   }
 
   #onAnswer(answer: string, index: number): void {
@@ -324,9 +344,12 @@ export class EscalationLaws {
     this.#count('step taken');
   }
 
-  /** Whether a step has paged people, but each channel of these people has an obstacle or has rejected the page. */
+  /**
+   * Whether a step has paged people, but none of their channels is left. A channel drops out if it has
+   * an obstacle or has rejected the page, or if its person is off call.
+   */
   #reachesNoPerson(
-    { reached }: Escalation,
+    { reached }: Pick<Escalation, 'reached'>,
     last?: Pick<Running, 'paged' | 'round' | 'step'>,
   ): boolean {
     const state = this.#state;
@@ -338,11 +361,21 @@ export class EscalationLaws {
     const ofPeople = [...ofStep, ...pagedAgain].filter(
       (each) => recipientOf(this.#config, each.integration)?.receiver.isPerson,
     );
+    const offCall = new Set(
+      reached
+        .filter((each) => each.isOffCall === true)
+        .map((each) => receiverOfKey(each.integration)),
+    );
     const isObstructed = (key: string): boolean =>
       state !== undefined && hasObstacle(state, key, (row) => get(state.obstacles, row));
     return (
       ofPeople.length > 0 &&
-      ofPeople.every(({ integration, status }) => status === 'refused' || isObstructed(integration))
+      ofPeople.every(
+        ({ integration, status }) =>
+          status === 'refused' ||
+          isObstructed(integration) ||
+          offCall.has(receiverOfKey(integration)),
+      )
     );
   }
 

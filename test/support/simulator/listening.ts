@@ -19,6 +19,8 @@ import { LawBroken } from './checker.ts';
  * change of leader, and a breach may include one or two such gaps.
  */
 const UNCOUNTED_MS = 2_500;
+/** The interval of simulated Prometheus rules. A rule leaves out only whole intervals, so this much of each gap may count. */
+const RULE_INTERVAL_MS = 1_000;
 /**
  * How far an entry's time may be ahead of the true time. Reports of clocks have a network delay, and stamped entries
  * wait for the disk.
@@ -29,6 +31,8 @@ interface Pending {
   readonly forMs: number;
   /** The log time at which the breach began. The entry may be folded much later. */
   readonly since: number;
+  /** How much of each gap may count towards `for`, in addition to `UNCOUNTED_MS`. */
+  readonly perGapMs?: number;
 }
 
 /** A period in which a leader was listening. */
@@ -80,6 +84,7 @@ export class Listening {
           this.#pending.set(fingerprint(transition.labels), {
             forMs: (transition.firesAt ?? batch.at) - batch.at,
             since: batch.at,
+            perGapMs: checkOf(state, transition.labels) === undefined ? RULE_INTERVAL_MS : 0,
           });
           break;
         case 'alertCleared':
@@ -106,7 +111,9 @@ export class Listening {
     const pending = this.#pending.get(key);
     this.#pending.delete(key);
     if (pending === undefined || !hasRule(this.#version, 'gaps')) return;
-    this.expectListened(key, pending.since, pending.forMs);
+    const { forMs, perGapMs = 0, since } = pending;
+    const gaps = this.#spans.filter(({ from }) => from > since).length;
+    this.expectListened(key, since, forMs - gaps * perGapMs);
   }
 
   /** Throws unless leaders have listened for about `forMs` in total after the time `since`. */
@@ -137,7 +144,12 @@ export class Listening {
 
 /** Whether the alert with these labels belongs to a check that is evaluated once for each step. */
 function hasSteps(state: State, labels: Labels): boolean {
-  const name = labelValue(labels, 'alertname');
-  const compiled = expressionChecksOf(state).all.find(({ check }) => check.name === name);
+  const compiled = checkOf(state, labels);
   return compiled !== undefined && hasRule(state, 'steps') && traitsOf(compiled).usesSteps;
+}
+
+/** Returns the expression check of a pending alert, or undefined for the alert of a Prometheus rule. */
+function checkOf(state: State, labels: Labels) {
+  const name = labelValue(labels, 'alertname');
+  return expressionChecksOf(state).all.find(({ check }) => check.name === name);
 }

@@ -155,21 +155,21 @@ export class Pushers {
     promised.set(key, Math.max(end, promised.get(key) ?? 0));
   }
 
-  /** Called once for each entry, when the first node folds it. */
+  /** Called once for each entry, when the first node folds it. `state` is undefined if that node is starting or has just ended. */
   applied({ batch, index, transitions }: AppliedEntry, state: State | undefined): void {
-    if (!this.#isPushing || state === undefined) return;
+    if (!this.#isPushing) return;
     const { count } = this.#modules;
     for (const command of batch.commands) {
       if (command.kind === 'refresh') count('refresh in the log', command.ends.length);
       if (command.kind === 'alerts' && command.source === 'Prometheus')
         count('pushed alert in the log', command.alerts.length);
     }
-    const before = this.#log.at(-1)?.state ?? state;
+    const before = this.#log.at(-1)?.state ?? INITIAL_STATE;
     const pushes = batch.commands.flatMap((command) => {
       if (command.kind === 'refresh') return expandRefresh(before, command).alerts;
       return command.kind === 'alerts' ? command.alerts : [];
     });
-    this.#log.push({ at: batch.at, state, pushes });
+    this.#log.push({ at: batch.at, state: state ?? before, pushes });
     for (const transition of transitions) {
       if (transition.kind !== 'resolved') continue;
       const expired = get(before.alerts, transition.fingerprint);
