@@ -218,6 +218,7 @@ describe('a report', () => {
     });
     expect(code).toBe(3);
     expect(text).toContain('The range holds no entry of the log.');
+    expect(text).not.toMatch(/alerts fired|--from 0/);
     const place = await temporaryFolder();
     expect((await written(folder, { out: path.join(place, 'missing', 'a.html') })).code).toBe(6);
     expect((await written(folder, { out: path.join(place, 'a.md') })).code).toBe(0);

@@ -36,14 +36,14 @@ export function sheetOf(report: Report): Sheet {
   ]);
   const context = { report, times, names };
   const spanMs = facts.endedAt - facts.beganAt;
+  const isEmpty = facts.firstIndex === 0;
   return {
     title: report.title,
-    subtitle:
-      facts.firstIndex === 0
-        ? 'The range holds no entry of the log.'
-        : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${spanText(spanMs)}`,
-    // Zeros would claim that nothing has happened.
-    figures: facts.firstIndex === 0 && facts.problems.length > 0 ? [] : figuresOf(context),
+    subtitle: isEmpty
+      ? 'The range holds no entry of the log. To see the alerts that were already firing, begin the range earlier.'
+      : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${spanText(spanMs)}`,
+    // Zeros would claim that no alert was firing.
+    figures: isEmpty ? [] : figuresOf(context),
     ticks: ticksOf(facts.beganAt, facts.endedAt, times),
     lanes: lanesOf(facts, { times, localTimeIn: report.localTimeIn }),
     sections: [
@@ -59,7 +59,7 @@ export function sheetOf(report: Report): Sheet {
       ...changeSection(context),
       ...withoutSection(context),
       ...omissionSection(report),
-      proofSection(context),
+      ...(isEmpty ? [] : [proofSection(context)]),
     ],
     footer: `Written by tocsin ${report.build} from the recorded log. Times are ${report.zone ?? 'UTC'}.`,
   };
