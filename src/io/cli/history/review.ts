@@ -109,9 +109,7 @@ async function printReview(
   const progress = new Progress(stderr, recording, range.to);
   const onProgress = (index: number): void => progress.at(index);
   const zones = { zone: tz ?? 'UTC', hoursZone: tz ?? null };
-  const { clock, quietUntil } = recording;
-  const now = quietUntil === undefined ? undefined : clock.wallTimeOf(quietUntil);
-  const read = await readReview(recording, { range, team, ...zones, now, onProgress });
+  const read = await readReview(recording, { range, team, ...zones, onProgress });
   progress.clear();
   if (!read.ok) return diagnostics.fail(EXIT.usage, sentenceOf(read));
   const { review } = read.value;

@@ -20,7 +20,10 @@ export interface Terminals {
   readonly lastIndex?: number;
   /** That node's last applied entry, if the node may lack later entries that the cluster has committed. */
   readonly behind?: { readonly index: number; readonly at: number } | undefined;
-  /** That node's current log time, if the node has caught up. */
+  /**
+   * The current log time of the node that runs the tool. Nothing has happened between the node's last applied entry and
+   * this time. Undefined if the node has no leader, or has not caught up.
+   */
   readonly quietUntil?: number | undefined;
   /** Set by a node that runs a tool for a client, to pause and cancel the tool. */
   readonly checkpoint?: Checkpoint | undefined;

@@ -126,7 +126,7 @@ export class HistoryReader {
     return this.recording.clock.wallTimeOf(from?.kind === 'time' ? from.at : (first?.at ?? 0));
   }
 
-  /** The time at which the range ends, or else the recorded history. */
+  /** The time at which the range ends, or else the known history. */
   get endsAt(): number {
     return this.recording.clock.wallTimeOf(this.endsAtInLog);
   }
@@ -136,9 +136,12 @@ export class HistoryReader {
     const { to } = this.cursor.range;
     const times = [this.#lastRead, ...Array.from(this.filesRead, ({ reach }) => reach)];
     const lastAt = this.replays.at(-1)?.endedAt ?? 0;
-    if (to?.kind !== 'time' && this.#lastRead.at > 0) return this.#lastRead.at;
-    const recordedUntil = Math.max(lastAt, ...times.map(({ at }) => at));
-    return Math.min(to?.kind === 'time' ? to.at : Infinity, recordedUntil);
+    const endsWithEntry = to?.kind !== 'time' && this.#lastRead.at > 0;
+    const recordedUntil = endsWithEntry
+      ? this.#lastRead.at
+      : Math.max(lastAt, ...times.map(({ at }) => at));
+    if (to?.kind === 'index') return recordedUntil;
+    return Math.min(to?.at ?? Infinity, knownUntil(this.recording, recordedUntil));
   }
 
   /** Returns false if the index of a stretch's file shows that the alert filter selects nothing there. */
@@ -292,7 +295,7 @@ export class HistoryReader {
     yield events;
   }
 
-  /** Returns a gap event if the range ends before the cluster's first entry, or begins after its last entry. */
+  /** Returns a gap event if the range ends before the cluster's first entry, or begins after the known history ends. */
   #outsideOfRecords(last: Stretch): readonly TimelineEvent[] {
     const { first, range, unknown } = this.cursor;
     const { from, to } = range;

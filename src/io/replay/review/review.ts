@@ -24,7 +24,7 @@ export interface ReviewQuestion
     Pick<Scope, 'hoursZone' | 'team' | 'zone'>,
     Pick<Question, 'isQuick' | 'onProgress' | 'range'> {
   /** For the recording of a running node: the time of the wall clock. Without it, the history ends with its last entry. */
-  readonly now?: number | undefined;
+  readonly now?: number;
 }
 
 const PERIOD_MS_DEFAULT = 30 * DAY_MS;

@@ -102,10 +102,15 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
 
 it('a quiet node knows that nothing has happened since its last entry', async () => {
   const [folder, receiver] = [await scratch(), await Receiver.listen()];
-  const config = await configFile(folder, onCallConfig(receiver.url));
+  const config = await configFile(
+    folder,
+    onCallConfig(receiver.url).replace('above: 90', 'above: 90, stale_after: 2s'),
+  );
   const node = await start({ config, dataDir: `${folder}/n1` });
   await pageAna(node, receiver);
-  await sleep(1_000);
+  await node.carbon('web.cpu 95\n');
+  await until(() => receiver.notifications.length > 1);
+  await sleep(4_000);
   const from = new Date().toISOString();
   const future = new Date(Date.now() + HOUR_MS).toISOString();
 
@@ -114,6 +119,7 @@ it('a quiet node knows that nothing has happened since its last entry', async ()
     expect.soft(await ask(node, `${command} --from ${from}`), command).toEqual({ code: 0, text });
     expect.soft((await ask(node, `${command} --from ${future}`)).code, command).toBe(3);
   }
+  expect.soft((await ask(node, `explain Busy --from ${from}`)).text).toContain('no data since');
   const askedAt = Date.now();
   const review = await inProcess('review', '--url', node.url(''), '-o', 'json');
   const { to, unknown } = reviewSchema.parse(JSON.parse(review.stdout)).periods.current;
