@@ -245,7 +245,7 @@ export class EscalationLaws {
     else if (transition.kind === 'notification') this.#onNotification(transition, index);
   }
 
-  /** If only some of its alerts move, the escalation goes on in both groups. */
+  /** If only some alerts of an escalation move, the escalation continues in the old group and in the new group. */
   #onMove({ escalation, from, group }: TransitionOf<'escalationMoved'>): void {
     this.#count('escalation moved');
     const running = this.#running.get(from);
@@ -255,7 +255,10 @@ export class EscalationLaws {
     if (running !== undefined) this.#running.set(group, structuredClone(running));
   }
 
-  /** Notes that a decision has rightly ended the wait of a step. The obstacle may be gone when the next step is taken. */
+  /**
+   * Records that a decision has ended a step's wait early, because the step reached nobody. This is checked now, because
+   * a channel may work again before the next step.
+   */
   #noteSkippedWait({ escalation, group }: Flush, at: number): void {
     const [next, running] = [escalation?.next ?? null, this.#running.get(group)];
     if (next === null || running === undefined || next.nextAt > at) return;

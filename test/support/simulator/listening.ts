@@ -19,7 +19,10 @@ import { LawBroken } from './checker.ts';
  * change of leader, and a breach may include one or two such gaps.
  */
 const UNCOUNTED_MS = 2_500;
-/** The interval of simulated Prometheus rules. A rule leaves out only whole intervals, so this much of each gap may count. */
+/**
+ * The interval of simulated Prometheus rules. A rule subtracts only whole intervals of a gap from an alert's pending time,
+ * so up to one interval of each gap may count towards `for`.
+ */
 const RULE_INTERVAL_MS = 1_000;
 /**
  * How far an entry's time may be ahead of the true time. Reports of clocks have a network delay, and stamped entries

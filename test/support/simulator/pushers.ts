@@ -155,7 +155,7 @@ export class Pushers {
     promised.set(key, Math.max(end, promised.get(key) ?? 0));
   }
 
-  /** Called once for each entry, when the first node folds it. `state` is undefined if that node is starting or has just ended. */
+  /** Called once for each entry, when the first node folds it. `state` is undefined if that node is starting or has just stopped. */
   applied({ batch, index, transitions }: AppliedEntry, state: State | undefined): void {
     if (!this.#isPushing) return;
     const { count } = this.#modules;
