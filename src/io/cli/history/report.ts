@@ -149,8 +149,13 @@ async function write(
   if (out === undefined) await new Output(io.stdout).text(text);
   else exit = await writeReport(out, text, { exit, diagnostics });
   await diagnostics.lines(closingLines(findings, performance.now() - began, { isVerbose }));
+  const { firstIndex, problems } = read.report.facts;
+  if (firstIndex === 0 && problems.length === 0) await diagnostics.lines([EMPTY_RANGE_NOTE]);
   return exit;
 }
+
+const EMPTY_RANGE_NOTE =
+  'note: the report leaves out any alerts that were already firing (hint: give an earlier --from)';
 
 function textOf(read: Report, format: ReportFormat): string {
   if (format === 'json') return jsonOf(read);

@@ -126,7 +126,7 @@ export class HistoryReader {
     return this.recording.clock.wallTimeOf(from?.kind === 'time' ? from.at : (first?.at ?? 0));
   }
 
-  /** The time at which the range ends, or else the known history. */
+  /** The time at which the range ends or the known history ends, whichever is earlier. */
   get endsAt(): number {
     return this.recording.clock.wallTimeOf(this.endsAtInLog);
   }

@@ -58,7 +58,7 @@ export interface Recording {
   readonly clock: BelievedClock;
   /** The times in which the cluster may have acted, although the log lacks no index. `withTimes` finds them. */
   readonly unrecorded: readonly Unknown[];
-  /** Nothing has happened between the last entry and this log time. Set only by a running member that has caught up. */
+  /** Nothing has happened between the last entry and this log time. Set only by a running node that has caught up. */
   readonly quietUntil?: number | undefined;
   /** The journal's files, if they are in a backup, or if `withTimes` has listed all of them. A query then needs no second listing. */
   readonly journal?: Journal;

@@ -40,7 +40,7 @@ export function sheetOf(report: Report): Sheet {
   return {
     title: report.title,
     subtitle: isEmpty
-      ? 'The range holds no entry of the log. To see the alerts that were already firing, begin the range earlier.'
+      ? 'The range holds no entry of the log.'
       : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${spanText(spanMs)}`,
     // Zeros would claim that no alert was firing.
     figures: isEmpty ? [] : figuresOf(context),

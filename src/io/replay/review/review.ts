@@ -30,7 +30,7 @@ export interface ReviewQuestion
 const PERIOD_MS_DEFAULT = 30 * DAY_MS;
 /** The longest period. A longer period is refused, because the answer has an item for each day. */
 const PERIOD_YEARS_MAX = 10;
-/** The time after the last entry that still counts as known. Otherwise `--to now` would always have an unknown end. */
+/** The time after the end of the history that still counts as known. Otherwise `--to now` would always have an unknown end. */
 const IDLE_MS = MINUTE_MS;
 
 /** Returns the review, and the reader of its incidents, which knows about damaged data. An error is the user's. */

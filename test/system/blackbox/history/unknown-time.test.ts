@@ -1,5 +1,6 @@
 /** Every answer about the past, in every order and format, says which time its member does not know. */
 
+import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../../../../src/io/base/lib/time/durations.ts';
@@ -78,7 +79,12 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
     const { now: from } = (await old.get('/tocsin/v1/on-call')) as { now: string };
     await old.carbon('web.cpu 95\n');
     await until(() => receiver.notifications.length > 1);
-    expect((await inProcess('backup', '--url', old.url(''), `${folder}/backup`)).code).toBe(0);
+    // On a busy machine, a backup may warn that it lacks the newest records of the journal.
+    await until(async () => {
+      await rm(`${folder}/backup`, { force: true });
+      const { code, stderr } = await inProcess('backup', '--url', old.url(''), `${folder}/backup`);
+      return code === 0 && !stderr.includes('warning');
+    });
     await old.kill('SIGKILL');
     expect((await inProcess('restore', `${folder}/backup`, `${folder}/new`)).code).toBe(0);
     const node = await start({ config, dataDir: `${folder}/new` });
@@ -120,6 +126,7 @@ it('a quiet node knows that nothing has happened since its last entry', async ()
     expect.soft((await ask(node, `${command} --from ${future}`)).code, command).toBe(3);
   }
   expect.soft((await ask(node, `explain Busy --from ${from}`)).text).toContain('no data since');
+  expect.soft((await ask(node, `report -o json --from ${from}`)).text).toContain('already firing');
   const askedAt = Date.now();
   const review = await inProcess('review', '--url', node.url(''), '-o', 'json');
   const { to, unknown } = reviewSchema.parse(JSON.parse(review.stdout)).periods.current;
