@@ -83,7 +83,8 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
     await until(async () => {
       await rm(`${folder}/backup`, { force: true });
       const { code, stderr } = await inProcess('backup', '--url', old.url(''), `${folder}/backup`);
-      return code === 0 && !stderr.includes('warning');
+      expect.soft(code).toBe(0);
+      return !stderr.includes('warning');
     });
     await old.kill('SIGKILL');
     expect((await inProcess('restore', `${folder}/backup`, `${folder}/new`)).code).toBe(0);
