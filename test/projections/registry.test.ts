@@ -7,6 +7,7 @@ import { RULES_UP_TO_8 } from '../../src/projections/fold/state/released-rules/u
 import { RULES_OF_9 } from '../../src/projections/fold/state/released-rules/version-9.ts';
 import { RULES_OF_10 } from '../../src/projections/fold/state/released-rules/version-10.ts';
 import { RULES_OF_11 } from '../../src/projections/fold/state/released-rules/version-11.ts';
+import { RULES_OF_12 } from '../../src/projections/fold/state/released-rules/version-12.ts';
 import { IdSet } from '../../src/projections/fold/state/store/id-set.ts';
 import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
 import { NameIndex } from '../../src/projections/fold/state/store/name-index.ts';
@@ -20,8 +21,8 @@ import { Transaction } from '../../src/projections/fold/state/transaction.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 
 test('no fold rule takes the name of a released rule', () => {
-  const released = [RULES_UP_TO_8, RULES_OF_9, RULES_OF_10, RULES_OF_11].flatMap((each) =>
-    Object.entries(each),
+  const released = [RULES_UP_TO_8, RULES_OF_9, RULES_OF_10, RULES_OF_11, RULES_OF_12].flatMap(
+    (each) => Object.entries(each),
   );
   expect(released.filter(([name, rule]) => FOLD_RULES[name] !== rule)).toEqual([]);
 });
