@@ -22,7 +22,7 @@ import { configFor } from './footprint/load.ts';
 import { fillToLimit } from './soak/at-limit.ts';
 import { Receiver } from './storm/receiver.ts';
 
-const RELEASE = '044f716f';
+const RELEASE = '9b162487b';
 /** The release takes a snapshot every minute, so a shorter time gives the same figures. */
 const RELEASE_MS_MAX = 3 * MINUTE_MS;
 

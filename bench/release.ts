@@ -24,7 +24,7 @@ import { clientCpuMs, stormCpuMs } from './storm/processor-time.ts';
 
 const RELEASE =
   process.argv.find((arg) => arg.startsWith('--against='))?.slice('--against='.length) ??
-  '044f716f';
+  '9b162487b';
 const SERIES = 100_000;
 const MEASURE_MS = 3_000;
 /** The time of one failover depends on a random election timeout, so each run takes the median of several. */
@@ -53,7 +53,7 @@ if (!Number.isInteger(PAIRS) || PAIRS < 1) {
 }
 // Builds are cached by this text, so a name such as `main` would give an outdated build.
 if (!/^[0-9a-f]{7,40}$/.test(RELEASE)) {
-  process.stderr.write('--against needs the hash of a commit, such as --against=044f716f\n');
+  process.stderr.write('--against needs the hash of a commit, such as --against=9b162487b\n');
   process.exit(2);
 }
 const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));

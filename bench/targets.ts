@@ -60,7 +60,7 @@ const [client] = await linesOf<Record<string, number>>('release', '--client');
 
 const rows: object[] = [];
 console.log(`\n${'FIGURE'.padEnd(68)} MEASURED  TARGET`);
-row('the ordinary load: processor time, to release 044f716f', costRatio('cores'), ['≤', 0.3]);
+row('the ordinary load: processor time, to release 9b162487b', costRatio('cores'), ['≤', 0.3]);
 row('  resident memory, to that release', costRatio('residentMb'), ['≤', 0.85]);
 row('  syncs a second', ours?.syncsPerSecond, ['≤', 15]);
 row('  GB written a day', ours?.gbWrittenPerDay, ['≤', 12]);

@@ -30,6 +30,8 @@ async function notifiedAt(daemon: Daemon): Promise<readonly unknown[]> {
 it.for([
   ['044f716f', 'today'],
   ['today', '044f716f'],
+  ['9b162487b', 'today'],
+  ['today', '9b162487b'],
 ] as const)(
   'a backup of %s keeps its history when %s restores it',
   { timeout: 600_000 },
@@ -44,7 +46,7 @@ it.for([
     );
     // The release creates the cluster, because it can restore only a backup from before the upgrade is finalized.
     const founder = await start({
-      main: await releasedBuild('044f716f', skip),
+      main: builds[0] === 'today' ? reader : writer,
       config,
       dataDir: `${folder}/first`,
     });

@@ -119,6 +119,9 @@ const CASES = thorough<readonly (readonly [Release, number])[]>(
     ['044f716f', 1],
     ['044f716f', 10],
     ['044f716f', 11],
+    ['9b162487b', 1],
+    ['9b162487b', 11],
+    ['9b162487b', 12],
   ],
   [
     ['58267eae', 8],
@@ -159,7 +162,11 @@ const RECENT = [
   { release: 'bbe85f4c', founder: 9 },
   // Building a release takes long, and `logs.test.ts` checks the folds of these releases without a build.
   ...thorough(
-    [{ release: '575f8a6d', founder: 10 } as const, { release: '044f716f', founder: 11 } as const],
+    [
+      { release: '575f8a6d', founder: 10 } as const,
+      { release: '044f716f', founder: 11 } as const,
+      { release: '9b162487b', founder: 12 } as const,
+    ],
     [],
   ),
 ] as const;

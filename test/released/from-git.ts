@@ -13,6 +13,7 @@ export const RELEASES = {
   bbe85f4c: { main: 'dist/io/bundle/main.js', reducers: 9 },
   '575f8a6d': { main: 'dist/io/bundle/main.js', reducers: 10 },
   '044f716f': { main: 'dist/io/bundle/main.js', reducers: 11 },
+  '9b162487b': { main: 'dist/io/bundle/main.js', reducers: 12 },
 } as const;
 
 export type Release = keyof typeof RELEASES;

@@ -1,6 +1,6 @@
 /**
  * An incident that a release has handled outlives an upgrade, crashes, every member, the log and the cluster itself.
- * 575f8a6d has no journal, and 044f716f has one.
+ * 575f8a6d has no journal, and the later releases have one.
  */
 
 import { rm } from 'node:fs/promises';
@@ -43,7 +43,7 @@ route:
 receivers: [{name: nobody}]
 `;
 
-it.for(['575f8a6d', '044f716f'] as const)(
+it.for(['575f8a6d', '044f716f', '9b162487b'] as const)(
   'every member tells the same story of an incident that %s has handled',
   { timeout: 900_000 },
   async (release, { skip }) => {

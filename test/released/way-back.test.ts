@@ -23,6 +23,8 @@ const TODAY = PROGRAM[1] as string;
 
 const CASES = thorough<readonly (readonly [Release, number])[]>(
   [
+    ['9b162487b', 3],
+    ['9b162487b', 1],
     ['044f716f', 3],
     ['044f716f', 1],
     ['575f8a6d', 3],
