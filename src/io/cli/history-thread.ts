@@ -95,6 +95,7 @@ async function responseTo(
       quietUntil: behind === undefined ? asked.present.now : undefined,
       whyBehind,
       isAdmin,
+      sendsProgress: target.searchParams.get('progress') === 'true',
       columns: Math.trunc(Number(target.searchParams.get('columns'))) || undefined,
       closedTables: target.searchParams.get('closed')?.split(',').filter(Boolean),
     });
@@ -116,6 +117,7 @@ function contextOf(job: Running, ended: Promise<void>): QueryContext {
   let sliceFromMs = job.beganMs;
   const onProgress = (): void => {
     if (Atomics.load(job.cancelled, 0) === 1) throw new Cancelled('query cancelled');
+    Atomics.store(job.hasWorked, 0, 1);
   };
   const pause = async (): Promise<void> => {
     await giveWay(job);

@@ -8,7 +8,7 @@ import { CommanderError } from 'commander';
 import { tableOf } from '../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../base/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';
-import type { ToolLine } from '../service/api/history.ts';
+import type { ToolLine, ToolProgress } from '../service/api/history.ts';
 import { COMMANDS, type ListedCommand } from './command-list.ts';
 import { NODE_FLAGS } from './history/node-flags.ts';
 import { withAges } from './shared/ages.ts';
@@ -27,6 +27,8 @@ export interface ToolNode {
   readonly lastIndex: number;
   /** The width of the client's terminal. Undefined if its output goes elsewhere. */
   readonly columns?: number | undefined;
+  /** Whether the client wants the steps of the tool's progress bar. */
+  readonly sendsProgress?: boolean;
   readonly checkpoint?: Checkpoint;
   readonly behind?: Terminals['behind'];
   readonly quietUntil?: Terminals['quietUntil'];
@@ -75,6 +77,10 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
       decodeStrings: false,
       write: (chunk: unknown, _, done) => say(line(String(chunk)), done),
     });
+  // A client that reads slowly misses some steps, so that they do not pile up.
+  const sendProgress = (progress: ToolProgress): void => {
+    if (lines.writable && !lines.writableNeedDrain) say({ err: '', progress }, () => undefined);
+  };
   const { behind, checkpoint, closedTables, directory, lastIndex, quietUntil, whyBehind } = node;
   const io = {
     lastIndex,
@@ -86,7 +92,10 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
       stream((out) => ({ out })),
       { columns: node.columns },
     ),
-    stderr: stream((err) => ({ err })),
+    stderr: Object.assign(
+      stream((err) => ({ err })),
+      node.sendsProgress === true ? { sendProgress } : {},
+    ),
   };
   if (whyBehind !== undefined) {
     const hint = 'tocsin status lists the members; ask another member with --url';

@@ -26,6 +26,7 @@ import { define, put } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { calendarLink, triedCode } from '../../support/schedules.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
+import { slowClock } from './slow-clock.ts';
 
 /** One receiver is down, another one is notified, and a silence mutes a third alert for an hour. */
 async function incident(): Promise<string> {
@@ -87,6 +88,7 @@ describe('a time line', () => {
   });
 
   test('begins on a line of its own where progress is drawn on the same terminal', async () => {
+    slowClock();
     const screen = new Captured({ isTTY: true });
     const command = replayCommand({ stdout: screen, stderr: screen, finish: () => undefined });
     const args = [await incident(), '--alert', 'Nobody', '--no-color'];

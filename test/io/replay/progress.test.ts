@@ -15,8 +15,8 @@ test('the time left is for the rest of the range, and is estimated again in each
   const progress = new Progress(screen, { segments: [1], manifests }, { kind: 'time', at: 5_000 });
 
   for (const index of [200, 300, 200, 400, 600]) {
-    progress.at(index);
     vi.advanceTimersByTime(40_000);
+    progress.at(index);
   }
 
   expect(screen.text.replaceAll('\u001b[K', '').split('\r').slice(1)).toEqual([

@@ -5,12 +5,18 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
+import {
+  HISTORY_PATHS,
+  toolLineSchema,
+  type ToolLine,
+  type ToolProgress,
+} from '../../service/api/history.ts';
 import { credentialsHint, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
+import { barOn, type Bar } from '../shared/progress-bar.ts';
 import { Output, OutputFailed } from '../shared/render-output.ts';
 import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
 import { FILE_FLAG, NODE_FLAGS } from './node-flags.ts';
@@ -20,6 +26,11 @@ const NO_NODE_HINT =
   'hint: no data directory was given, so a running node was asked. Name another node with --url, or a data directory with --data-dir.';
 
 const OWN_FLAGS = ['--url', '--timeout', '--web-client-config'] as const;
+
+/** If `--url` lists several members, the next member is asked after this long a wait for other queries. */
+const BUSY_MS = 20_000;
+/** The bar shows a step of the tool for this long. Without a newer step, it then says only that the node is working. */
+const STEP_MS = 3_000;
 
 interface Given {
   readonly own: ReadonlyMap<string, string>;
@@ -35,6 +46,8 @@ type Outcome =
       readonly exit: ExitCode;
       readonly message: string;
       readonly canTryNext?: boolean;
+      /** True if the member was left only because it is busy with other queries. */
+      readonly isBusy?: boolean;
     };
 
 /** Where the output of a tool goes. If `file` is given, the tool's result goes into that file, and not to `out`. */
@@ -42,6 +55,7 @@ interface Targets {
   readonly out: Output;
   readonly diagnostics: Output;
   readonly file: string | undefined;
+  readonly bar: Bar;
 }
 
 /**
@@ -67,26 +81,45 @@ export async function askTool(
   const [name = '', ...flags] = rest;
   // The format that the file name implies goes first. The last `--output` wins, so the user's flag overrides it.
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
-  const query = new URLSearchParams({ catch_up: 'true' });
+  const query = new URLSearchParams({ catch_up: 'true', progress: 'true' });
   if (stdout.columns !== undefined) query.set('columns', String(stdout.columns));
   for (const arg of [name, ...format, ...flags, ...zoneFlag(name, flags)]) query.append('arg', arg);
   const hint = own.has('--url') || typeof node.url !== 'string' ? '' : `\n${NO_NODE_HINT}`;
-  const outcome = await askInTurn(node, (url) =>
-    printAnswer({ url, query, hint }, node, { out, diagnostics, file }),
-  );
+  const targets = { out, diagnostics, file, bar: barOn(stderr) };
+  const { url: list } = node;
+  let busy: string | undefined;
+  let outcome: Outcome = await askInTurn(node, async (url) => {
+    const waitMsMax = typeof list === 'string' ? Infinity : BUSY_MS;
+    const answered = await printAnswer({ url, query, hint, waitMsMax }, node, targets);
+    if (!answered.ok && answered.isBusy === true) busy ??= url;
+    return answered;
+  });
+  // No member had time, so wait for the first member that was only busy.
+  if (busy !== undefined && typeof list !== 'string' && list.chosen === undefined) {
+    list.chosen = busy;
+    outcome = await printAnswer({ url: busy, query, hint, waitMsMax: Infinity }, node, targets);
+  }
+  targets.bar.clear();
   if (!outcome.ok) return diagnostics.fail(outcome.exit, outcome.message);
   // The first member needs no mention, except for snapshots, which each member keeps for itself.
-  const { url: list } = node;
   if (typeof list !== 'string' && (list.chosen !== list.all[0] || name === 'snapshot'))
     await diagnostics.lines([`note: the answer comes from ${list.chosen}`]);
   return outcome.exit;
 }
 
-/** Prints the answer of one member. `hint` is appended to the error if the member does not respond. */
+/**
+ * Prints the answer of one member. `hint` is appended to the error if the member does not respond. `waitMsMax` is how
+ * long the query may wait for other queries of the member.
+ */
 async function printAnswer(
-  asked: { readonly url: string; readonly query: URLSearchParams; readonly hint: string },
+  asked: {
+    readonly url: string;
+    readonly query: URLSearchParams;
+    readonly hint: string;
+    readonly waitMsMax: number;
+  },
   { timeout: silenceMsMax, webClientConfig: web }: NodeFlags,
-  { diagnostics, file, out }: Targets,
+  { bar, diagnostics, file, out }: Targets,
 ): Promise<Outcome> {
   const url = `${asked.url}${HISTORY_PATHS.output}`;
   // Once a part of the answer is printed, no other member is asked, because it would print that part again.
@@ -94,16 +127,19 @@ async function printAnswer(
   const failure = (message: string, exit: ExitCode = EXIT.unavailable): Outcome => {
     return { ok: false, exit, message, canTryNext: exit === EXIT.unavailable && !hasPrinted };
   };
+  const refusal = (status: number, json: unknown, hint = ''): Outcome =>
+    failure(
+      `${errorText(url, { status, json })}${hint}`,
+      status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
+    );
+  const [began, showProgress] = [performance.now(), progressOn(bar)];
   try {
     const answer = await send(`${url}?${asked.query.toString()}`, { web, silenceMsMax });
     const { body, status } = answer;
     if (status !== 200) {
       const json = jsonOf(await textOf(answer), status);
       const hint = status === 401 ? ` (hint: ${credentialsHint(answer, web)})` : '';
-      return failure(
-        `${errorText(url, { status, json })}${hint}`,
-        status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
-      );
+      return refusal(status, json, hint);
     }
     let report = '';
     for await (const text of linesOf(body)) {
@@ -113,8 +149,15 @@ async function printAnswer(
         if (file === undefined || report === '') return { ok: true, exit };
         return { ok: true, exit: await writeReport(file, report, { exit, diagnostics }) };
       }
-      if ('err' in line) await diagnostics.text(line.err);
-      else if (file !== undefined) report += line.out;
+      if ('err' in line) {
+        if (line.refused !== undefined) return refusal(line.refused.status, line.refused.message);
+        if (line.waits === true && performance.now() - began > asked.waitMsMax) {
+          const message = `${url} is busy with other queries`;
+          return { ok: false, exit: EXIT.unavailable, message, canTryNext: true, isBusy: true };
+        }
+        if (line.err === '') showProgress(line);
+        else await diagnostics.text(line.err);
+      } else if (file !== undefined) report += line.out;
       else {
         hasPrinted = true;
         await out.text(line.out);
@@ -127,6 +170,18 @@ async function printAnswer(
     const { code, message } = error as NodeJS.ErrnoException;
     return failure(`${url} did not respond: ${message || code}${asked.hint}`);
   }
+}
+
+/** Returns a function that draws `bar` for each sign of life in the answer of a node. */
+function progressOn(bar: Bar): (line: Extract<ToolLine, { err: string }>) => void {
+  let last: { readonly step: ToolProgress; readonly at: number } | undefined;
+  return ({ progress, waits = false }) => {
+    const now = performance.now();
+    if (progress !== undefined) last = { step: progress, at: now };
+    const text = waits ? 'waiting for other queries on the node' : 'the node is working';
+    const step = last !== undefined && now - last.at < STEP_MS ? last.step : { text };
+    bar.show(() => step);
+  };
 }
 
 /** Parses the flags that say which node to ask, or their environment variables. */

@@ -4,10 +4,10 @@
  * The number of entries is unknown before the log is read. The last entry is therefore estimated from the snapshots.
  */
 
-import type { Writable } from 'node:stream';
 import { withCommas } from '../../base/lib/text/counted.ts';
 import { durationText, MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import type { Point } from '../../replay/recording/point.ts';
+import { barOn, type Bar, type BarStream } from '../shared/progress-bar.ts';
 
 /** What the bar needs of a recording. Both lists are in ascending order. */
 interface Outline {
@@ -16,23 +16,15 @@ interface Outline {
 }
 
 export class Progress {
-  readonly #stream: Writable;
-  readonly #isShown: boolean;
+  readonly #bar: Bar;
   readonly #lastIndex: number;
   /** Where and when the current pass over the log began. */
   #began = { index: 0, at: 0 };
   #index = Infinity;
-  #drawnAt = -Infinity;
-  #isDrawn = false;
 
   /** `to` is the end of the range, or null for the end of the log. */
-  constructor(
-    stream: Writable & { readonly isTTY?: boolean },
-    recording: Outline,
-    to: Point | null,
-  ) {
-    this.#stream = stream;
-    this.#isShown = stream.isTTY === true;
+  constructor(stream: BarStream, recording: Outline, to: Point | null) {
+    this.#bar = barOn(stream);
     this.#lastIndex = indexNear(recording, to);
   }
 
@@ -41,29 +33,24 @@ export class Progress {
    * new pass. A command with several passes names each in `pass`, because the time left applies only to that pass.
    */
   at(index: number, pass = ''): void {
-    if (!this.#isShown) return;
-    const now = performance.now();
-    if (index < this.#index) this.#began = { index, at: now };
+    if (index < this.#index) this.#began = { index, at: performance.now() };
     this.#index = index;
-    if (now - this.#drawnAt < REDRAW_MS) return;
-    this.#drawnAt = now;
-    this.#isDrawn = true;
-    const [done, left] = [index - this.#began.index, Math.max(0, this.#lastIndex - index)];
-    const bar = '#'.repeat(Math.round((WIDTH * done) / (done + left || 1))).padEnd(WIDTH, '.');
-    const tookMs = now - this.#began.at;
-    const isKnown = tookMs >= ESTIMATE_AFTER_MS && done > 0 && left > 0;
-    const parts = [
-      `entry ${withCommas(index)}`,
-      pass,
-      isKnown ? leftText((tookMs * left) / done) : '',
-    ];
-    this.#stream.write(`\r[${bar}] ${parts.filter((each) => each !== '').join(', ')}\u001b[K`);
+    this.#bar.show(() => {
+      const [done, left] = [index - this.#began.index, Math.max(0, this.#lastIndex - index)];
+      const tookMs = performance.now() - this.#began.at;
+      const isKnown = tookMs >= ESTIMATE_AFTER_MS && done > 0 && left > 0;
+      const parts = [
+        `entry ${withCommas(index)}`,
+        pass,
+        isKnown ? leftText((tookMs * left) / done) : '',
+      ];
+      return { done: done / (done + left || 1), text: parts.filter(Boolean).join(', ') };
+    });
   }
 
   /** Erases the bar, so that the next output starts on an empty line. */
   clear(): void {
-    if (this.#isDrawn) this.#stream.write('\r\u001b[K');
-    this.#isDrawn = false;
+    this.#bar.clear();
   }
 }
 
@@ -87,8 +74,5 @@ function leftText(ms: number): string {
   return `${durationText(unitMs * Math.ceil(ms / unitMs))} left`;
 }
 
-const WIDTH = 30;
-/** The minimum time between two redraws. Ten redraws a second look smooth. */
-const REDRAW_MS = 100;
 /** An earlier estimate would be far too long, because V8 has not yet compiled the fold. */
 const ESTIMATE_AFTER_MS = 2_000;

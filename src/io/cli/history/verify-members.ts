@@ -143,7 +143,7 @@ const outputSchema = z.string().transform((text) => {
   return {
     exit: lines.find((line) => 'exit' in line)?.exit,
     head: headSchema.safeParse(jsonOrNull(first)).data?.snapshot,
-    problem: lines.findLast((line) => 'err' in line)?.err.trim() ?? '',
+    problem: lines.flatMap((line) => ('err' in line && line.err.trim()) || []).at(-1) ?? '',
   };
 });
 

@@ -22,11 +22,11 @@ export function urlOption(): Option {
 
 /** Returns the flags of a history command that asks a node. `readNodeFlags` parses their values. */
 export function historyNodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
-  // The default is long because the node may answer another query first, and may read a long log before it prints.
+  // The default is long because a node of release 0.6.0 sends nothing while it reads a long log.
   // TOCSIN_TIMEOUT does not apply, because people set it to the few seconds that suit other commands.
   const timeout = new Option(
     '--timeout <duration>',
-    "how long to wait for each part of the node's answer",
+    'how long the node may be silent; a node that is working sends signs of life',
   ).default('5m');
   return [urlOption(), timeout, webClientOption()];
 }

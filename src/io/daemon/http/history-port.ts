@@ -17,6 +17,8 @@ export interface HistoryQuery {
   readonly isBackground?: boolean;
   /** Set if the client has the scope `admin`. It is no part of `url`, because the client writes the query of `url`. */
   readonly isAdmin?: true;
+  /** Set if the query may wait for its turn without a time limit, because its client gets signs of life meanwhile. */
+  readonly isPatient?: true;
   /** The last applied entry when the query arrived. The answer ends there. By default, it ends where its work begins. */
   readonly until?: { readonly appliedIndex: number; readonly appliedAt: number };
 }
@@ -31,7 +33,18 @@ export type HistoryAnswer =
   /** The query got no answer, because the queue was full or the query timed out. */
   | { readonly ok: false; readonly status: 429 | 503; readonly message: string };
 
+/** A query is `stuck` if it has its turn, but has done no work for some time. */
+export type QueryState = 'waiting' | 'working' | 'stuck';
+
 export interface History {
-  /** Runs a query. Never rejects. The caller aborts `gone` when the client disconnects. */
-  ask(query: HistoryQuery, gone: AbortSignal): Promise<HistoryAnswer>;
+  /**
+   * Runs a query. Never rejects. The caller aborts `gone` when the client disconnects.
+   *
+   * With `onState`, the caller follows the state of the query, and the query may take as long as it keeps working.
+   */
+  ask(
+    query: HistoryQuery,
+    gone: AbortSignal,
+    onState?: (state: QueryState) => void,
+  ): Promise<HistoryAnswer>;
 }

@@ -16,6 +16,7 @@ import type { HttpEnv } from './env.ts';
 import type { History, HistoryQuery } from './history-port.ts';
 import type { HttpModules } from './modules.ts';
 import type { Serve } from './serve.ts';
+import { askToolOf } from './tool-answer.ts';
 
 /**
  * Returns the middleware that sends reads with `at=POINT` to the history thread. It responds with 400 if the route does
@@ -43,21 +44,23 @@ const HAS_PAST = [
 export function historyRoutes(
   serve: Serve,
   prefix: string,
-  { history, node, normalSeriesName }: HttpModules,
+  { clock, history, node, normalSeriesName }: HttpModules,
 ): void {
   serve(API.history.timeline, (c) => fromHistory(c, prefix, history));
   serve(API.history.incidents, (c) => fromHistory(c, prefix, history));
   serve(API.history.explain, (c) => fromHistory(c, prefix, history));
   serve(API.history.pages, (c) => fromHistory(c, prefix, history));
   serve(API.history.review, (c) => fromHistory(c, prefix, history));
-  serve(API.history.output, async (c) => {
-    // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
-    const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;
-    const closed = Object.entries(TABLE_ACCESS)
-      .flatMap(([table, { scope }]) => (hasScope(c.get('scopes'), scope) ? [] : table))
-      .join();
-    return fromHistory(c, prefix, history, { behind: refusal?.message ?? '', closed });
-  });
+  serve(API.history.output, (c) =>
+    askToolOf(c, { clock, history }, async () => {
+      // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
+      const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;
+      const closed = Object.entries(TABLE_ACCESS)
+        .flatMap(([table, { scope }]) => (hasScope(c.get('scopes'), scope) ? [] : table))
+        .join();
+      return queryOf(c, prefix, { behind: refusal?.message ?? '', closed });
+    }),
+  );
   serve(API.history.readings, (c) => {
     const series = normalSeriesName(c.req.query('series') ?? '');
     if (series === null)
@@ -71,19 +74,27 @@ export function historyRoutes(
 }
 
 /** Forwards the request to the history thread, with `parameters` added to its query. */
-async function fromHistory(
+function fromHistory(
   c: Context<HttpEnv>,
   prefix: string,
   history: History,
   parameters: Readonly<Record<string, string>> = {},
 ): Promise<Response> {
+  return askHistory(c, history, queryOf(c, prefix, parameters));
+}
+
+function queryOf(
+  c: Context<HttpEnv>,
+  prefix: string,
+  parameters: Readonly<Record<string, string>>,
+): HistoryQuery {
   const { searchParams } = new URL(c.req.url);
   // In the router's path, the slashes of a name are escaped even if a proxy has decoded them. Each `%` begins an escape.
   const pathname = encodeURI(c.req.path).replaceAll('%25', '%');
   for (const [name, value] of Object.entries(parameters)) searchParams.set(name, value);
   const url = `${pathname.slice(prefix.length)}?${searchParams.toString()}`;
   const isAdmin = hasScope(c.get('scopes'), 'admin');
-  return askHistory(c, history, { url, ...(isAdmin && { isAdmin }) });
+  return { url, ...(isAdmin && { isAdmin }) };
 }
 
 /** Responds with the history thread's answer. The query is cancelled if the client disconnects. */

@@ -80,15 +80,30 @@ export const readingsSchema = z
 
 export type ReadingsAnswer = z.infer<typeof readingsSchema>;
 
+const toolProgressSchema = z.object({
+  done: z.number().optional().describe('The share that is done, from 0 to 1. Absent if unknown.'),
+  text: z.string().describe('The text beside the progress bar.'),
+});
+
+export type ToolProgress = z.infer<typeof toolProgressSchema>;
+
 /** One line of `GET /tocsin/v1/history/output`. */
 export const toolLineSchema = z
   .union([
     z.object({ out: z.string() }),
-    z.object({ err: z.string() }),
+    z.object({
+      err: z.string(),
+      progress: toolProgressSchema.optional(),
+      waits: z.boolean().optional().describe('True while the query waits for other queries.'),
+      refused: z
+        .object({ status: z.int(), message: z.string() })
+        .optional()
+        .describe('Why the query has failed after the response began. No exit code follows.'),
+    }),
     z.object({ exit: z.int() }),
   ])
   .describe(
-    'A piece of what the tool printed to stdout or stderr. The last line has the exit code.',
+    'A piece of what the tool printed to stdout or stderr. The last line has the exit code. While the tool prints nothing, lines with an empty `err` show that the node is working.',
   );
 
 export type ToolLine = z.infer<typeof toolLineSchema>;
@@ -244,6 +259,10 @@ export const HISTORY_OPERATIONS = {
       inQuery(
         'catch_up',
         'If `true`, the member first waits up to 10 seconds to catch up with the leader. If that fails, the output begins with a warning.',
+      ),
+      inQuery(
+        'progress',
+        'If `true`, the response has lines with `progress`, and the query waits for its turn without a time limit. The response may then begin before the query does, and report a refusal in a line with `refused`.',
       ),
       inQuery(
         'columns',

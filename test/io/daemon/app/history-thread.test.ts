@@ -17,20 +17,22 @@ import { InstantNode } from '../../../support/instant-node.ts';
 /**
  * A thread that answers `/fine`, never answers `/hangs`, exits at `/dies` and fails in the middle
  * at `/breaks`. At `/stalls` it sends only the head, and at `/throws` it reports an error after a part of the answer.
+ * At `/works` it never ends, and sends its flag `hasWorked`, so that the test can set the flag.
  */
 const PROGRAM = `
 import { parentPort } from 'node:worker_threads';
 const urls = new Map();
-parentPort.on('message', ({ id, kind, query }) => {
+parentPort.on('message', ({ id, kind, query, hasWorked }) => {
   const say = (message) => parentPort.postMessage({ id, ...message });
   if (kind === 'ask') {
     urls.set(id, query.url);
     if (query.url === '/dies') process.exit(1);
     if (query.url !== '/hangs') say({ kind: 'head', status: 200, headers: {} });
+    if (query.url === '/works') say({ kind: 'piece', bytes: hasWorked });
     return;
   }
   const url = urls.get(id);
-  if (url === undefined || url === '/hangs' || url === '/stalls') return;
+  if (url === undefined || url === '/hangs' || url === '/stalls' || url === '/works') return;
   if (url === '/breaks') process.exit(1);
   say({ kind: 'piece', bytes: new TextEncoder().encode(url) });
   say({ kind: 'end', error: url === '/throws' ? 'unreadable' : undefined });
@@ -162,6 +164,34 @@ describe('a history thread', () => {
     const begun = await ask('/stalls');
     clock.advance(HISTORY_LIMITS.queryMs);
     await expect(textOf(begun)).rejects.toThrow('use a shorter range');
+  });
+
+  it('lets a followed query run for as long as it works, and ends it when it stays stuck', async () => {
+    const { clock, thread } = open();
+    const states: string[] = [];
+    const gone = new AbortController().signal;
+    const answer = await thread.ask({ url: '/works' }, gone, (state) => states.push(state));
+    const reader = answer.body.getReader();
+    const { value: hasWorked } = await reader.read();
+
+    for (let ms = 0; ms < 2 * HISTORY_LIMITS.queryMs; ms += 2_000) {
+      Atomics.store(hasWorked, 0, 1);
+      clock.advance(2_000);
+    }
+    expect(new Set(states)).toEqual(new Set(['waiting', 'working']));
+
+    clock.advance(3 * HISTORY_LIMITS.stuckMs);
+    expect(states.at(-1)).toBe('stuck');
+    clock.advance(2 * HISTORY_LIMITS.queryMs);
+    await expect(reader.closed).rejects.toThrow('no progress for 300 s');
+  });
+
+  it('lets a patient query wait until it has its turn', async () => {
+    const { ask, clock, thread } = open();
+    void ask('/hangs');
+    const waiting = thread.ask({ url: '/fine', isPatient: true }, new AbortController().signal);
+    clock.advance(HISTORY_LIMITS.queryMs + HISTORY_LIMITS.cancelMs);
+    expect(await textOf(await waiting)).toBe('/fine');
   });
 
   it('has a bounded queue with a time limit', async () => {

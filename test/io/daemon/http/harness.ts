@@ -156,7 +156,7 @@ export async function openHarness(
     },
     lateAfterMs: () => harness.lateAfterMs,
     monitors: () => harness.monitors,
-    history: { ask: (query, gone) => harness.askHistory(query, gone) },
+    history: { ask: (...asked) => harness.askHistory(...asked) },
     failedReloads: () => harness.failedReloads,
     sendsTests: () => harness.sendsTests,
     webSettings: () => options.web ?? OPEN,

@@ -9,7 +9,7 @@
 
 import { Worker } from 'node:worker_threads';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { History, HistoryAnswer, HistoryQuery } from '../../http/history-port.ts';
+import type { History, HistoryAnswer, HistoryQuery, QueryState } from '../../http/history-port.ts';
 import { LANE_WIDTHS, laneOf, type Lane } from './lanes.ts';
 import type { FromThread, HistorySettings, Present, ToThread } from './protocol.ts';
 
@@ -17,8 +17,13 @@ export const HISTORY_LIMITS = {
   /** The most queries that may wait in one lane, and how long each may wait. */
   waiting: 16,
   waitMs: 20_000,
-  /** The timeout of one query, including the transfer of its answer. */
+  /**
+   * The timeout of one query, including the transfer of its answer. For a query whose state is followed, only the time
+   * without any work counts.
+   */
   queryMs: 300_000,
+  /** A query that has done no work for this long is reported as stuck. Loading a large state can take some seconds. */
+  stuckMs: 10_000,
   /** Replaces both `waitMs` and `queryMs` for a background query. */
   backgroundMs: 3_600_000,
   /** The thread is terminated, with all its queries, if a cancelled query has not stopped after this time. */
@@ -38,6 +43,7 @@ interface Job {
   readonly lane: Lane;
   readonly query: HistoryQuery;
   readonly cancelled: Int32Array;
+  readonly onState: ((state: QueryState) => void) | undefined;
   /** Resolves the query's promise. Null once the answer has begun. */
   resolve: ((answer: HistoryAnswer) => void) | null;
   body: ReadableStreamDefaultController<Uint8Array> | null;
@@ -75,7 +81,7 @@ export class HistoryThread implements History {
     this.#modules = modules;
   }
 
-  ask(query: HistoryQuery, gone: AbortSignal): Promise<HistoryAnswer> {
+  ask(query: HistoryQuery, gone: AbortSignal, onState?: Job['onState']): Promise<HistoryAnswer> {
     const lane = laneOf(query);
     if (gone.aborted) return Promise.resolve(refusal(503, NOBODY));
     if (countIn(lane, this.#waiting) >= HISTORY_LIMITS.waiting) {
@@ -88,16 +94,19 @@ export class HistoryThread implements History {
         lane,
         query,
         cancelled: new Int32Array(new SharedArrayBuffer(4)),
+        onState,
         resolve,
         body: null,
         isOver: false,
         cancelTimer: () => undefined,
       };
       const waitMs = lane === 'background' ? HISTORY_LIMITS.backgroundMs : HISTORY_LIMITS.waitMs;
-      job.cancelTimer = this.#modules.clock.after(waitMs, () => {
-        this.#end(job, refusal(503, 'timed out waiting for another query'));
-      });
+      if (query.isPatient !== true)
+        job.cancelTimer = this.#modules.clock.after(waitMs, () => {
+          this.#end(job, refusal(503, 'timed out waiting for another query'));
+        });
       gone.addEventListener('abort', () => this.#end(job, refusal(503, NOBODY)));
+      onState?.('waiting');
       this.#waiting.push(job);
       this.#next();
     });
@@ -131,12 +140,26 @@ export class HistoryThread implements History {
     this.#running.set(id, job);
     job.cancelTimer();
     const limitMs = lane === 'background' ? HISTORY_LIMITS.backgroundMs : HISTORY_LIMITS.queryMs;
-    job.cancelTimer = this.#modules.clock.after(limitMs, () => {
-      const seconds = limitMs / 1_000;
-      this.#end(job, refusal(503, `query timed out after ${seconds} s: use a shorter range`));
-    });
+    const hasWorked = new Int32Array(new SharedArrayBuffer(4));
+    if (job.onState !== undefined) this.#follow(job, hasWorked, 0);
+    else
+      job.cancelTimer = this.#modules.clock.after(limitMs, () => {
+        const seconds = limitMs / 1_000;
+        this.#end(job, refusal(503, `query timed out after ${seconds} s: use a shorter range`));
+      });
     const present = { ...this.#modules.present(), ...query.until };
-    this.#send({ kind: 'ask', id, query, present, cancelled });
+    this.#send({ kind: 'ask', id, query, present, cancelled, hasWorked });
+  }
+
+  /** Reports the state of a running query each second, and ends the query if it stays stuck. */
+  #follow(job: Job, hasWorked: Int32Array, idleMs: number): void {
+    if (idleMs >= HISTORY_LIMITS.queryMs)
+      return this.#end(job, refusal(503, `query made no progress for ${idleMs / 1_000} s`));
+    job.onState?.(idleMs < HISTORY_LIMITS.stuckMs ? 'working' : 'stuck');
+    job.cancelTimer = this.#modules.clock.after(FOLLOW_MS, () => {
+      const hasMoved = Atomics.exchange(hasWorked, 0, 0) === 1;
+      this.#follow(job, hasWorked, hasMoved ? 0 : idleMs + FOLLOW_MS);
+    });
   }
 
   #count(lane: Lane, result: Result): void {
@@ -276,6 +299,8 @@ export class HistoryThread implements History {
     this.#next();
   }
 }
+
+const FOLLOW_MS = 1_000;
 
 const NO_MEMORY =
   'the memory limit of this node leaves too little for it: raise the limit, or run the tool on a backup';

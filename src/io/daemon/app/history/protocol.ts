@@ -58,6 +58,8 @@ export type ToThread =
        * computation.
        */
       readonly cancelled: Int32Array;
+      /** Another flag in shared memory. The thread sets it to 1 at each checkpoint of the query, and the node resets it. */
+      readonly hasWorked: Int32Array;
     }
   /** Requests the next part of the answer. */
   | { readonly kind: 'more'; readonly id: number };

@@ -155,11 +155,11 @@ export class NodeJournal {
   attach(history: History): History {
     this.#history = history;
     return {
-      ask: async (query, gone) => {
+      ask: async (query, gone, onState) => {
         // An entry that is applied during the flush would look like a hole, and the query would fold the log for it.
         const { at: appliedAt, index: appliedIndex } = this.#modules.node.view();
         await this.flush();
-        return history.ask({ ...query, until: { appliedIndex, appliedAt } }, gone);
+        return history.ask({ ...query, until: { appliedIndex, appliedAt } }, gone, onState);
       },
     };
   }
