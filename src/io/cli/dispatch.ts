@@ -12,6 +12,7 @@ import { NODE_FLAGS } from './history/node-flags.ts';
 import { withAges } from './shared/ages.ts';
 import { forgetEmptyVariables } from './shared/environment.ts';
 import { withHelpLayout } from './shared/help-layout.ts';
+import { barOn } from './shared/progress-bar.ts';
 import { isClosed, OutputFailed } from './shared/render-output.ts';
 import { nameUnknownFlagsFirst, withSubcommands } from './shared/subcommands.ts';
 
@@ -42,6 +43,12 @@ Examples:
 /** The subcommands that take points as arguments. There, an age such as `-2h` would be mistaken for a flag. */
 const COMMANDS_WITH_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);
 
+/**
+ * The commands outside the group `history` that can take long. They and that group show a progress bar, so they must ask
+ * no question on the terminal, and print only through `Output`.
+ */
+const LONG_COMMANDS = ['backup', 'restore', 'snapshot', 'verify', 'oncall who', 'oncall shifts'];
+
 const program = new Command('tocsin')
   .description('An event-sourced, fault-tolerant alerter.')
   .version(FULL_VERSION, '-V, --version')
@@ -67,11 +74,17 @@ for (const [name, { description, group }] of Object.entries(COMMANDS)) {
   if (name === called) args = withSubcommand(command, args);
 }
 
+const bar = barOn(process.stderr);
+process.once('exit', () => bar.clear());
+
 for (const command of withSubcommands(program)) {
   command.showHelpAfterError('(add --help for the flags)').exitOverride();
   // Commander quotes an invalid value, and an invalid URL may contain a password.
   command.configureOutput({
-    outputError: (text, write) => write(text.replace(/(?<=--url(?:=| <url>' \w+ ')).*@/s, '…@')),
+    outputError: (text, write) => {
+      bar.clear();
+      write(text.replace(/(?<=--url(?:=| <url>' \w+ ')).*@/s, '…@'));
+    },
   });
   nameUnknownFlagsFirst(command);
 }
@@ -94,6 +107,15 @@ process.stdout.on('error', (error) => {
 process.stderr.on('error', () => undefined);
 
 try {
+  const isListed = [called, `${called} ${args[1]}`].some((name) => LONG_COMMANDS.includes(name));
+  await (isListed || COMMANDS[called]?.group === 'history' ? bar.during(run) : run());
+} catch (error) {
+  if (error instanceof OutputFailed) exitOnWriteError(error);
+  if (!(error instanceof CommanderError)) throw error;
+  process.exitCode = error.exitCode === 0 ? 0 : EXIT.usage;
+}
+
+async function run(): Promise<void> {
   if (suggestion !== null) program.error(suggestion);
   if (Object.hasOwn(NODE_FLAGS, called) && asksNode()) {
     const { excessForNode } = await import('./history/optional-directory.ts');
@@ -107,10 +129,6 @@ try {
     await program.parseAsync(COMMANDS_WITH_POINTS.has(called) ? withAges(args) : args, {
       from: 'user',
     });
-} catch (error) {
-  if (error instanceof OutputFailed) exitOnWriteError(error);
-  if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error.exitCode === 0 ? 0 : EXIT.usage;
 }
 
 /**
@@ -127,6 +145,7 @@ function asksNode(): boolean {
  */
 function exitOnWriteError({ message }: Error): never {
   try {
+    bar.clear();
     writeSync(
       2,
       `error: the output could not be written: ${message} (hint: the disk may be full)\n`,

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { askTool } from '../../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
+import { askNode } from '../../../src/io/cli/shared/ask-node.ts';
 import { SIGN_OF_LIFE_MS } from '../../../src/io/daemon/http/tool-answer.ts';
 import { openHarness } from '../daemon/http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
@@ -38,24 +39,34 @@ function ask(url: string, ...flags: readonly string[]) {
   return { stdout, stderr, exit: askTool(['replay', '--url', url, ...flags], { stdout, stderr }) };
 }
 
+test('a client shows that its query waits, and then erases the bar', async () => {
+  const { finish, url } = await nodeThatIs('waiting');
+  slowClock();
+  const { exit, stderr, stdout } = ask(url);
+
+  await expect.poll(() => stderr.text).toContain('waiting for other queries on the node');
+  finish();
+
+  expect(await exit).toBe(0);
+  expect(stdout.text).toBe('rows\n');
+  expect(stderr.text.endsWith('\r\u001b[K')).toBe(true);
+});
+
 test.for([
-  ['waiting', 'waiting for other queries on the node'],
-  ['working', 'the node is working'],
-] as const)(
-  'a client shows that its query is %s, and then erases the bar',
-  async ([state, text]) => {
-    const { finish, url } = await nodeThatIs(state);
-    slowClock();
-    const { exit, stderr, stdout } = ask(url);
+  ['a tool', (url) => ask(url, '--timeout=1s').exit.then((exit) => exit === 0)],
+  ['a streamed answer', (url) => askFor({ isStreamed: true }, url)],
+  ['an answer from the history', (url) => askFor({ readsHistory: true }, url)],
+] as const)('%s may take longer than the timeout', async ([, succeeds]) => {
+  const { finish, url } = await nodeThatIs('working');
+  setTimeout(finish, 1_500);
 
-    await expect.poll(() => stderr.text).toContain(text);
-    finish();
+  expect(await succeeds(url)).toBe(true);
+});
 
-    expect(await exit).toBe(0);
-    expect(stdout.text).toBe('rows\n');
-    expect(stderr.text.endsWith('\r\u001b[K')).toBe(true);
-  },
-);
+async function askFor(kind: object, url: string): Promise<boolean> {
+  const request = { method: 'GET', path: OUTPUT, textType: /json/, ...kind } as const;
+  return (await askNode(request, z.string(), { url, timeout: 1_000 })).ok;
+}
 
 test('a query that is stuck times out', async () => {
   const { exit, stderr } = ask((await nodeThatIs('stuck')).url, '--timeout=100ms');

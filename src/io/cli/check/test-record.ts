@@ -31,6 +31,7 @@ import { testOfIncident } from '../../tools/pipeline-test/test-of-incident.ts';
 import { testText } from '../../tools/pipeline-test/test-text.ts';
 import { sentenceOf } from '../history/range-options.ts';
 import { inRange } from '../history/recorded-range.ts';
+import { withProgress } from '../history/replay-progress.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { withCleanup } from '../shared/unfinished.ts';
@@ -51,7 +52,8 @@ export function recordTest(args: RecordArgs, { stderr }: Terminals): Promise<Exi
   const diagnostics = new Output(stderr);
   const { directory } = args;
   return inRange({ directory, written: args.range.range }, { stderr }, async (recording, range) => {
-    const incident = await readIncident(recording, await timesOf(recording, range));
+    const shown = withProgress(recording, stderr, range.to);
+    const incident = await readIncident(shown, await timesOf(shown, range));
     if (!incident.ok) return diagnostics.fail(EXIT.unknown, sentenceOf(incident));
     const written = await writeTest(incident.value, args);
     if (!written.ok) return diagnostics.fail(EXIT.refused, sentenceOf(written));

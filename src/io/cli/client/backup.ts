@@ -20,6 +20,7 @@ import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
+import { barOn, transferStep, type Bar } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
 import { zoneOption } from '../shared/time-flags.ts';
 import { withCleanup } from '../shared/unfinished.ts';
@@ -68,8 +69,8 @@ async function backup(
     const member = { ...flags, url };
     try {
       const written = await (file === '-'
-        ? toStdout(stdout, member, () => (isPrinting = true))
-        : toFile(file, member));
+        ? toStdout(stdout, member, barOn(stderr), () => (isPrinting = true))
+        : toFile(file, member, barOn(stderr)));
       return { ok: true, ...written } as const;
     } catch (error) {
       if (!(error instanceof CommandFailed)) throw error;
@@ -89,12 +90,16 @@ async function backup(
   return EXIT.ok;
 }
 
-function toFile(file: string, flags: NodeFlags): Promise<Written> {
+function toFile(file: string, flags: NodeFlags, bar: Bar): Promise<Written> {
   const unfinished = `${file}.unfinished-${process.pid}`;
   return withCleanup([unfinished], async () => {
     await refuseExisting(file);
-    const bytes = await fetchBackup(flags, (chunks) => write(unfinished, chunks));
-    const head = await validateBackup(createReadStream(unfinished), flags);
+    const bytes = await fetchBackup(flags, bar, (chunks) => write(unfinished, chunks));
+    const written = createReadStream(unfinished);
+    const head = await bar.during(
+      () => validateBackup(written, flags),
+      () => transferStep('checked', written.bytesRead, bytes),
+    );
     await publish(unfinished, file);
     return { ...head, bytes };
   });
@@ -104,7 +109,12 @@ function toFile(file: string, flags: NodeFlags): Promise<Written> {
  * Streams the backup to stdout and checks it on the way. No temporary file is used, because a container may have no
  * writable directory.
  */
-async function toStdout(stdout: Terminal, flags: NodeFlags, onPrint: () => void): Promise<Written> {
+async function toStdout(
+  stdout: Terminal,
+  flags: NodeFlags,
+  bar: Bar,
+  onPrint: () => void,
+): Promise<Written> {
   if (stdout.isTTY === true) {
     const hint = 'redirect it to a file, and run kubectl exec or docker exec without -t';
     throw new CommandFailed(EXIT.usage, `a backup is binary, and stdout is a terminal: ${hint}`);
@@ -118,7 +128,9 @@ async function toStdout(stdout: Terminal, flags: NodeFlags, onPrint: () => void)
       yield chunk;
     }
   }
-  const head = await fetchBackup(flags, (chunks) => validateBackup(copyToStdout(chunks), flags));
+  const head = await fetchBackup(flags, bar, (chunks) =>
+    validateBackup(copyToStdout(chunks), flags),
+  );
   return { ...head, bytes };
 }
 
@@ -142,6 +154,7 @@ type Chunks = AsyncIterable<Uint8Array>;
 /** Requests a backup from the node, and passes its bytes to `take`. */
 async function fetchBackup<Result>(
   flags: NodeFlags,
+  bar: Bar,
   take: (chunks: Chunks) => Promise<Result>,
 ): Promise<Result> {
   const { timeout, webClientConfig: web } = flags;
@@ -156,17 +169,19 @@ async function fetchBackup<Result>(
       const code = answer.status < 500 ? EXIT.refused : EXIT.unavailable;
       throw new CommandFailed(code, `${endpoint} answered ${answer.status}: ${text}`);
     }
-    return await take(chunksOf(answer.body, endpoint));
+    return await take(chunksOf(answer.body, endpoint, bar));
   } finally {
     answer.close();
   }
 }
 
-async function* chunksOf(body: Chunks, endpoint: string): Chunks {
+async function* chunksOf(body: Chunks, endpoint: string, bar: Bar): Chunks {
   let bytes = 0;
+  const step = () => transferStep('received', bytes);
   try {
     for await (const chunk of body) {
       bytes += chunk.length;
+      bar.show(step);
       yield chunk;
     }
   } catch (error) {

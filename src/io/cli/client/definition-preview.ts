@@ -14,6 +14,7 @@ import { TOCSIN_API } from '../../service/api/operation.ts';
 import { PREVIEW_PATH, previewSchema, type Preview } from '../../service/api/preview.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
+import { barOn } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
 import {
   cellLines,
@@ -65,7 +66,10 @@ export async function previewDefinitions(
   for (const { definition: check, located, name } of itemsOf('checks')) {
     const body = { check, from, to, ...Object.fromEntries(assumed) };
     const request = { method: 'POST', path: TOCSIN_API + PREVIEW_PATH, body } as const;
-    const asked = await askNode({ ...request, isRead: true }, previewSchema, flags);
+    const asked = await barOn(io.stderr).during(
+      () => askNode({ ...request, isRead: true, readsHistory: true }, previewSchema, flags),
+      () => ({ text: `previewing ${name}` }),
+    );
     if (!asked.ok) {
       if (asked.reason?.startsWith('check: ') !== true) return printFailure(asked, io);
       await stderr.lines([located(asked.reason.slice('check: '.length))]);

@@ -40,7 +40,7 @@ export async function whoWasOnCall(
   if (at >= Date.parse(now))
     return refused('--at is not in the past: for the future, use `tocsin oncall shifts`');
   const query = new URLSearchParams({ from: timeText(at), to: now });
-  const request = { method: 'GET', path: HISTORY_PATHS.shifts, query } as const;
+  const request = { method: 'GET', path: HISTORY_PATHS.shifts, query, readsHistory: true } as const;
   const served = await askNode(request, servedShiftsSchema, flags);
   if (!served.ok) return served;
   if (served.value.unknown[0]?.startsAt === timeText(at))

@@ -333,7 +333,7 @@ async function nodeShifts(name: string, flags: ListFlags): Promise<NodeResponse<
   if (flags.to !== undefined) query.set('to', iso(flags.to.at(flags.inputZone ?? zone, from)));
   const path = pathOf(name, 'shifts');
   const asked = await askNode(
-    { method: 'GET', path, query },
+    { method: 'GET', path, query, readsHistory: true },
     z.array(shiftSchema.unwrap().partial({ people: true }).transform(withPeople)),
     flags,
   );

@@ -6,7 +6,7 @@
  */
 
 import { createReadStream } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { Command } from 'commander';
 import type { StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
@@ -24,6 +24,7 @@ import {
   type BackupPart,
 } from '../../storage/disk/backup-format.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { barOn, transferStep } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
 import { tableLines } from '../shared/render-table.ts';
 import { withLocalTimes, zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
@@ -89,11 +90,19 @@ async function restore(
         `${directory} is not empty: give a directory that is empty or missing`,
       );
     }
+    const size = file === '-' ? undefined : (await stat(file).catch(() => undefined))?.size;
     const source = file === '-' ? process.stdin : createReadStream(file);
     const parts = readBackup(source, 'warn');
-    const { head, pages } = await readState(parts);
-    const restored = await createRestoredCluster(directory, head, pages, (folder) =>
-      restoreJournal(folder, head.clusterId, parts, (text) => output.lines([`warning: ${text}`])),
+    const [bar, step] = [barOn(stderr), () => transferStep('read', source.bytesRead, size)];
+    const { head, pages } = await bar.during(() => readState(parts), step);
+    const restored = await bar.during(
+      () =>
+        createRestoredCluster(directory, head, pages, (folder) =>
+          restoreJournal(folder, head.clusterId, parts, (text) =>
+            output.lines([`warning: ${text}`]),
+          ),
+        ),
+      step,
     );
     // After severe damage, the rest of the journal stays unread.
     source.destroy();

@@ -5,12 +5,7 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import {
-  HISTORY_PATHS,
-  toolLineSchema,
-  type ToolLine,
-  type ToolProgress,
-} from '../../service/api/history.ts';
+import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
 import { credentialsHint, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';
@@ -29,8 +24,7 @@ const OWN_FLAGS = ['--url', '--timeout', '--web-client-config'] as const;
 
 /** If `--url` lists several members, the next member is asked after this long a wait for other queries. */
 const BUSY_MS = 20_000;
-/** The bar shows a step of the tool for this long. Without a newer step, it then says only that the node is working. */
-const STEP_MS = 3_000;
+const WAITING = { text: 'waiting for other queries on the node' };
 
 interface Given {
   readonly own: ReadonlyMap<string, string>;
@@ -132,7 +126,7 @@ async function printAnswer(
       `${errorText(url, { status, json })}${hint}`,
       status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
     );
-  const [began, showProgress] = [performance.now(), progressOn(bar)];
+  const began = performance.now();
   try {
     const answer = await send(`${url}?${asked.query.toString()}`, { web, silenceMsMax });
     const { body, status } = answer;
@@ -155,8 +149,9 @@ async function printAnswer(
           const message = `${url} is busy with other queries`;
           return { ok: false, exit: EXIT.unavailable, message, canTryNext: true, isBusy: true };
         }
-        if (line.err === '') showProgress(line);
-        else await diagnostics.text(line.err);
+        const step = line.waits === true ? WAITING : line.progress;
+        if (step !== undefined) bar.show(() => step);
+        await diagnostics.text(line.err);
       } else if (file !== undefined) report += line.out;
       else {
         hasPrinted = true;
@@ -170,18 +165,6 @@ async function printAnswer(
     const { code, message } = error as NodeJS.ErrnoException;
     return failure(`${url} did not respond: ${message || code}${asked.hint}`);
   }
-}
-
-/** Returns a function that draws `bar` for each sign of life in the answer of a node. */
-function progressOn(bar: Bar): (line: Extract<ToolLine, { err: string }>) => void {
-  let last: { readonly step: ToolProgress; readonly at: number } | undefined;
-  return ({ progress, waits = false }) => {
-    const now = performance.now();
-    if (progress !== undefined) last = { step: progress, at: now };
-    const text = waits ? 'waiting for other queries on the node' : 'the node is working';
-    const step = last !== undefined && now - last.at < STEP_MS ? last.step : { text };
-    bar.show(() => step);
-  };
 }
 
 /** Parses the flags that say which node to ask, or their environment variables. */

@@ -46,6 +46,7 @@ import {
 } from './config-definitions.ts';
 import { clockOf, POINT_HELP, sentenceOf, zoneOption, type ZoneFlag } from './range-options.ts';
 import { inRecording } from './recorded-range.ts';
+import { withProgress } from './replay-progress.ts';
 
 interface Flags extends ZoneFlag {
   readonly output: Format;
@@ -126,7 +127,8 @@ function inSession(
 ): Promise<ExitCode> {
   const { stderr, stdout } = io;
   const diagnostics = new Output(stderr);
-  return inRecording(directory, { ...io, acceptsBackup: true }, async (recording) => {
+  return inRecording(directory, { ...io, acceptsBackup: true }, async (opened) => {
+    const recording = withProgress(opened, stderr, null);
     const damages: string[] = [];
     const clock = clockOf(flags);
     const session = { recording, read: { damages }, out: new Output(stdout), diagnostics, clock };

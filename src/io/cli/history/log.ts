@@ -20,6 +20,7 @@ import { outputOption, type Format } from '../shared/render-table.ts';
 import { logLines } from './log-print.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
+import { withProgress } from './replay-progress.ts';
 import { exitOfUnknown, missingLines, problemLines, unknownJson } from './replay-summary.ts';
 
 interface SeriesPattern {
@@ -115,7 +116,7 @@ async function printLog(
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const { clock, healed } = recording;
-  const scan = new EntryScan(recording, range);
+  const scan = new EntryScan(withProgress(recording, stderr, range.to), range);
   const readings = series && new ReadingRows(recording, series.matches);
   let count = 0;
   let hasFingerprints = false as boolean;

@@ -24,6 +24,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { outputOption } from '../shared/render-table.ts';
 import { inRecording } from './recorded-range.ts';
+import { withProgress } from './replay-progress.ts';
 import { exitOf, worstOf } from './replay-summary.ts';
 
 interface Flags {
@@ -42,7 +43,12 @@ export function messageCommand(io: CommandIo): Command {
     .addHelpText('after', HELP)
     .action(async (directory: string, asked: Asked, { output }: Flags) => {
       const run = (recording: Recording): Promise<ExitCode> =>
-        printMessages(recording, asked, output, io);
+        printMessages(
+          withProgress(recording, io.stderr, { kind: 'index', index: asked.index }),
+          asked,
+          output,
+          io,
+        );
       io.finish(await inRecording(directory, io, run));
     });
 }

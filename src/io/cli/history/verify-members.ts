@@ -14,6 +14,7 @@ import { askNode, fetchDocument, flagsForMember } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { PROBE_MS_MAX, urlOf, type NodeFlags } from '../shared/failover.ts';
+import { barOn } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
 import { cellText, listLines, type Column, type Format } from '../shared/render-table.ts';
 
@@ -58,7 +59,12 @@ export async function verifyMembers(
   // Any two members are compared at the last entry that both have applied, so a member that lags hides no difference.
   const applied = found.flatMap(({ appliedIndex }) => appliedIndex || []).sort((a, b) => a - b);
   const indexes = [...new Set(applied.slice(0, -1))];
-  const asked = await Promise.all(found.map((row) => withHashes(row, indexes, flags)));
+  let answered = 0;
+  const asked = await barOn(stderr).during(
+    () =>
+      Promise.all(found.map((row) => withHashes(row, indexes, flags).finally(() => answered++))),
+    () => ({ text: `${answered} of ${found.length} members have computed their hashes` }),
+  );
   const rows = asked.map((row) => judged(row, asked));
   const exit = EXITS.find(([state]) => rows.some((row) => row.state === state))?.[1] ?? EXIT.ok;
   const out = new Output(stdout);
@@ -112,8 +118,12 @@ async function withHashes(row: Row, indexes: readonly number[], flags: NodeFlags
     // The command needs no rows of the state, so it selects a table that has only one row.
     const args = ['snapshot', 'show', String(index), '--table=facts', '--output=jsonl'];
     const query = new URLSearchParams(args.map((arg): [string, string] => ['arg', arg]));
+    query.set('progress', 'true');
     const request = { method: 'GET', path: HISTORY_PATHS.output, query, textType: /json/ } as const;
-    const answer = await askNode(request, outputSchema, { ...flags, url: row.url });
+    const answer = await askNode({ ...request, isStreamed: true }, outputSchema, {
+      ...flags,
+      url: row.url,
+    });
     if (!answer.ok) return { ...row, hashes, state: 'no answer', problem: answer.message };
     const { exit, head, problem } = answer.value;
     if (head?.index === index) hashes.push({ ...head, chain: head.chain ?? null });
@@ -143,7 +153,10 @@ const outputSchema = z.string().transform((text) => {
   return {
     exit: lines.find((line) => 'exit' in line)?.exit,
     head: headSchema.safeParse(jsonOrNull(first)).data?.snapshot,
-    problem: lines.flatMap((line) => ('err' in line && line.err.trim()) || []).at(-1) ?? '',
+    problem:
+      lines
+        .flatMap((line) => ('err' in line && (line.refused?.message ?? line.err.trim())) || [])
+        .at(-1) ?? '',
   };
 });
 

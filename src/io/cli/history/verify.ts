@@ -10,6 +10,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { timeOrNull, timeTextIn } from '../../base/lib/time/time-text.ts';
+import { listJournal } from '../../replay/journal/files.ts';
 import { openOwnRecording } from '../../replay/recording/recording.ts';
 import {
   differingRoots,
@@ -31,6 +32,7 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import { printedZone, zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
+import { Progress } from './replay-progress.ts';
 import { verifyMembers } from './verify-members.ts';
 
 interface Flags extends ZoneFlag {
@@ -103,7 +105,17 @@ async function verifyDirectories(
       stores.push({ directory, recording: opened.recording });
       await new Output(stderr).lines(opened.recording.notes);
     }
-    const verification = await verify(stores, flags.replay);
+    const bars = new Map<string, Progress>();
+    for (const { directory, recording } of stores) {
+      // The journal shows where the log ends. Only a bar needs that before the log is read.
+      const journal = stderr.isTTY === true && {
+        journal: await listJournal(recording.directories),
+      };
+      bars.set(directory, new Progress(stderr, { ...recording, ...journal }, null));
+    }
+    const verification = await verify(stores, flags.replay, (directory, pass, index) =>
+      bars.get(directory)?.at(index, stores.length > 1 ? `${pass} of ${directory}` : pass),
+    );
     const exit = exitOf(verification);
     await new Output(stdout).lines(linesOf(verification, exit, flags));
     return exit;

@@ -12,11 +12,16 @@ export type { NodeFlags };
 /** The maximum size of an answer. It is generous, because the list of alerts can be long during a large outage. */
 const LIST_BYTES_MAX = 256 * 1024 * 1024;
 
-interface Request extends Pick<Call, 'method' | 'body' | 'textType' | 'answerBytesMax'> {
+interface Request extends Pick<
+  Call,
+  'method' | 'body' | 'textType' | 'answerBytesMax' | 'isStreamed'
+> {
   readonly path: string;
   readonly query?: URLSearchParams;
   /** Whether the request changes nothing, and may therefore be sent twice. By default, that is true only for GET. */
   readonly isRead?: boolean;
+  /** True if the node reads its history before it answers. The timeout then counts only while the node is not healthy. */
+  readonly readsHistory?: boolean;
 }
 
 const UNKNOWN_OUTCOME =
@@ -37,7 +42,7 @@ type NodeCall =
  * A change goes on only if the member cannot have received it.
  */
 export function callNode(
-  { path, query, isRead, ...request }: Request,
+  { path, query, isRead, readsHistory = false, ...request }: Request,
   flags: NodeFlags,
 ): Promise<NodeCall> {
   const asked = query?.toString() ?? '';
@@ -45,7 +50,8 @@ export function callNode(
   return askInTurn(flags, async (base): Promise<NodeCall> => {
     const url = `${base}${path}${asked === '' ? '' : '?'}${asked}`;
     const web = flags.webClientConfig;
-    const answer = await call({ ...request, url, timeoutMs: flags.timeout, web });
+    const probe = readsHistory && { healthUrl: `${base}/-/healthy` };
+    const answer = await call({ ...request, ...probe, url, timeoutMs: flags.timeout, web });
     if (answer.ok && (answer.status < 500 || typeof flags.url === 'string'))
       return { ...answer, url };
     if (!answer.ok && answer.isUnauthorized) return answer;

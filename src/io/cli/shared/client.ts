@@ -3,6 +3,7 @@
  * failure into a message for the user.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { parseDuration } from '../../base/lib/time/durations.ts';
 import { envOption } from './environment.ts';
@@ -23,6 +24,10 @@ export interface Call {
   readonly url: string;
   readonly body?: unknown;
   readonly timeoutMs: number;
+  /** True if `timeoutMs` applies to each pause in the answer, and not to the whole answer. */
+  readonly isStreamed?: boolean;
+  /** If set, this URL is asked during the wait, and each healthy answer starts `timeoutMs` again. */
+  readonly healthUrl?: string;
   /** The client's credentials and TLS settings, from `--web-client-config`. Undefined if that flag is not given. */
   readonly web: WebClient | undefined;
   /** The maximum size of the answer. A longer answer is an error. The default is 4 MiB. */
@@ -57,17 +62,30 @@ const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 export async function call({
   answerBytesMax = ANSWER_BYTES_MAX,
   body,
+  healthUrl,
+  isStreamed = false,
   method,
   textType,
   timeoutMs,
   url,
   web,
 }: Call): Promise<CallAnswer> {
-  const signal = AbortSignal.timeout(timeoutMs);
+  const waiting = new AbortController();
+  const { signal } = waiting;
+  const timer = isStreamed ? undefined : setTimeout(() => waiting.abort(), timeoutMs);
+  if (healthUrl !== undefined)
+    void whileHealthy(healthUrl, { signal, web }, timeoutMs, () => timer?.refresh());
   let isConnected = false;
   const onConnect = (): void => void (isConnected = true);
   try {
-    const answer = await send(url, { body, method, onConnect, signal, web });
+    const answer = await send(url, {
+      body,
+      method,
+      onConnect,
+      signal,
+      silenceMsMax: isStreamed ? timeoutMs : Infinity,
+      web,
+    });
     const { status } = answer;
     if (status === 401) {
       answer.close();
@@ -83,6 +101,35 @@ export async function call({
     const cause = signal.aborted ? `timed out after ${timeoutMs} ms` : causeOf(error as Error);
     const message = `${url} did not respond: ${cause}`;
     return isConnected ? { ok: false, message } : { ok: false, message, isUnsent: true };
+  } finally {
+    clearTimeout(timer);
+    waiting.abort();
+  }
+}
+
+/** A node ends a history query before this time. A healthy answer then comes from another member behind the same URL. */
+const PROBING_MS_MAX = 330_000;
+
+/** Calls `onHealthy` for each healthy answer of `url`, until `signal` aborts. */
+async function whileHealthy(
+  url: string,
+  request: { readonly signal: AbortSignal; readonly web: WebClient | undefined },
+  timeoutMs: number,
+  onHealthy: () => void,
+): Promise<void> {
+  const { signal } = request;
+  for (
+    const end = performance.now() + PROBING_MS_MAX;
+    !signal.aborted && performance.now() < end;
+  ) {
+    try {
+      await sleep(timeoutMs / 4, undefined, { signal });
+      const { close, status } = await send(url, request);
+      close();
+      if (status === 200) onHealthy();
+    } catch {
+      // The request itself reports a node that does not answer.
+    }
   }
 }
 

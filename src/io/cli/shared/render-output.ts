@@ -11,7 +11,7 @@
 import type { Writable } from 'node:stream';
 import type { ExitCode } from '../../base/exit.ts';
 import { escapedLines } from '../../base/lib/text/characters.ts';
-import { clearBar } from './progress-bar.ts';
+import { makeWayFor } from './progress-bar.ts';
 
 /** The streams of a subcommand: results go to stdout, messages go to stderr. */
 export interface Streams {
@@ -91,7 +91,7 @@ export class Output {
   async #write(text: string): Promise<void> {
     if (text === '' || this.isClosed) return;
     this.#beforeWrite();
-    clearBar();
+    makeWayFor(text, this.#stream);
     await new Promise<void>((resolve) => {
       this.#stream.write(text, (error) => {
         this.#error ??= error ?? null;

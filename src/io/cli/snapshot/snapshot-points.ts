@@ -18,6 +18,7 @@ import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-
 import { pointIn } from '../../replay/recording/written-range.ts';
 import { isBackup } from '../../storage/disk/backup-format.ts';
 import { sentenceOf } from '../history/range-options.ts';
+import { withProgress } from '../history/replay-progress.ts';
 import { worstOf } from '../history/replay-summary.ts';
 import type { ListedSnapshot, Session } from './snapshot-session.ts';
 
@@ -97,7 +98,10 @@ async function printProof(
   { index, replay, state }: FoldedPoint,
   showsProof: boolean,
 ): Promise<ExitCode> {
-  const { result, snapshot } = await proveByNextSnapshot(recording, { index, state });
+  const { result, snapshot } = await proveByNextSnapshot(
+    withProgress(recording, session.stderr, null, 'proof'),
+    { index, state },
+  );
   const [before] = replay.resumedAt;
   const next = `the snapshot at ${snapshot}`;
   if (result === 'differs') {
@@ -135,7 +139,9 @@ async function foldTo(
   const assumption = assumptionOf(name, point.value, clock);
   if (assumption !== null) await session.printNotice(`note: ${assumption}`);
   const damages: string[] = [];
-  const found = await stateAt(recording, point.value, { damages });
+  const found = await stateAt(withProgress(recording, session.stderr, point.value), point.value, {
+    damages,
+  });
   if (found === null) {
     for (const damage of damages) session.damage.addSentence(damage);
     const file = recording.logFolder;

@@ -18,6 +18,7 @@ import type {
   OpenedReadOnlySnapshots,
   ReadOnlySnapshots,
 } from '../../storage/snapshots/read-only.ts';
+import type { BarStream } from '../shared/progress-bar.ts';
 import { Output, type Streams } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
 import { DamageReport, type LostPage } from './snapshot-damage.ts';
@@ -87,7 +88,7 @@ async function inOpened(
     const session = new Session(
       { snapshots, lastIndex: io.lastIndex, checkpoint: io.checkpoint, isVerbose: io.isVerbose },
       new Output(io.stdout),
-      diagnostics,
+      io.stderr,
     );
     await diagnostics.lines(await exportNotesOf(directories));
     if (lacks?.isDamage === true) session.damage.addSentence(lacks.message);
@@ -132,6 +133,8 @@ export class Session {
   readonly checkpoint: SnapshotIo['checkpoint'];
   readonly isVerbose: SnapshotIo['isVerbose'];
   readonly out: Output;
+  /** The stream for the progress bar. */
+  readonly stderr: BarStream;
   /** The damage that was found; it is printed at the end of the command. */
   readonly damage = new DamageReport();
   readonly #diagnostics: Output;
@@ -146,14 +149,15 @@ export class Session {
       snapshots,
     }: Pick<Session, 'checkpoint' | 'isVerbose' | 'lastIndex' | 'snapshots'>,
     out: Output,
-    diagnostics: Output,
+    stderr: BarStream,
   ) {
     this.snapshots = snapshots;
     this.lastIndex = lastIndex;
     this.checkpoint = checkpoint;
     this.isVerbose = isVerbose;
     this.out = out;
-    this.#diagnostics = diagnostics;
+    this.stderr = stderr;
+    this.#diagnostics = new Output(stderr);
   }
 
   /** Returns the width at which the lines of an output format wrap, or undefined if they do not wrap. */

@@ -1,6 +1,7 @@
 /** Reads every chunk of every snapshot in a store, for `tocsin snapshot ls` and `tocsin snapshot verify`. */
 
 import type { Manifest } from '../../base/ports/snapshots.ts';
+import { barOn } from '../shared/progress-bar.ts';
 import { damageOf, type Damage, type LostPage } from './snapshot-damage.ts';
 import type { Session, SnapshotState } from './snapshot-session.ts';
 
@@ -30,7 +31,12 @@ export async function surveyOf(session: Session): Promise<Survey> {
   const sizes = new Map<string, number>();
   const lost = new Map<string, LostPage>();
   const snapshots: SurveyedSnapshot[] = [];
-  for (const listed of await session.listed()) {
+  const all = await session.listed();
+  const step = () => ({
+    done: snapshots.length / all.length,
+    text: `snapshot ${snapshots.length + 1} of ${all.length}`,
+  });
+  for (const listed of all) {
     const { index } = listed;
     if (!listed.ok) {
       const { state, problem } = listed;
@@ -48,6 +54,7 @@ export async function surveyOf(session: Session): Promise<Survey> {
     const { manifest } = listed;
     const chunks = manifest.chunks.filter(([, hash]) => !sizes.has(hash) && !lost.has(hash));
     for await (const read of session.snapshots.pages({ ...manifest, chunks })) {
+      barOn(session.stderr).show(step);
       if (read.ok) sizes.set(read.hash, read.size);
       else lost.set(read.hash, read);
     }

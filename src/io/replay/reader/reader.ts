@@ -15,6 +15,7 @@ import { damageOf, loadChunks, type DamagedFile, type JournalFile } from '../jou
 import { recordsIn } from '../journal/records.ts';
 import { isThin } from '../journal/sections.ts';
 import { stretchesOf, type Stretch } from '../journal/stretches.ts';
+import { inSlices } from '../recording/checkpoints.ts';
 import { isAfter, isBefore } from '../recording/point.ts';
 import { earliestKnown } from '../recording/range.ts';
 import { knownUntil, type Recording } from '../recording/recording.ts';
@@ -216,8 +217,7 @@ export class HistoryReader {
         (cursor.last === null && cursor.range.to) || ({ kind: 'index', index } as const);
       const earliest = await earliestKnown(recording);
       const isInLog = earliest !== null && !isBefore(point, earliest.index, earliest.at);
-      const options = { onProgress: () => onProgress(cursor.last?.index ?? 0) };
-      const found = isInLog ? await stateAt(recording, point, options) : null;
+      const found = isInLog ? await stateAt(recording, point, { onProgress }) : null;
       this.lacksEnd = found === null || (cursor.last !== null && found.index !== index);
       if (found === null || this.lacksEnd) return null;
       this.replays.push(found.replay);
@@ -292,7 +292,7 @@ export class HistoryReader {
       return;
     }
     this.filesRead.add(file);
-    yield events;
+    yield* inSlices(events, this.recording.checkpoint);
   }
 
   /** Returns a gap event if the range ends before the cluster's first entry, or begins after the known history ends. */

@@ -39,3 +39,33 @@ async function* paced<T>(
     yield item;
   }
 }
+
+/** The number of items in a slice of {@link inSlices}. That many events take a few milliseconds. */
+const SLICE_ITEMS = 500;
+
+/**
+ * Yields `items` in slices, and awaits `checkpoint` between them. A day of the journal can take a minute, in which a
+ * query would otherwise look stuck. Read each slice to its end before the next slice.
+ */
+export async function* inSlices<T>(
+  items: Iterable<T>,
+  checkpoint?: Checkpoint,
+): AsyncGenerator<Iterable<T>, void, undefined> {
+  if (checkpoint === undefined) return yield items;
+  const iterator = items[Symbol.iterator]();
+  let hasMore = true as boolean;
+  // A slice is lazy, because the reader's state must be the state at the event that is being read.
+  function* slice(): Generator<T> {
+    for (let count = 0; count < SLICE_ITEMS; count++) {
+      const next = iterator.next();
+      if (next.done === true) return;
+      yield next.value;
+    }
+    hasMore = true;
+  }
+  while (hasMore) {
+    hasMore = false;
+    yield slice();
+    await checkpoint();
+  }
+}

@@ -29,7 +29,7 @@ export async function stateAt(
   {
     damages = [],
     onProgress = () => undefined,
-  }: { readonly damages?: string[]; readonly onProgress?: () => void } = {},
+  }: { readonly damages?: string[]; readonly onProgress?: (index: number) => void } = {},
 ): Promise<StateAt | null> {
   const entry = await entryUpTo(recording, point);
   if (entry === null) return snapshotAt(recording, point, recording.segments[0]);

@@ -55,6 +55,7 @@ const WORDING: ReadonlySet<string> = new Set(['annotations', 'changes', 'conditi
 export async function verifyJournal(
   recording: Recording,
   hasReplay: boolean,
+  onProgress: (index: number) => void,
 ): Promise<JournalReport | null> {
   const { damaged, files } = await listJournal(recording.directories);
   if (files.length + damaged.length === 0) return null;
@@ -64,6 +65,7 @@ export async function verifyJournal(
   const inUse = new Set(stretchesOf(files).map(({ file }) => file));
   let comparedEntries = 0;
   for (const file of files) {
+    onProgress(file.base.index);
     const chunks = await loadChunks(file, () => true).catch((error: unknown) => {
       damages.push(...[damageOf(file.path, error)?.problem ?? []].flat());
     });
@@ -74,7 +76,7 @@ export async function verifyJournal(
       range: { from: { kind: 'index', index: from }, to: { kind: 'index', index: to } },
       alertFilter: null,
       hasEvents: false,
-      onProgress: () => undefined,
+      onProgress,
       follower: {
         begin: ({ at }) => comparison.restart(at),
         entry: (folded) => comparison.take(folded, (name) => replay.seriesId(name)),

@@ -35,7 +35,10 @@ export interface Survey {
   readonly commitIndex: number;
 }
 
-export async function surveyOf(recording: Recording): Promise<Survey> {
+export async function surveyOf(
+  recording: Recording,
+  onProgress: (index: number) => void,
+): Promise<Survey> {
   const marks = new Map<number, string>();
   const missing: (readonly [number, number])[] = [];
   const damages = [...recording.problems];
@@ -53,6 +56,7 @@ export async function surveyOf(recording: Recording): Promise<Survey> {
     if (item.kind !== 'entry') continue;
     const { chain, entry } = item;
     const { index } = entry;
+    onProgress(index);
     if (firstIndex === 0) firstIndex = index;
     if (last !== null && index > last.index + 1) missing.push([last.index + 1, index - 1]);
     else if (before !== null && starts.has(index) && !isEqual(before, chain, entry)) {

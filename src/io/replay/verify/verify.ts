@@ -45,13 +45,20 @@ export interface Verification {
   readonly snapshots: readonly SnapshotReport[];
 }
 
-/** Without `hasReplay`, the files of a journal are only checked for damage. */
+/**
+ * Without `hasReplay`, the files of a journal are only checked for damage. `onProgress` gets the position in each pass
+ * over a store.
+ */
 export async function verify(
   stores: readonly NamedRecording[],
   hasReplay = true,
+  onProgress: (directory: string, pass: 'log' | 'journal', index: number) => void = () => undefined,
 ): Promise<Verification> {
   const surveyed: Surveyed[] = [];
-  for (const store of stores) surveyed.push({ ...store, survey: await surveyOf(store.recording) });
+  for (const store of stores) {
+    const survey = await surveyOf(store.recording, (at) => onProgress(store.directory, 'log', at));
+    surveyed.push({ ...store, survey });
+  }
   const reference = surveyed.toSorted((a, b) => compareLogs(b.survey, a.survey))[0];
   if (reference === undefined) return { clusterIds: [], stores: [], common: null, snapshots: [] };
   const divergences = new Map<Surveyed, number | null>();
@@ -68,7 +75,9 @@ export async function verify(
   for (const store of surveyed) {
     const partsAt = divergences.get(store) ?? null;
     const { marks: _marks, ...survey } = store.survey;
-    const journal = await verifyJournal(store.recording, hasReplay);
+    const journal = await verifyJournal(store.recording, hasReplay, (at) =>
+      onProgress(store.directory, 'journal', at),
+    );
     reports.push({
       ...survey,
       ...(journal && { journal, damages: [...survey.damages, ...journal.damages] }),
