@@ -8,7 +8,6 @@ import { hasIntegrations } from '../../../commands/config/definitions.ts';
 import { labelPairs } from '../../../commands/labels.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { receiverOf } from '../../service/queries/wording/names.ts';
-import type { Replay } from '../recording/run.ts';
 import {
   definitionOf,
   detailText,
@@ -18,6 +17,7 @@ import {
   type EventOf,
   type TimelineEvent,
 } from './timeline-event.ts';
+import type { TimelineSource } from './timeline-source.ts';
 
 export interface EventFilter {
   /** Shows only events about this receiver. The key of one integration is accepted too. */
@@ -113,7 +113,7 @@ export function isNeverHidden(event: TimelineEvent): boolean {
 export function isShown(
   event: TimelineEvent,
   filter: EventFilter,
-  run: Replay,
+  run: TimelineSource,
   words = () => '',
 ): boolean {
   if (isNeverHidden(event)) return true;
@@ -175,7 +175,7 @@ function mayBeDuplicate(event: TimelineEvent): boolean {
     : event.what === 'attempt' && event.possibleDuplicate;
 }
 
-function hasText(event: TimelineEvent, word: string, run: Replay): boolean {
+function hasText(event: TimelineEvent, word: string, run: TimelineSource): boolean {
   const has = (text: string): boolean => text.toLowerCase().includes(word);
   if (has(whoText(event)) || has(detailText(event))) return true;
   if (!('firing' in event)) return false;

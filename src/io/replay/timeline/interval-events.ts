@@ -10,14 +10,14 @@ import {
   intervalHolds,
   type LocalTimeIn,
 } from '../../../projections/fold/alerting/muting/muting.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { Range } from '../recording/point.ts';
-import type { Replay } from '../recording/run.ts';
 import type { TimelineEvent } from './timeline-event.ts';
+import type { TimelineSource } from './timeline-source.ts';
 
 export async function* withIntervals(
-  run: Replay,
+  run: TimelineSource,
   { localTimeIn, range }: { readonly localTimeIn: LocalTimeIn; readonly range: Range },
 ): AsyncGenerator<TimelineEvent, void, undefined> {
   const beginsAt = range.from?.kind === 'time' ? range.from.at : 0;
@@ -69,7 +69,7 @@ class Intervals {
 
   *until(
     { at, index }: { readonly at: number; readonly index: number },
-    state: State | null,
+    state: AlertingState | null,
   ): Generator<TimelineEvent> {
     const last = Math.floor(at / MINUTE_MS);
     const applied = state?.config ?? null;

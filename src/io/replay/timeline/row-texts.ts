@@ -20,7 +20,6 @@ import {
   worded,
 } from '../../service/queries/wording/sentences.ts';
 import { OUTAGE_REASONS } from '../reader/outages.ts';
-import type { Replay } from '../recording/run.ts';
 import { firingLine, resolvedLine } from '../story/alert-lines.ts';
 import { onCallText } from '../story/escalation-trail.ts';
 import * as sentences from '../story/progress.ts';
@@ -33,6 +32,7 @@ import {
   type EventOf,
   type TimelineEvent,
 } from './timeline-event.ts';
+import type { TimelineSource } from './timeline-source.ts';
 
 export interface RowText {
   readonly what: EventKind;
@@ -44,7 +44,7 @@ export interface RowText {
 }
 
 /** Returns the texts of an event's rows. `run` must still be at the entry of the event. */
-export function rowTexts(event: TimelineEvent, run: Replay): readonly RowText[] {
+export function rowTexts(event: TimelineEvent, run: TimelineSource): readonly RowText[] {
   const [alerts, muted] = [alertsOf(event), mutedTexts(event, run)];
   const isAllMuted = event.what === 'withhold' && event.reason === 'every alert is muted';
   if (muted.length > 0 && (isAllMuted || !isSelected(alerts, run))) return muted;
@@ -53,7 +53,7 @@ export function rowTexts(event: TimelineEvent, run: Replay): readonly RowText[] 
 }
 
 /** Returns a text for each cause that has muted some alerts of a decision. */
-export function mutedTexts(event: TimelineEvent, run: Replay): readonly RowText[] {
+export function mutedTexts(event: TimelineEvent, run: TimelineSource): readonly RowText[] {
   if (!('muted' in event) || event.muted.length === 0) return [];
   const byCause = new Map<string, string[]>();
   // A notification about other alerts can list an alert that a higher level inhibits.
@@ -71,7 +71,7 @@ export function mutedTexts(event: TimelineEvent, run: Replay): readonly RowText[
   });
 }
 
-function isSelected(fingerprints: readonly string[], { alertFilter }: Replay): boolean {
+function isSelected(fingerprints: readonly string[], { alertFilter }: TimelineSource): boolean {
   return alertFilter?.hasAny(fingerprints) ?? true;
 }
 
@@ -85,7 +85,7 @@ function alertsOf(event: TimelineEvent): readonly string[] {
 function subjectOf(
   event: TimelineEvent,
   alerts: readonly string[],
-  run: Replay,
+  run: TimelineSource,
 ): Pick<RowText, 'more' | 'subject'> {
   let [newest, newestAt] = [alerts[0] ?? '', -1];
   for (const key of alerts) {
@@ -101,7 +101,7 @@ function subjectOf(
   return { subject, more: Math.max(0, alerts.length - 1) };
 }
 
-function sentenceOf(event: TimelineEvent, state: Replay['state']): string {
+function sentenceOf(event: TimelineEvent, state: TimelineSource['state']): string {
   switch (event.what) {
     case 'firing': {
       const value = event.value === null ? '' : ` · value ${numberText(event.value)}`;
@@ -142,7 +142,7 @@ function sentenceOf(event: TimelineEvent, state: Replay['state']): string {
 
 function notificationSentence(
   event: EventOf<'notify' | 'withhold' | 'attempt' | 'accepted' | 'outcome' | 'replaced'>,
-  state: Replay['state'],
+  state: TimelineSource['state'],
 ): string {
   const recipient = recipientWords(event.integration, state);
   const row = state === null ? undefined : get(state.notifications, event.notification ?? '');

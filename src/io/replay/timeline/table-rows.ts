@@ -6,15 +6,15 @@
  */
 
 import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { AlertingState } from '../../../projections/fold/state/state.ts';
 import { entries } from '../../../projections/fold/state/store/table.ts';
 import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
-import type { Replay } from '../recording/run.ts';
 import { isOnRoutes, SOURCE_KINDS } from '../story/definitions.ts';
 import { Bursts } from './bursts.ts';
 import type { EventFilter } from './event-filter.ts';
 import { mutedTexts, rowTexts, type RowText } from './row-texts.ts';
 import type { EventKind, TimelineEvent } from './timeline-event.ts';
+import type { TimelineSource } from './timeline-source.ts';
 
 export interface TableRow extends RowText {
   readonly index: number;
@@ -36,7 +36,7 @@ interface QueuedRow extends TableRow {
 }
 
 export interface RowOptions {
-  readonly run: Replay;
+  readonly run: TimelineSource;
   readonly filter: EventFilter | null;
   /** Returns whether an event passes the filter. `words` returns the words of its rows, which `--text` searches too. */
   readonly isShown: (event: TimelineEvent, words: () => string) => boolean;
@@ -162,7 +162,10 @@ class RowQueue {
 }
 
 /** Returns whether the event changes no setting, or changes something that the routes of the selected alerts do not use. */
-function isUnrelated(event: TimelineEvent, { alertFilter, state, stateBefore }: Replay): boolean {
+function isUnrelated(
+  event: TimelineEvent,
+  { alertFilter, state, stateBefore }: TimelineSource,
+): boolean {
   if (alertFilter === null || state === null || stateBefore === null) return false;
   if (event.what === 'config') return event.changes?.length === 0;
   if (event.what === 'definition' && event.changes?.length === 0) return true;
@@ -176,7 +179,7 @@ function isUnrelated(event: TimelineEvent, { alertFilter, state, stateBefore }: 
 }
 
 /** Whether an override or an absence puts the person on call. No route shows that. */
-function hasOverride({ overrides }: State, person: string): boolean {
+function hasOverride({ overrides }: AlertingState, person: string): boolean {
   return [...entries(overrides)].some(([, { list }]) =>
     list.some((each) => peopleOfOverride(each).includes(person)),
   );
