@@ -87,6 +87,7 @@ async function responseTo(
     const { runTool } = await import('./node-tools.ts');
     const whyBehind = target.searchParams.get('behind') || undefined;
     const behind = behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) });
+    const columns = target.searchParams.get('columns');
     return runTool(target.searchParams.getAll('arg'), {
       directory: settings.dataDirectory,
       lastIndex: asked.present.appliedIndex,
@@ -96,7 +97,8 @@ async function responseTo(
       whyBehind,
       isAdmin,
       sendsProgress: target.searchParams.get('progress') === 'true',
-      columns: Math.trunc(Number(target.searchParams.get('columns'))) || undefined,
+      // A terminal that does not know its width has 0 columns.
+      columns: columns === null ? undefined : Math.trunc(Number(columns)) || 0,
       closedTables: target.searchParams.get('closed')?.split(',').filter(Boolean),
     });
   }

@@ -7,11 +7,21 @@ const PERIOD = ['--from', '--since', '--to', '--until', '--tz'];
 const RANGE = [...PERIOD, '--around', '--within'];
 const OUTPUT = ['-o', '--output'];
 const FILTERS = ['--receiver', '--what', '--cause', '--by', '--text', '--failed', '--uncertain'];
+const PROOF = ['--prove', '--no-prove'];
 const SEARCH_TERMS = ['--text', '--alert', '--person', '--policy', '--urgency', '--answer'];
 const PAGE_TIMES = ['--hour', '--weekday'];
 
 export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
-  replay: [...RANGE, ...OUTPUT, ...FILTERS, '--alert', '--full', '--no-color', '--verbose'],
+  replay: [
+    ...RANGE,
+    ...OUTPUT,
+    ...FILTERS,
+    '--alert',
+    '--full',
+    '--no-color',
+    '--verbose',
+    ...PROOF,
+  ],
   explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full', '--verbose'],
   incidents: [
     ...RANGE,

@@ -31,7 +31,17 @@ const replaySummarySchema = z.object({
 export const replaySchema = z.object({
   schema: z.literal('tocsin.replay/1'),
   moments: z.array(eventSchema),
-  summary: replaySummarySchema,
+  summary: replaySummarySchema.extend({
+    journal: z
+      .object({
+        days: z.number().describe('The number of days that were read from the journal.'),
+        leftOut: z
+          .object({ breaches: z.number(), daysWithoutRoutine: z.array(z.string()).readonly() })
+          .describe('The events that the timeline lacks, because the journal has left them out.'),
+      })
+      .optional()
+      .describe('Present if the journal has answered. No root hash proves its events.'),
+  }),
 });
 
 const logSummarySchema = replaySummarySchema

@@ -9,15 +9,17 @@ import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
 import { leftOutSentences } from '../../replay/journal/left-out-breaches.ts';
 import type { Findings } from '../../replay/reader/findings.ts';
+import type { Tally } from '../../replay/recording/fold.ts';
 import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
-import type { Replay } from '../../replay/recording/run.ts';
 import type { Unknown } from '../../replay/recording/unknown.ts';
 import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import { cellText } from '../shared/render-table.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
 import type { Summary } from './replay-print.ts';
 
-export function summaryOf(run: Replay, tookMs: number, unknown = run.unknown): Summary {
+type Counted = Omit<Findings, 'tally'> & { readonly tally: Omit<Tally, 'firstAt'> };
+
+export function summaryOf(run: Counted, tookMs: number, unknown = run.unknown): Summary {
   const { tally, proof, resumedAt, damages, unreadable, tail } = run;
   const { entries, readings, firstIndex, lastIndex } = tally;
   return {
@@ -70,6 +72,8 @@ interface Closing {
   readonly isVerbose?: boolean | undefined;
   /** Whether to end with the result of the proof in any case. */
   readonly hasProof?: boolean;
+  /** True if the caller ends with {@link sourceLine}, which has that result. */
+  readonly omitsVerdict?: boolean;
   readonly unknown?: readonly Unknown[];
 }
 
@@ -87,7 +91,7 @@ export function closingLines(run: Findings, tookMs: number, closing: Closing): r
     ...(run.journal?.lacksEnd === true ? [LACKS_END] : []),
     ...leftOutSentences(run.journal?.breachesLeftOut ?? 0).map((text) => `note: ${text}`),
     ...alertFilterLines(run),
-    ...(isVerbose || hasProof ? [verdict(run, tookMs)] : []),
+    ...((isVerbose || hasProof) && closing.omitsVerdict !== true ? [verdict(run, tookMs)] : []),
   ];
 }
 
@@ -203,6 +207,15 @@ function verdict({ journal, tally, proof }: Findings, tookMs: number): string {
   if (entries === 0) return `${read} in ${took}`;
   const hasCompared = proof.compared + proof.differences.length > 0;
   return `${read} and ${what} in ${took}${hasCompared ? `; ${proofText(proof)}` : ''}`;
+}
+
+/** Returns the last line of a timeline, which says whether the log or the journal has answered. */
+export function sourceLine(run: Findings, tookMs: number): string {
+  const [text, { journal, tally }] = [verdict(run, tookMs), run];
+  if (journal === undefined) return `from the log: ${text}`;
+  if (tally.entries > 0) return `from the journal and the log: ${text}`;
+  const took = `${(tookMs / 1000).toFixed(1)} s`;
+  return `from the journal: read ${countedWithCommas(journal.days, 'day')} in ${took}; only --prove checks the root hashes`;
 }
 
 function proofText({ compared, matched, differences }: Findings['proof']): string {

@@ -1,6 +1,6 @@
 /**
- * `tocsin replay DATA-DIR` folds the recorded log and prints a timeline of events and notifications, with their
- * reasons. It checks the replayed state against the root hashes of the snapshots.
+ * `tocsin replay DATA-DIR` prints a timeline of events and notifications, with their reasons. It either folds the
+ * recorded log and checks the state against the root hashes of the snapshots, or reads the events from the journal.
  *
  * With `--against`, it folds a second log and prints where the decisions of the two differ. With the flags of a
  * what-if, it folds the same log a second time with a change.
@@ -13,11 +13,9 @@ import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { parseDuration } from '../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { listJournal } from '../../replay/journal/files.ts';
-import { outageNotes, Outages } from '../../replay/reader/outages.ts';
+import { outageNotes } from '../../replay/reader/outages.ts';
 import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { Replay } from '../../replay/recording/run.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import {
   parseAlertQuery,
@@ -52,11 +50,12 @@ import { inRange } from './recorded-range.ts';
 import { replayAgainst } from './replay-against.ts';
 import { linesOf, type Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
+import { openSource, type WantedSource } from './replay-source.ts';
 import {
   closingLines,
   exitOf,
   exitOfUnknown,
-  summaryOf,
+  sourceLine,
   verboseOption,
   worstOf,
 } from './replay-summary.ts';
@@ -67,6 +66,8 @@ export interface ReplayArgs extends WrittenRange {
   /** The argument that names an alert in place of `alert`. */
   readonly words?: string | undefined;
   readonly isVerbose?: boolean | undefined;
+  /** Whether to fold the log and prove the result. If undefined, only a table on a terminal may come from the journal. */
+  readonly prove?: boolean | undefined;
   readonly format: Format;
   /** Selects the events to show. Null or undefined shows all events. */
   readonly filter?: EventFilter | null;
@@ -89,6 +90,7 @@ interface Flags extends RangeFlags, WhatIfFlags {
   readonly alert?: AlertQuery;
   readonly against?: string;
   readonly otherCluster?: true;
+  readonly prove?: boolean;
   readonly color: boolean;
 }
 
@@ -131,6 +133,14 @@ export function replayCommand(io: CommandIo): Command {
       '--full',
       'print each event on a line of its own, with all ids and labels; same as -o wide',
     )
+    .option(
+      '--prove',
+      'evaluate all readings of the log again, and check the result against the snapshots',
+    )
+    .option(
+      '--no-prove',
+      'read the timeline from the journal, which is much faster and reaches further back',
+    )
     .addOption(verboseOption())
     .option('--no-color', 'disable colours; same as setting NO_COLOR')
     .addHelpText('after', HELP);
@@ -139,6 +149,8 @@ export function replayCommand(io: CommandIo): Command {
     const { alert = null, against, output, color, verbose: isVerbose } = flags;
     if (words !== undefined && (alert !== null || against !== undefined || hasChange(flags)))
       command.error(`error: too many arguments (hint: here, only --alert can name an alert)`);
+    if (flags.prove === false && (against !== undefined || hasChange(flags)))
+      command.error(NEEDS_LOG);
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
     if (against !== undefined) {
@@ -168,7 +180,8 @@ export function replayCommand(io: CommandIo): Command {
     const format = flags.full && output === 'table' ? 'wide' : output;
     const zone = flags.tz ?? null;
     const args = { directory, ...range, alert, format, color: isColored, filter, zone };
-    io.finish(await replay({ ...args, words, isVerbose, isFull: flags.full === true }, io));
+    const { full: isFull = false, prove } = flags;
+    io.finish(await replay({ ...args, words, isVerbose, isFull, prove }, io));
   });
 }
 
@@ -186,6 +199,9 @@ function filterOf(flags: Flags): EventFilter | null {
 const NOT_IN_WHAT_IF = ['what', 'by', 'failed', 'uncertain'] as const;
 
 const TOLERANCE_MS = 30_000;
+
+const NEEDS_LOG =
+  'error: --no-prove cannot be combined with --against or a what-if, because they must evaluate the readings of the log (hint: leave out --no-prove)';
 
 const TIMES_REQUIRED =
   'error: with --against, a range takes times: an index, config:N and silence:ID mean nothing in another log';
@@ -213,8 +229,11 @@ function timesOf({
 
 const HELP = `${POINT_HELP}
 
-The command replays the log and checks the result against the snapshots. Without --from, it replays
-the whole log. With --from, it starts at the newest snapshot before that point.
+The timeline has two sources, and the last line on stderr names the source that has answered.
+With --prove, the command replays the log, which has 14 days by default, and checks the result
+against the snapshots. With --no-prove, it reads the journal, which has 400 days by default, and
+replays the log only where the journal lacks events. --prove is the default, except for a table on
+a terminal if the range has many readings or begins before the log.
 
 The timeline shows a reading only if it starts or ends a breach; other readings are just counted.
 A notification is one line, at the time of its outcome, and a repetition is counted in its first
@@ -233,14 +252,16 @@ Exit codes (the first that applies):
   2  invalid command line
   5  stored data is damaged
   1  the replay failed, or the replayed state differs from a snapshot
-  3  part of the range is not known, because its entries are not in the log and no snapshot
-     covers them
+  3  part of the range is not known, because the source lacks it, or because the journal has left
+     out events that the filters would show
   1  with --against, the notifications of A and B differ
-  0  the replay matches the snapshots; with --against, A and B also have the same notifications
+  0  the timeline is complete, and a replay of the log matches the snapshots; with --against, A and
+     B also have the same notifications
 
 Examples:
   tocsin replay /var/lib/tocsin --from -2h
   tocsin replay HighCpu --from -1d
+  tocsin replay --no-prove --from -90d --what firing,resolved -o csv
   tocsin replay /var/lib/tocsin --around config:3 --within 10m
   tocsin replay /var/lib/tocsin --from 2026-01-05T03:00:00Z --to 2026-01-05T04:00:00Z
   tocsin replay /var/lib/tocsin --alert 'alertname=HighCpu,series=~"servers.web-1.*"'
@@ -251,13 +272,27 @@ Examples:
 export function replay(args: ReplayArgs, io: Terminals): Promise<ExitCode> {
   const { directory, words } = args;
   const { stderr, stdout } = io;
-  return inRange({ directory, written: args }, io, async (recording, range) => {
+  const wanted = wantedSource(args, stdout);
+  const readerIo = { ...io, acceptsBackup: wanted !== 'log' };
+  return inRange({ directory, written: args }, readerIo, async (recording, range) => {
     const diagnostics = new Output(stderr);
     const selector = words === undefined ? null : await selectorOf(words, recording, range, stderr);
     if (typeof selector === 'number') return selector;
     const alert = selector === null ? args.alert : valueOf(parseAlertQuery(selector));
-    return replayRecording(recording, { ...args, alert, range }, { stdout, stderr, diagnostics });
+    return replayRecording(
+      recording,
+      { ...args, alert, range, wanted },
+      { stdout, stderr, diagnostics },
+    );
   });
+}
+
+/** Scripts rely on the proof's exit code, so only a table that a person reads may come from the journal unasked. */
+function wantedSource({ format, prove }: ReplayArgs, stdout: Terminals['stdout']): WantedSource {
+  if (prove !== undefined) return prove ? 'log' : 'journal';
+  // A node that runs the command knows only the width of its client's terminal.
+  const isTerminal = stdout.isTTY === true || stdout.columns !== undefined;
+  return format === 'table' && isTerminal ? 'either' : 'log';
 }
 
 async function replayRecording(
@@ -270,20 +305,22 @@ async function replayRecording(
     filter = null,
     isFull = false,
     isVerbose,
+    wanted,
     zone = null,
-  }: ReplayArgs & { readonly range: Range },
+  }: ReplayArgs & { readonly range: Range; readonly wanted: WantedSource },
   { stdout, stderr, diagnostics }: Terminals & { readonly diagnostics: Output },
 ): Promise<ExitCode> {
   const began = performance.now();
   const progress = new Progress(stderr, recording, range.to);
   const alertFilter = alert === null ? null : new AlertFilter(alert);
   const onProgress = (index: number): void => progress.at(index);
-  const run = new Replay(recording, { range, alertFilter, onProgress });
+  const source = await openSource(recording, wanted, { range, alertFilter, filter, onProgress });
+  await diagnostics.lines(source.hints);
   const out = new Output(stdout, () => progress.clear());
   const isColored = color && stdout.isTTY === true && (format === 'table' || format === 'wide');
   const tookMs = (): number => performance.now() - began;
   const found = { count: 0 };
-  const [{ clock }, { unrecorded }] = [recording, run];
+  const [{ clock }, { run }] = [recording, source];
   const all = inWallTime(
     withIntervals(run, { localTimeIn: clock.calendar(localTimeIn), range }),
     recording,
@@ -302,8 +339,7 @@ async function replayRecording(
   const events = filter === null || rowsOf !== undefined ? all : filterEvents(all, passes);
   const causeText = (recorded: string): string => causeName(recorded, run.state);
   const options = { format, isColored, width: stdout.columns, zone, causeText, rowsOf };
-  const summary = (): Summary =>
-    clock.inWallTime(summaryOf(run, tookMs(), [...run.unknown, ...unrecorded]));
+  const summary = (): Summary => clock.inWallTime(source.ending(tookMs()).summary);
   await out.lines(linesOf(events, summary, options), { isEscaped: isColored });
   progress.clear();
   // The reader closed the output early, as `head` does, so the rest of the log need not be verified.
@@ -312,20 +348,20 @@ async function replayRecording(
   const isNothing = filter !== null && found.count === 0;
   const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
   if (problem !== null) return diagnostics.fail(EXIT.usage, problem);
-  const unknown = clock.inWallTime([...run.unknown, ...unrecorded]);
-  // The row of an outage stands at its end, so the table lacks an outage in which the range ends.
-  const outages = new Outages();
-  if (run.leaderAfterRange !== null) outages.take([run.leaderAfterRange]);
-  await diagnostics.lines(outageNotes(outages.within(range, clock), zone));
+  const { findings, missing, notes, outages, unknown: inLogTime } = source.ending(tookMs());
+  const unknown = clock.inWallTime(inLogTime);
+  await diagnostics.lines(outageNotes(outages, zone));
   if (isVerbose ?? unknown.length > 0) await diagnostics.lines(recording.remarks);
-  await diagnostics.lines(closingLines(run, tookMs(), { isVerbose, unknown, hasProof: true }));
-  await diagnostics.lines(await journalNotes(run, recording));
+  await diagnostics.lines(closingLines(findings, 0, { isVerbose, unknown, omitsVerdict: true }));
+  await diagnostics.lines([...missing.map((text) => `unknown: ${text}`), ...notes]);
   if (isNothing) await diagnostics.lines(['note: the filters exclude all events in the range']);
   if (isNothing && filter.what?.has('page'))
     await diagnostics.lines([
       'hint: the kind page is a page by hand; --what outcome shows who was paged',
     ]);
-  return worstOf([exitOf(run), exitOfUnknown(unknown)]);
+  await diagnostics.lines([sourceLine(findings, tookMs())]);
+  const exitOfMissing = missing.length > 0 ? EXIT.unknown : EXIT.ok;
+  return worstOf([exitOf(findings), exitOfUnknown(unknown), exitOfMissing]);
 }
 
 async function* inWallTime(
@@ -333,18 +369,6 @@ async function* inWallTime(
   { clock }: Recording,
 ): AsyncGenerator<TimelineEvent> {
   for await (const event of events) yield clock.inWallTime(event);
-}
-
-/** Returns a note if the journal has entries that the replay has lacked. */
-async function journalNotes({ unknown }: Replay, { directories }: Recording): Promise<string[]> {
-  if (unknown.length === 0) return [];
-  const { files } = await listJournal(directories);
-  const isInJournal = unknown.some(({ from, to }) =>
-    files.some(({ base, reach }) => reach.index >= from && base.index < (to ?? Infinity)),
-  );
-  const note =
-    'note: a replay reads only the log; the journal has more: with the same range, tocsin incidents lists its alerts, tocsin explain ALERT tells their stories, and tocsin report writes a postmortem';
-  return isInJournal ? [note] : [];
 }
 
 async function* filterEvents(

@@ -111,16 +111,17 @@ export class FromJournal implements EntryLookup {
     isLast: boolean,
   ): Promise<Iterable<TimelineEvent>> {
     const { first, isLost, question, range } = this.#cursor;
-    const { alertFilter, exact, isQuick, sections } = question;
+    const { alertFilter, exact, isQuick, isTimeline, sections } = question;
     const own = await this.selectedIn(file);
     const selected = own && [...new Set([...this.#selectedBefore, ...own])];
     const isIdle = selected?.length === 0;
     const isAtEdge = first === null || isLast;
     // Without a selected alert, only reloads matter, and these only once an alert has a history.
-    const isSkipped = isIdle && alertFilter?.size === 0 && !isLost && !isAtEdge;
+    const isSkipped = isIdle && alertFilter?.size === 0 && !isLost && !isAtEdge && !isTimeline;
     const startTables = first === null || isLost ? (question.startTables ?? []) : [];
     const tables = [...question.tables, ...startTables].filter((name) => {
       if (isSkipped) return false;
+      if (isTimeline && name === 'overrides') return true;
       return (
         (!isTooThin(file, question) && (!isIdle || isLast)) ||
         name === 'config' ||

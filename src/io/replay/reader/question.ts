@@ -58,6 +58,11 @@ export interface Question {
   readonly needsOnlyIncidents?: true | undefined;
   /** True if the events of the range are followed by the notes that its incidents got after their end and after the range. */
   readonly wantsLaterNotes?: true;
+  /**
+   * True for the timeline of `tocsin replay`. It keeps withdrawn notes. With an alert filter, it also has the events of days
+   * on which no selected alert occurs, such as the edit of its check.
+   */
+  readonly isTimeline?: true;
   /** `ends` finds the exact first and last entry of the range, and `counts` also counts its entries and readings. */
   readonly exact?: 'ends' | 'counts';
   /** The files to read, if the caller has listed them already. */

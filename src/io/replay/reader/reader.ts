@@ -48,7 +48,7 @@ export class HistoryReader {
   hasEarlier = false;
   /** Whether {@link foldEnd} has failed because the log no longer has the end of the range. */
   lacksEnd = false;
-  /** Null until the reading begins, and for a question that reads neither notes nor acknowledgements. */
+  /** Null until the reading begins, for a timeline, and for a question that reads neither notes nor acknowledgements. */
   amendments: Amendments | null = null;
   readonly #fromJournal: FromJournal;
   readonly #view: WallView;
@@ -186,7 +186,8 @@ export class HistoryReader {
     this.damagedFiles.push(...journal.damaged);
     const stretches = await this.#newestDays(stretchesIn(journal, question.range));
     const last = stretches.at(-1);
-    if (question.sections.has('events.noted') || question.sections.has('events.ack'))
+    const hasNotes = question.sections.has('events.noted') || question.sections.has('events.ack');
+    if (hasNotes && question.isTimeline !== true)
       this.amendments =
         question.amendments ?? new Amendments(this.recording, journal, question.range);
     for (const stretch of stretches) {

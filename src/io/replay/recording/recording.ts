@@ -368,7 +368,7 @@ async function nothingRecorded(directory: string, isMissing: boolean): Promise<F
   if (await isBackup(directory)) {
     const message =
       `${directory} is a backup, which has the state and the journal, but not the log that this command needs ` +
-      `(hint: try tocsin incidents ${directory}; explain, report, noise, review, config and snapshot also read a single backup)`;
+      `(hint: try tocsin incidents ${directory}; replay --no-prove, explain, report, noise, review, config and snapshot also read a single backup)`;
     return { ok: false, code: 'refused', message };
   }
   const what = isMissing ? await whatIsThere(directory) : 'the log is empty';

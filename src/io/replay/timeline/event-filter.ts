@@ -127,6 +127,17 @@ export function isShown(
   return words().toLowerCase().includes(text.toLowerCase());
 }
 
+/** Returns false if the filter hides every event of a kind that has no cause and is no failure, such as every breach. */
+export function mayShowUneventful(
+  filter: EventFilter | null,
+  kind: 'breach' | 'recovered' | 'ping' | 'withhold' | 'interval',
+): boolean {
+  if (filter === null) return true;
+  const { by, isFailed, isUncertain, receiver, what } = filter;
+  if (by !== null || isFailed || isUncertain || what?.has(kind) === false) return false;
+  return receiver === null || kind === 'withhold';
+}
+
 function concerns(event: TimelineEvent, receiver: string): boolean {
   if (event.what === 'dropped') return event.receiver === receiver;
   if (event.what === 'definition') return hasIntegrations(event.kind) && event.name === receiver;

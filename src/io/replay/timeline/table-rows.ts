@@ -62,8 +62,9 @@ export async function* tableRows(
 ): AsyncGenerator<TableRow> {
   const queue = new RowQueue(options);
   for await (const event of events) {
-    queue.take(event);
+    // Rows leave first, so that a source may leave out hidden events without changing which repetitions are counted.
     for (const row of queue.release(event.at - WAIT_MS, ROWS_MIN)) yield row;
+    queue.take(event);
   }
   yield* queue.release(Infinity, 0);
 }

@@ -143,14 +143,6 @@ it('the time between a backup and its restore is unknown, and the times around i
   expect((await run('explain', SECOND)).stdout).toContain('web-pager was notified');
 });
 
-it('a replay of a range that only the journal has says which tools read the journal', async () => {
-  const { dropLog, run } = await site();
-  await dropLog();
-  expect((await run('replay', '--to', '2026-01-06')).stderr).toContain(
-    'the journal has more: with the same range, tocsin incidents',
-  );
-});
-
 describe('tocsin verify', () => {
   it('accepts the journal of the log, and finds a damaged file', async () => {
     const { run, secondDay } = await site();
