@@ -80,12 +80,13 @@ import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
 import { admin } from './state/audit.ts';
 import type { Checks, Watchers } from './state/match/checks.ts';
 import { THIS_BUILD, type Build } from './state/reducers.ts';
+import type { SeriesIndex } from './state/series-index.ts';
 import type { State } from './state/state.ts';
 import { IdSet } from './state/store/id-set.ts';
 import { runToCompletion, type Interruptible } from './state/store/interruptible.ts';
 import type { NameIndex } from './state/store/name-index.ts';
 import { resumeListening } from './state/time/gaps.ts';
-import { Transaction, type SeriesIndex } from './state/transaction.ts';
+import { Transaction } from './state/transaction.ts';
 import type { Transition } from './state/transitions.ts';
 
 /** The result of folding one entry. */

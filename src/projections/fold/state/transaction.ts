@@ -8,13 +8,11 @@
 import { produce, setAutoFreeze, type Draft } from 'immer';
 import type { PushAlerts, RefreshAlerts } from '../../../commands/input/alerts.ts';
 import type { ForgottenBy } from '../../../commands/input/series.ts';
-import type { Checks, Watchers } from './match/checks.ts';
 import { offTickAt, offTickTimer } from './off-ticks.ts';
+import type { SeriesIndex } from './series-index.ts';
 import type { AppliedConfig, Facts } from './state.ts';
-import type { IdSet } from './store/id-set.ts';
 import type { Interruptible } from './store/interruptible.ts';
 import { LargeMap } from './store/large-map.ts';
-import type { NameIndex } from './store/name-index.ts';
 import { changedPagesInterruptibly, rowAt, rowsOf, type PagedTable } from './store/paged-table.ts';
 import { changedTableInterruptibly, entries, get, pagesOf, type Table } from './store/table.ts';
 import { changedTimersInterruptibly, type TimerChange, type Timers } from './store/timers.ts';
@@ -45,24 +43,6 @@ const TIMER_CHANGES_MAX = 32_768;
 
 /** The number of groups whose timers are compared before yielding to the event loop. */
 const GROUPS_PER_YIELD = 1_024;
-
-/**
- * Lookup structures for series. They are derived from the state and kept between entries, because every reading needs
- * them.
- */
-export interface SeriesIndex {
-  readonly ids: NameIndex;
-  readonly watchers: WeakMap<Checks, Watchers>;
-  /**
-   * The ids of series that are known to have no row in `breaches`, `undecided` or `newestPoints`. That is true of
-   * nearly all series. This is a cache, so some such series may be missing from it.
-   */
-  readonly withoutBreach: IdSet;
-  /** A bitmap of the series whose stored read time is known to equal `readTime` already: see `series/read-times.ts`. */
-  readonly recorded: { readTime: number; bits: Int32Array };
-  /** The rows of `tracks` that a reading may change in place, by series id: see `Projection.changeWindowsInPlace`. */
-  ownTracks?: (NumberedRow<'tracks'> | undefined)[];
-}
 
 /**
  * Turns deep freezing of new states on or off. Freezing catches a reducer that mutates a state, but takes as long as
