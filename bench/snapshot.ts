@@ -72,7 +72,7 @@ async function round(ids: readonly number[]): Promise<Round> {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-bench-'));
   const opened = await openSnapshotStore({ folder });
   if (!opened.ok) throw new Error(opened.message);
-  const projection = new Projection(base.state);
+  const projection = new Projection(base.keep());
   const full = await measured(() => save(opened.store, projection));
   apply(projection, readings(ids));
   const changed = await measured(() => save(opened.store, projection));
@@ -160,9 +160,9 @@ function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 }
 
-function save(store: SnapshotStore, { state }: Projection): Promise<SnapshotWritten> {
+function save(store: SnapshotStore, projection: Projection): Promise<SnapshotWritten> {
   const zeros = '00'.repeat(32);
-  return store.save(state, {
+  return store.save(projection.keep(), {
     reducerVersion: REDUCER_VERSION,
     clusterId: 'bench',
     index: ++index,

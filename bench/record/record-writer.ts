@@ -8,7 +8,7 @@
 import path from 'node:path';
 import type { Batch, Command } from '../../src/commands/command.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
-import type { View } from '../../src/io/base/ports/node.ts';
+import type { KeptView } from '../../src/io/base/ports/node.ts';
 import type { SnapshotStore } from '../../src/io/base/ports/snapshots.ts';
 import { Housekeeping } from '../../src/io/daemon/node/storage/housekeeping.ts';
 import type { VirtualLog } from '../../src/io/replay/what-if/virtual-leader.ts';
@@ -36,7 +36,7 @@ export interface RecordOptions {
 interface Waiting {
   readonly entry: LogEntry;
   readonly batch: Batch;
-  readonly view: View;
+  readonly view: KeptView;
 }
 
 /** Entries and bytes that wait for the disk: the states behind them are held meanwhile. */
@@ -54,7 +54,7 @@ export class RecordWriter implements VirtualLog {
   #bytes = 0;
   #index = 0;
   /** The view that housekeeping is shown. */
-  #view: View = { state: INITIAL_STATE, index: 0, term: 1, at: 0 };
+  #view: KeptView = { state: INITIAL_STATE, index: 0, term: 1, at: 0 };
   /** The index of a snapshot that housekeeping wants, and who waits for it. */
   #wanted = 0;
   #onSnapshot: (index: number) => void = () => undefined;
@@ -76,7 +76,8 @@ export class RecordWriter implements VirtualLog {
         log,
         snapshots,
         observer: { appended: nothing, applied: nothing, snapshotTaken: nothing },
-        view: () => {
+        view: () => this.#view,
+        keptView: () => {
           this.#wanted = this.#view.index;
           return this.#view;
         },
@@ -130,7 +131,7 @@ export class RecordWriter implements VirtualLog {
     }
     const index = ++this.#index;
     this.#projection.apply(index, batch);
-    const view = { state: this.state, index, term: 1, at };
+    const view = { state: this.#projection.keep(), index, term: 1, at };
     this.#waiting.push({ entry: { term: 1, index, type: 1, data }, batch, view });
     this.#bytes += data.length;
   }

@@ -114,7 +114,7 @@ export async function writeBusyLog(
       chain,
       config,
     };
-    await opened.store.save(projection.state, head);
+    await opened.store.save(projection.keep(), head);
   }
   await log.compressClosed();
   await log.close();

@@ -136,6 +136,10 @@ export class InstantNode implements NodeHandle {
     return { state: this.#projection.state, index: this.#index, term: 1, at: this.#at };
   }
 
+  keptView() {
+    return { ...this.view(), state: this.#projection.keep() };
+  }
+
   linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null> {
     const noLeader = {
       ok: false,

@@ -77,16 +77,17 @@ import { forgetSeries } from './sources/series/series-forgetting.ts';
 import { seriesIdsOf } from './sources/series/series-ids.ts';
 import { observe } from './sources/series/series.ts';
 import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
+import { SteadyWindows } from './sources/steps/steady.ts';
 import { admin } from './state/audit.ts';
 import type { Checks, Watchers } from './state/match/checks.ts';
 import { THIS_BUILD, type Build } from './state/reducers.ts';
 import type { SeriesIndex } from './state/series-index.ts';
-import type { State } from './state/state.ts';
+import type { KeptState, State } from './state/state.ts';
 import { IdSet } from './state/store/id-set.ts';
 import { runToCompletion, type Interruptible } from './state/store/interruptible.ts';
 import type { NameIndex } from './state/store/name-index.ts';
 import { resumeListening } from './state/time/gaps.ts';
-import { Transaction } from './state/transaction.ts';
+import { areStatesFrozen, Transaction } from './state/transaction.ts';
 import type { Transition } from './state/transitions.ts';
 
 /** The result of folding one entry. */
@@ -107,33 +108,42 @@ export interface Applied {
 export class Projection {
   #state: State;
   readonly #build: Build;
+  readonly #steady = new SteadyWindows();
   readonly #series: SeriesIndex;
 
   /** Pass `ids` if the index of the state's series names has already been built. */
   constructor(
-    state: State,
+    state: KeptState,
     build: Build = THIS_BUILD,
     ids: NameIndex = runToCompletion(seriesIdsOf(state)),
   ) {
     this.#state = state;
     this.#build = build;
     const recorded = { readTime: 0, bits: new Int32Array(0) };
-    this.#series = { ids, watchers: new WeakMap(), withoutBreach: new IdSet(), recorded };
+    this.#series = {
+      ids,
+      watchers: new WeakMap(),
+      withoutBreach: new IdSet(),
+      recorded,
+      steady: this.#steady,
+    };
     // Compile the expression checks now, before the node serves requests, because compiling cannot yield to the event
     // loop.
     expressionChecksOf(state);
   }
 
+  /** The state after the last entry. Later entries may add their points to the windows of its steady series. */
   get state(): State {
     return this.#state;
   }
 
   /**
-   * Lets readings change windows in place, which is faster. The current state stays intact, but each later state is
-   * valid only until the next entry is folded. To keep or hash such a state and fold on, call this again.
+   * Returns the state after the last entry, and ensures that no later entry changes it. It may be called at any time,
+   * also while an entry is being folded. The next reading of each steady series then copies its window once.
    */
-  changeWindowsInPlace(): void {
-    this.#series.ownTracks = [];
+  keep(): KeptState {
+    this.#steady.share();
+    return this.#state as KeptState;
   }
 
   /** Returns the id of a series, or -1 if the series is unknown. */
@@ -192,6 +202,8 @@ export class Projection {
   ): Interruptible<Applied> {
     const tx = new Transaction(this.#state, this.#series, { index, at: batch.at });
     tx.expansions = expansions;
+    this.#steady.begin(tx.base, batch.at);
+    if (areStatesFrozen()) this.#steady.share();
     const [first] = batch.commands;
     // Fold a new leader's `lead` command before firing timers. It records the gap in which no node listened, and timers
     // must not count that gap.
@@ -202,19 +214,32 @@ export class Projection {
     if (tx.tracksToEvaluate.size > 0) yield* evaluateMarkedTracks(tx);
     if (tx.instancesToEvaluate.size > 0) yield* evaluateMarkedInstances(tx);
     yield* reviewGroups(tx);
-    const state = yield* tx.finish();
-    const took = commands === batch.commands ? batch : { at: batch.at, commands };
-    if (deferredCount(state) === 0 || limitReached(state) !== null) {
-      this.#state = state;
-      return { batch: took, transitions: tx.transitions };
+    let state = yield* tx.finish();
+    let { transitions } = tx;
+    if (deferredCount(state) > 0 && limitReached(state) === null) {
+      // Fire deferred alerts in a second transaction, because the sizes of the tables are known only after the first
+      // has finished.
+      const rest = new Transaction(state, this.#series, tx);
+      yield* fireDeferred(rest);
+      yield* reviewGroups(rest);
+      state = yield* rest.finish();
+      transitions = transitions.concat(rest.transitions);
     }
-    // Fire deferred alerts in a second transaction, because the sizes of the tables are known only after the first has
-    // finished.
-    const rest = new Transaction(state, this.#series, { index, at: batch.at });
-    yield* fireDeferred(rest);
-    yield* reviewGroups(rest);
-    this.#state = yield* rest.finish();
-    return { batch: took, transitions: tx.transitions.concat(rest.transitions) };
+    if (this.#steady.isShared) state = yield* this.#withCopiedWindows(state, tx);
+    this.#steady.complete();
+    // Other checks or fold rules may find a breach where there was none.
+    if (state.config !== tx.base.config || state.reducers !== tx.base.reducers)
+      this.#steady.share();
+    this.#state = state;
+    return { batch: commands === batch.commands ? batch : { at: batch.at, commands }, transitions };
+  }
+
+  /** Writes the held points into copies of their windows, because the state was kept while the entry was being folded. */
+  *#withCopiedWindows(state: State, entry: Transaction): Interruptible<State> {
+    const tx = new Transaction(state, this.#series, entry);
+    // Reading a row makes the copy.
+    for (const id of this.#steady.heldIds()) yield void tx.rowAt('tracks', id);
+    return yield* tx.finish();
   }
 }
 

@@ -85,12 +85,14 @@ export async function record(folder: string, sketch: RecordingSketch): Promise<L
     if (snapshotsAt.every((each) => each < index)) continue;
     const batch = decodeBatch(data);
     projection.apply(index, batch);
+    // So the snapshots come from a fold that copies every window.
+    const state = projection.keep();
     if (!snapshotsAt.includes(index)) continue;
     if (waiting.length > 0) await append();
     const chain = await log.chainAt(index);
     if (chain === undefined) throw new Error(`no chain at ${index}`);
-    await opened.store.save(disturb(projection.state, index), {
-      reducerVersion: sketch.reducerVersion ?? reducerVersionOf(projection.state),
+    await opened.store.save(disturb(state, index), {
+      reducerVersion: sketch.reducerVersion ?? reducerVersionOf(state),
       clusterId: log.identity.clusterId,
       index,
       term: 1,

@@ -53,6 +53,7 @@ import { Responders } from './responders.ts';
 import { RulePollers } from './rule-pollers.ts';
 import { ACTIONS, retentionOf, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { Senders } from './senders.ts';
+import { SteadyWindowLaws } from './steady-windows.ts';
 import { expectTimely } from './timeliness.ts';
 
 export interface SimulationOptions {
@@ -75,6 +76,8 @@ export interface SimulationOptions {
   readonly members: number;
   /** Whether shards forward alerts to the cluster, and reloads change its own `shard` setting. */
   readonly hasSenders?: boolean;
+  /** Whether punctual senders feed the checks of `steady-windows.ts`, which then compares the members with a copying fold. */
+  readonly hasSteadySeries?: boolean;
   /** If set, only the actions at these indexes of the schedule are applied. */
   readonly only?: ReadonlySet<number>;
   /** The index of the build that creates the cluster. By default, the seed chooses it. */
@@ -145,6 +148,7 @@ class Simulation implements Witness {
   readonly #alerts: AlertLaws;
   readonly #relabellers: Relabellers;
   readonly #intakes: IntakeSenders;
+  readonly #steady: SteadyWindowLaws | null;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
   #committedIndex = 0;
@@ -186,6 +190,7 @@ class Simulation implements Witness {
     this.#escalations = new EscalationLaws(config, world, modules.localTimeIn);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
     this.#senders = new Senders(config, seed, world);
+    this.#steady = options.hasSteadySeries === true ? new SteadyWindowLaws(seed, world) : null;
     const drawn = scheduleOf({
       seed,
       lengthMs: options.faultyMs,
@@ -236,6 +241,7 @@ class Simulation implements Witness {
     });
     if (clientPauseMsMax < Infinity) clients.work(clientPauseMsMax);
     if (this.#options.hasSenders === true) this.#senders.start(faultyMs);
+    this.#steady?.start();
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
     if (this.#options.hasEditors === true) {
@@ -379,6 +385,7 @@ class Simulation implements Witness {
     for (const entry of entries) {
       if (entry.index !== this.#committedIndex + 1) continue;
       this.#committedIndex = entry.index;
+      this.#steady?.committed(toLogEntry(entry));
       this.#modules.onCommitted?.(toLogEntry(entry));
     }
   }

@@ -19,9 +19,14 @@ export function snapshotIndexes(database: SimulatedDatabase): readonly number[] 
 
 /** Returns the hashes of the chunks of the snapshot at `index`. The list is empty if the manifest cannot be read. */
 export function chunksOfSnapshot(database: SimulatedDatabase, index: number): readonly string[] {
+  return manifestOf(database, index)?.chunks.map(([, hash]) => hash) ?? [];
+}
+
+/** Returns the manifest of the snapshot at `index`, or null if it cannot be read. */
+export function manifestOf(database: SimulatedDatabase, index: number) {
   const bytes = database.valueOf(manifestKey(index));
   const decoded = bytes === undefined ? null : decodeManifest(bytes);
-  return decoded?.ok === true ? decoded.manifest.chunks.map(([, hash]) => hash) : [];
+  return decoded?.ok === true ? decoded.manifest : null;
 }
 
 /** Flips a bit in the manifest of the snapshot at `index`. `at` is its relative position, from 0 to 1. */

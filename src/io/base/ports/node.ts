@@ -3,7 +3,7 @@
 import type { Actor } from '../../../commands/actor.ts';
 import type { Admin } from '../../../commands/cluster/admin.ts';
 import type { Batch } from '../../../commands/command.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import type { Effect } from '../../../raft/types.ts';
 import type { Ingest, Proposed } from './ingest.ts';
@@ -22,6 +22,11 @@ export interface View {
   readonly at: number;
 }
 
+/** A view whose state no later entry changes. */
+export interface KeptView extends View {
+  readonly state: KeptState;
+}
+
 /** The current log time. All times in the state are compared with it. */
 export interface LogTime {
   /** Epoch milliseconds. Never earlier than the time of the last applied entry. */
@@ -38,6 +43,8 @@ export interface NodeHandle extends Ingest {
    */
   shed(count: number): string | null;
   view(): View;
+  /** Like {@link view}, for a caller that stores the state or folds on from it. Each window is then copied once. */
+  keptView(): KeptView;
   /**
    * Waits until {@link view} has every entry that was committed before this call, and then resolves to null. If there
    * is no leader, or this member is far behind, it resolves to the reason after a few seconds.

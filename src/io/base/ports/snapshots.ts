@@ -1,6 +1,6 @@
 /** Declares the port of the snapshot store, which serves startup, housekeeping and transfers to other members. */
 
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import type { ConfigAt } from '../../../raft/types.ts';
 
 /** The metadata of a snapshot, and the list of its chunks. */
@@ -34,9 +34,9 @@ export interface IncomingSnapshot {
    * `UnusableSnapshot`, and changes nothing, if the chunks do not form the state that the manifest names or a later
    * transfer has replaced this one.
    */
-  finish(): Promise<State>;
+  finish(): Promise<KeptState>;
   /** Like `finish`, but verifies only the hashes of the chunks. Returns a function that reads the state later. */
-  finishUnread(): Promise<() => Promise<State>>;
+  finishUnread(): Promise<() => Promise<KeptState>>;
 }
 
 export type ReceiveResult =
@@ -93,7 +93,7 @@ export interface SnapshotStock {
 /** The newest valid snapshot, and a message for each invalid snapshot that was skipped. */
 export interface LoadedSnapshot {
   readonly manifest: Manifest | null;
-  readonly state: State;
+  readonly state: KeptState;
   readonly problems: readonly string[];
   /** Whether the snapshot came from another member. If so, the log may not have been restarted after it yet. */
   readonly isReceived: boolean;
@@ -107,7 +107,7 @@ export interface SnapshotStore {
    * loop, and awaits `pause` between them.
    */
   save(
-    state: State,
+    state: KeptState,
     meta: SnapshotMeta,
     folded?: FoldedReadings,
     pause?: () => Promise<void>,

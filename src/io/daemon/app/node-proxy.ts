@@ -13,7 +13,13 @@ import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
 import type { OnReadingsLost, Proposed } from '../../base/ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '../../base/ports/membership.ts';
-import type { AppliedListener, LogTime, NodeHandle, View } from '../../base/ports/node.ts';
+import type {
+  AppliedListener,
+  LogTime,
+  NodeHandle,
+  KeptView,
+  View,
+} from '../../base/ports/node.ts';
 import type { NodeStatus, RefusedPeer } from '../../base/ports/status.ts';
 import { LEADERLESS_MS, type Trouble } from '../../base/ports/troubles.ts';
 
@@ -86,7 +92,11 @@ export class NodeProxy implements NodeHandle {
   }
 
   view(): View {
-    return this.#node?.view() ?? { state: INITIAL_STATE, index: 0, term: 0, at: 0 };
+    return this.#node?.view() ?? this.keptView();
+  }
+
+  keptView(): KeptView {
+    return this.#node?.keptView() ?? { state: INITIAL_STATE, index: 0, term: 0, at: 0 };
   }
 
   linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null> {

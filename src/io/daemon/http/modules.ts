@@ -13,7 +13,7 @@ import type { Interruptible } from '../../../projections/fold/state/store/interr
 import type { CallKeys } from '../../base/ports/answers.ts';
 import type { Definitions, WrittenDefinitions } from '../../base/ports/definitions.ts';
 import type { FormField, FormKind, Providers } from '../../base/ports/forms.ts';
-import type { NodeHandle, View } from '../../base/ports/node.ts';
+import type { NodeHandle, KeptView } from '../../base/ports/node.ts';
 import type { ReadPreviewed, WrittenPreview } from '../../base/ports/preview.ts';
 import type { FetchFromProvider } from '../../base/ports/sign-in.ts';
 import type { MonitorReport } from '../../base/ports/status.ts';
@@ -86,7 +86,7 @@ export interface HttpModules {
   readonly monitors: () => readonly MonitorReport[];
   /** Generates the bytes of a backup of `view`, for `tocsin restore`. An empty chunk only lets the caller yield. */
   readonly backup: (
-    view: View,
+    view: KeptView,
     clusterId: string,
   ) => Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
   /** Absent for a past state. */

@@ -10,7 +10,7 @@
  */
 
 import type { LogPoint } from '../../../log/entry.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { Turns } from '../../base/lib/turns.ts';
@@ -157,7 +157,7 @@ export class EffectHandler {
       throw new Error(`snapshot ${index} cannot be installed: it is missing`);
     }
     const { manifest, state } = received;
-    const install = (read: State): void => {
+    const install = (read: KeptState): void => {
       this.#reading = null;
       this.#turns.start(this.#install(manifest, read));
     };
@@ -175,12 +175,12 @@ export class EffectHandler {
   }
 
   /** Replaces the state with the leader's snapshot, then folds the entries that waited for it. */
-  *#install(manifest: Manifest, state: State): Interruptible<void> {
+  *#install(manifest: Manifest, state: KeptState): Interruptible<void> {
     yield* this.#replaceState(manifest, state);
     yield* this.#applyWaiting();
   }
 
-  *#replaceState(manifest: Manifest, state: State): Interruptible<void> {
+  *#replaceState(manifest: Manifest, state: KeptState): Interruptible<void> {
     const { catchUp, housekeeping, latestSnapshot, logger, machine, membership, raft } =
       this.#modules;
     const { index, term } = manifest;

@@ -29,7 +29,13 @@ import type {
   MembershipAnswer,
   MembershipChange,
 } from '../../base/ports/membership.ts';
-import type { AppliedListener, LogTime, NodeHandle, View } from '../../base/ports/node.ts';
+import type {
+  AppliedListener,
+  LogTime,
+  NodeHandle,
+  KeptView,
+  View,
+} from '../../base/ports/node.ts';
 import type { OlderLogPeers } from '../../base/ports/older-log.ts';
 import type { NodeStatus } from '../../base/ports/status.ts';
 import type { FrameProblem, PeerReceiver } from '../../base/ports/transport.ts';
@@ -181,6 +187,10 @@ export class Node implements NodeHandle, PeerReceiver {
 
   view(): View {
     return this.#parts.machine.view();
+  }
+
+  keptView(): KeptView {
+    return this.#parts.machine.keptView();
   }
 
   linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null> {

@@ -7,7 +7,7 @@
  */
 
 import { seriesGenerationOf } from '../../../projections/fold/sources/series/series-ids.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
 import type { TableName } from '../../../projections/fold/state/tables.ts';
 import { PageHashes } from '../../storage/snapshots/root.ts';
@@ -83,7 +83,7 @@ export class SeriesNames {
 
   /** Starts a fold at the newest of these snapshots that is intact, or else at the first entry. */
   async #follow(manifests: readonly ManifestHead[]): Promise<Follower> {
-    const fold = new Fold({ isInPlace: true });
+    const fold = new Fold();
     for (const manifest of manifests.toReversed()) {
       const state = await this.#load(manifest, null);
       if (state === null) continue;
@@ -93,7 +93,10 @@ export class SeriesNames {
     return { fold, items: this.#recording.read({ from: fold.nextIndex }) };
   }
 
-  async #load(manifest: ManifestHead, tables: readonly TableName[] | null): Promise<State | null> {
+  async #load(
+    manifest: ManifestHead,
+    tables: readonly TableName[] | null,
+  ): Promise<KeptState | null> {
     const state = await recordedState(this.#recording, manifest, new PageHashes(), tables);
     if (typeof state !== 'string') return state;
     this.damages.add(state);

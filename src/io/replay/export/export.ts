@@ -9,7 +9,7 @@
 import { decodeBatch } from '../../../log/codec.ts';
 import { GENESIS, type LogEntry } from '../../../log/entry.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { firstEntryIn } from '../recording/first-entry.ts';
 import { COMMANDS, Fold } from '../recording/fold.ts';
@@ -120,7 +120,7 @@ class RedactedCopy {
   }
 
   async end(): Promise<readonly number[]> {
-    const { state } = this.#redaction;
+    const state = this.#redaction.keep();
     if (state !== null) await this.#writer.snapshot(state, this.#at);
     return [];
   }
@@ -154,11 +154,11 @@ class Copy {
       return;
     }
     const recorded = this.#recorded.get(entry.index);
-    const { state, tally } = this.#fold;
-    if (recorded === undefined || state === null) return;
+    const state = recorded && this.#fold.keep();
+    if (recorded === undefined || !state) return;
     const { reducerVersion, root } = recorded;
     if (rootOf(state, this.#hashes, reducerVersion) === root) {
-      await this.#writer.snapshot(state, tally.lastAt, reducerVersion);
+      await this.#writer.snapshot(state, this.#fold.tally.lastAt, reducerVersion);
       this.#savedAt = entry.index;
     } else {
       this.#differing.push(entry.index);
@@ -166,7 +166,7 @@ class Copy {
   }
 
   async end(): Promise<readonly number[]> {
-    const { state, tally } = this.#fold;
+    const [state, { tally }] = [this.#fold.keep(), this.#fold];
     if (state !== null && tally.lastIndex > this.#savedAt) {
       await this.#writer.snapshot(state, tally.lastAt);
     }
@@ -232,6 +232,6 @@ async function beginningOf(recording: Recording, first: number): Promise<Beginni
   throw new NotExported(`the state before entry ${first} is not known${hint}`);
 }
 
-function timed({ at, state }: { readonly at: number; readonly state: State }) {
+function timed({ at, state }: { readonly at: number; readonly state: KeptState }) {
   return { at, state };
 }

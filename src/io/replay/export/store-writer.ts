@@ -13,7 +13,7 @@ import type { Log } from '../../../log/log.ts';
 import { openLog } from '../../../log/open-log.ts';
 import { createSegment } from '../../../log/segment-file.ts';
 import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
 import type { SnapshotStore } from '../../base/ports/snapshots.ts';
 import { brotliCompressor } from '../../storage/disk/compressor.ts';
@@ -31,7 +31,7 @@ export interface Beginning {
   /** The entry that precedes the first exported entry. */
   readonly previous: LogPoint;
   /** The state after `previous`; null if the export starts at the beginning of the log. */
-  readonly state: State | null;
+  readonly state: KeptState | null;
   /** The time of `previous`. */
   readonly at: number;
 }
@@ -106,7 +106,7 @@ export class StoreWriter {
    * Writes a snapshot of `state`, which must be the state after the last appended entry. The manifest names `version`
    * as its reducer version.
    */
-  async snapshot(state: State, at: number, version = reducerVersionOf(state)): Promise<void> {
+  async snapshot(state: KeptState, at: number, version = reducerVersionOf(state)): Promise<void> {
     await this.#flush();
     const { lastChain: chain, lastIndex: index, lastTerm: term } = this.#log;
     await this.#save(state, { index, term, chain }, { at, version });
@@ -140,7 +140,7 @@ export class StoreWriter {
   }
 
   async #save(
-    state: State,
+    state: KeptState,
     { chain, index, term }: LogPoint,
     { at, version }: { readonly at: number; readonly version: number },
   ): Promise<void> {

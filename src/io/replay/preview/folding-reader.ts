@@ -6,7 +6,7 @@
 import type { Command } from '../../../commands/command.ts';
 import { sentTimes } from '../../../commands/input/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
-import type { Alert, State } from '../../../projections/fold/state/state.ts';
+import type { Alert, KeptState, State } from '../../../projections/fold/state/state.ts';
 import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
 import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import { Fold } from '../recording/fold.ts';
@@ -29,7 +29,7 @@ export class FoldingReader extends Reader {
   readonly #sources = new Set<string>();
 
   /** `state` is the complete state at `start`, whereas `start.state` holds only a few tables. */
-  constructor(start: Start, inputs: Inputs, state: State, selection: Selection) {
+  constructor(start: Start, inputs: Inputs, state: KeptState, selection: Selection) {
     super(start, inputs);
     this.#selection = selection;
     this.#fold.resumeFrom(this.index, state);

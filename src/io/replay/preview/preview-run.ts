@@ -16,7 +16,7 @@ import {
 } from '../../../projections/fold/sources/series/series-ids.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/fold/state/reducers.ts';
-import type { Alert, State } from '../../../projections/fold/state/state.ts';
+import type { Alert, KeptState, State } from '../../../projections/fold/state/state.ts';
 import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { changedTable, get } from '../../../projections/fold/state/store/table.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
@@ -290,10 +290,10 @@ export class PreviewRun {
       groups: [],
     };
     const alerts = changedTable(state.alerts, [[fingerprint, row]]);
-    this.#projection = this.#projectionOf({ ...state, alerts });
+    this.#projection = this.#projectionOf({ ...this.#projection.keep(), alerts });
   }
 
-  #projectionOf(state: State): Projection {
+  #projectionOf(state: KeptState): Projection {
     return new Projection(state, THIS_BUILD, this.#names);
   }
 

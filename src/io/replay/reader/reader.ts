@@ -6,7 +6,7 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import type { AlertingState, KeptState } from '../../../projections/fold/state/state.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import type { Outage } from '../../service/api/common-schemas.ts';
 import type { Annex } from '../journal/annexes.ts';
@@ -209,7 +209,7 @@ export class HistoryReader {
    * Makes the state at the end of the range a whole state, with its series and with the newest texts of its alerts.
    * Returns null if the log does not have that state, or if the question is quick and the state would need a fold.
    */
-  async foldEnd(): Promise<StateView | null> {
+  async foldEnd(): Promise<(StateView & { readonly state: KeptState }) | null> {
     const { cursor, recording } = this;
     const { isQuick, onProgress } = cursor.question;
     if (cursor.replay === null && cursor.moment !== null && isQuick !== true) {
@@ -226,7 +226,8 @@ export class HistoryReader {
       cursor.moment = momentOf(found.state);
       cursor.chain = found.replay.chain ?? '';
     }
-    const [{ replay }, state] = [cursor, cursor.moment?.whole];
+    const { moment, replay } = cursor;
+    const state = moment?.whole && replay?.keepEndOfRange();
     return replay && state ? { state, seriesId: (name) => replay.seriesId(name) } : null;
   }
 

@@ -9,7 +9,7 @@
 import { Projection } from '../../../projections/fold/projection.ts';
 import { FOLD_RULES } from '../../../projections/fold/state/fold-rules.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import {
   eventsOf,
   recordedEvents,
@@ -78,7 +78,7 @@ function reloadOf(
 
 type Entry = Configuring & { readonly kind: 'command' };
 
-const EMPTY: State = { ...INITIAL_STATE, reducers: { version: FOLD_RULES.definitions.since } };
+const EMPTY: KeptState = { ...INITIAL_STATE, reducers: { version: FOLD_RULES.definitions.since } };
 
 class DefinitionsFold {
   #projection: Projection | null = new Projection(EMPTY);

@@ -11,7 +11,7 @@ import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { Projection } from '../../../projections/fold/projection.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
 
 /** An entry that holds commands, together with the effects of those commands. */
@@ -23,7 +23,7 @@ export interface Folded {
    * can fold it too.
    */
   readonly batch: Batch;
-  /** The states before and after the entry; null if the state is unknown. */
+  /** The states before and after the entry; null if unknown. The windows of their steady series move on with the fold. */
   readonly before: State | null;
   readonly after: State | null;
   readonly transitions: readonly Transition[];
@@ -44,8 +44,8 @@ export interface Tally {
 export interface FoldOptions {
   /** Returns what is folded in place of a recorded batch. `state` is the state before the batch. */
   readonly filter?: ((batch: Batch, state: State) => Batch) | undefined;
-  /** Set this if only the last state is needed. The fold is then faster, but overwrites the windows of earlier states. */
-  readonly isInPlace?: boolean;
+  /** Called before an entry with commands is folded. `keep` returns the state before that entry, as {@link Fold.keep} does. */
+  readonly beforeEntry?: (index: number, at: number, keep: () => KeptState | null) => void;
 }
 
 export class Fold {
@@ -66,7 +66,6 @@ export class Fold {
 
   constructor(options: FoldOptions = {}) {
     this.#options = options;
-    this.#protectState();
   }
 
   /** The state after the last entry, or null if it is unknown. */
@@ -85,21 +84,19 @@ export class Fold {
   }
 
   /** Continues from the state of a snapshot. */
-  resumeFrom(index: number, state: State): void {
+  resumeFrom(index: number, state: KeptState): void {
     this.#index = index;
     this.#projection = new Projection(state);
-    this.#protectState();
   }
 
-  /** Returns the state to compare with a snapshot, or null if it is unknown or partial. Later entries leave it intact. */
-  stateToProve(): State | null {
-    this.#protectState();
-    return this.#isPartial ? null : this.state;
+  /** Like {@link state}, but no later entry changes the result. */
+  keep(): KeptState | null {
+    return this.#projection?.keep() ?? null;
   }
 
-  /** Makes a fold that works in place copy each window once, so that the current state stays intact. */
-  #protectState(): void {
-    if (this.#options.isInPlace === true) this.#projection?.changeWindowsInPlace();
+  /** Returns the state to compare with a snapshot, or null if it is unknown or partial. */
+  stateToProve(): KeptState | null {
+    return this.#isPartial ? null : this.keep();
   }
 
   /** Marks the state as unknown, because the entries up to `index` are missing. */
@@ -124,6 +121,7 @@ export class Fold {
     const projection = this.#projection;
     this.#projection = null;
     const batch = decodeBatch(data);
+    this.#options.beforeEntry?.(index, batch.at, () => projection?.keep() ?? null);
     if (this.tally.firstAt === 0) this.tally.firstAt = batch.at;
     this.tally.lastAt = batch.at;
     this.tally.readings += readingsIn(batch.commands);

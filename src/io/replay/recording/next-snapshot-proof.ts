@@ -3,7 +3,7 @@
  * snapshot recorded.
  */
 
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import { Fold } from './fold.ts';
 import type { Recording } from './recording.ts';
@@ -25,7 +25,7 @@ const ENTRIES_MAX = 200_000;
 /** Verifies `state`, which is the state after the entry at `index`. */
 export async function proveByNextSnapshot(
   recording: Recording,
-  { index, state }: { readonly index: number; readonly state: State },
+  { index, state }: { readonly index: number; readonly state: KeptState },
 ): Promise<NextSnapshotProof> {
   const next = recording.manifests.find((manifest) => manifest.index >= index);
   if (next === undefined) return { result: 'open', snapshot: null };
@@ -41,7 +41,8 @@ export async function proveByNextSnapshot(
       return open;
     }
   }
-  if (fold.state === null || fold.nextIndex !== next.index + 1) return open;
-  const root = rootOf(fold.state, new PageHashes(), next.reducerVersion);
+  const folded = fold.keep();
+  if (folded === null || fold.nextIndex !== next.index + 1) return open;
+  const root = rootOf(folded, new PageHashes(), next.reducerVersion);
   return { result: root === next.root ? 'same' : 'differs', snapshot: next.index };
 }

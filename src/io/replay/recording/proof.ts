@@ -7,7 +7,7 @@
  */
 
 import { isSameData } from '../../../log/codec.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
 import { pagesOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { isOpenTable } from '../../../projections/views/table-access.ts';
@@ -57,12 +57,12 @@ const PAGES_READ = 10;
 /** A state that is known to equal the recorded state, and the index of its last entry. */
 interface Proven {
   readonly index: number;
-  readonly state: State;
+  readonly state: KeptState;
 }
 
 /** The result of the replay at the index of a snapshot. */
 interface Replayed {
-  readonly state: State | null;
+  readonly state: KeptState | null;
   readonly proven: Proven | null;
   readonly chain: Uint8Array;
 }
@@ -89,7 +89,7 @@ export class Proof {
   }
 
   /** Continues from the state of a snapshot. Loading it proves nothing, but later states can be compared again. */
-  resumeFrom(index: number, state: State): void {
+  resumeFrom(index: number, state: KeptState): void {
     this.#proven = { index, state };
   }
 
@@ -102,7 +102,7 @@ export class Proof {
    * Compares the replay with the snapshots at `index`. `state` is null if it is unknown; then only the chain is
    * compared.
    */
-  async check(index: number, state: State | null, chain: Uint8Array): Promise<void> {
+  async check(index: number, state: KeptState | null, chain: Uint8Array): Promise<void> {
     while (this.nextIndex < index) this.#next++;
     // There may be several snapshots at this index, if the members disagree.
     const proven = this.#proven;
@@ -199,6 +199,8 @@ export class Proof {
     let before = rowsAt(state, paths);
     for await (const item of this.#recording.read({ from: index + 1, to })) {
       if (item.kind !== 'entry') continue;
+      // A window that changes in place would not show as a changed page.
+      fold.keep();
       const folded = fold.entry(item.entry);
       if (folded === null || folded.before === null || folded.after === null) continue;
       if (samePages(folded.before, folded.after, paths)) continue;

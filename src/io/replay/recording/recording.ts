@@ -21,7 +21,7 @@ import {
 import { sortSegments, segmentFileName, withFile } from '../../../log/segment-file.ts';
 import { decodeHeader, HEADER_BYTES } from '../../../log/segment-header.ts';
 import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import type { TableName } from '../../../projections/fold/state/tables.ts';
 import {
   stateFrom,
@@ -305,7 +305,7 @@ export async function recordedState(
   { index, reducerVersion }: ManifestHead,
   hashes: PageHashes,
   tables: readonly TableName[] | null = null,
-): Promise<State | string> {
+): Promise<KeptState | string> {
   if (reducerVersion > REDUCERS_MAX) {
     const versions = `version ${reducerVersion}, but this build has version ${REDUCERS_MAX}`;
     return `snapshot ${index}: it has reducer ${versions}: use a newer tocsin`;

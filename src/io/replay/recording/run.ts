@@ -10,7 +10,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import type { LogItem } from '../../../log/read-log.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { Alert, State } from '../../../projections/fold/state/state.ts';
+import type { Alert, KeptState, State } from '../../../projections/fold/state/state.ts';
 import { get } from '../../../projections/fold/state/store/table.ts';
 import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
@@ -30,7 +30,7 @@ export interface Follower {
   readonly begin: (from: {
     readonly index: number;
     readonly at: number;
-    readonly state: State;
+    readonly state: KeptState;
   }) => void;
   /** Called with each entry that has commands. The entry's `before` and `after` are null if the state is unknown. */
   readonly entry: (folded: Folded) => void;
@@ -91,6 +91,8 @@ export class Replay {
   #lookup: RecordedLookup | null = null;
   /** The state before the last entry. */
   #before: State | null = null;
+  /** The state at the end of the range, once an entry after the range has been folded. Null if it is unknown. */
+  #endOfRange: KeptState | null | undefined;
   /** Whether `onStart` has been called since the state last became known. */
   #hasStarted = false;
   #chain: Uint8Array | null = null;
@@ -101,7 +103,15 @@ export class Replay {
 
   constructor(recording: Recording, options: ReplayOptions) {
     this.#recording = recording;
-    this.#fold = new Fold(options);
+    this.#fold = new Fold({
+      filter: options.filter,
+      beforeEntry: (index, at, keep) => {
+        const { to } = options.range;
+        if (this.#endOfRange === undefined && to !== null && isBefore(to, index, at))
+          this.#endOfRange = keep();
+        options.beforeEntry?.(index, at, keep);
+      },
+    });
     const { exportedFrom } = recording;
     // An export has nothing before its first entry, so by default the range starts there, and no missing part is
     // reported.
@@ -166,6 +176,16 @@ export class Replay {
     return this.#fold.state;
   }
 
+  /** Like {@link state}, but no later entry changes the result. */
+  keep(): KeptState | null {
+    return this.#fold.keep();
+  }
+
+  /** Like {@link keep}, but without the entries after the range. The replay folds one to learn that a time has passed. */
+  keepEndOfRange(): KeptState | null {
+    return this.#endOfRange === undefined ? this.keep() : this.#endOfRange;
+  }
+
   /** Returns an alert that an event of the last entry mentions, even if that entry removed the alert. */
   alertOf(fingerprint: string): Alert | undefined {
     const find = (state: State | null) => (state ? get(state.alerts, fingerprint) : undefined);
@@ -184,7 +204,7 @@ export class Replay {
 
   /** The SHA-256 root hash of the state after the last entry, in hex; null if the state is unknown. */
   get root(): string | null {
-    const { state } = this.#fold;
+    const state = this.keep();
     return state === null ? null : rootOf(state, this.#hashes);
   }
 
@@ -291,14 +311,14 @@ export class Replay {
     return touches(this.#options.range, unknown) ? [gapEventOf(unknown)] : NONE;
   }
 
-  async #stateOf(manifest: ManifestHead): Promise<State | null> {
+  async #stateOf(manifest: ManifestHead): Promise<KeptState | null> {
     const state = await recordedState(this.#recording, manifest, this.#hashes);
     if (typeof state !== 'string') return state;
     if (!this.damages.includes(state)) this.damages.push(state);
     return null;
   }
 
-  #resumeFrom({ index, at }: ManifestHead, state: State): void {
+  #resumeFrom({ index, at }: ManifestHead, state: KeptState): void {
     this.resumedAt.push(index);
     if (this.tally.entries === 0) this.#resumedAt = at;
     this.#lookup = null;
@@ -476,5 +496,5 @@ function widenRange({ from, to }: Range, marginMs: number): Range {
 
 interface Ahead {
   readonly manifest: ManifestHead;
-  readonly state: State;
+  readonly state: KeptState;
 }

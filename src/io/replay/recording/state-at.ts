@@ -1,10 +1,10 @@
 /** Computes the state after a given entry, by loading the nearest earlier snapshot and folding from there. */
 
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import type { TableName } from '../../../projections/fold/state/tables.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
-import type { View } from '../../base/ports/node.ts';
+import type { KeptView } from '../../base/ports/node.ts';
 import { PageHashes } from '../../storage/snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { isBefore, type Point } from './point.ts';
@@ -12,7 +12,7 @@ import { earliestKnown, entryUpTo } from './range.ts';
 import { recordedState, type ManifestHead, type Recording } from './recording.ts';
 import { Replay } from './run.ts';
 
-export interface StateAt extends View {
+export interface StateAt extends KeptView {
   /** The SHA-256 root hash of the state, in hex. */
   readonly root: string;
   /** The replay that computed the state. It says where it began and what was damaged. */
@@ -40,11 +40,10 @@ export async function stateAt(
     range,
     alertFilter: null,
     hasEvents: false,
-    isInPlace: true,
     onProgress,
   });
   for await (const _ of replay.events()) continue;
-  const { root, state, tally } = replay;
+  const [{ root, tally }, state] = [replay, replay.keep()];
   if (state === null || root === null) {
     damages.push(...replay.damages);
     return null;
@@ -72,7 +71,7 @@ async function snapshotAt(
   } as const;
   const replay = new Replay(recording, { range, alertFilter: null, onProgress: () => undefined });
   for await (const _ of replay.events()) continue;
-  const { root, state } = replay;
+  const [{ root }, state] = [replay, replay.keep()];
   return state === null || root === null ? null : { state, root, index, term, at, replay };
 }
 
@@ -126,7 +125,7 @@ export async function snapshotTables(
   recording: Recording,
   manifest: ManifestHead | null,
   tables: readonly TableName[] | null,
-): Promise<State | null> {
+): Promise<KeptState | null> {
   if (manifest === null) return INITIAL_STATE;
   const state = await recordedState(recording, manifest, new PageHashes(), tables);
   return typeof state === 'string' ? null : state;

@@ -9,7 +9,8 @@
 
 import type { Batch } from '../../../commands/command.ts';
 import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import type { StateView } from '../../../projections/views/sources/source.ts';
 import { waitsUntil } from '../../service/queries/why-not/blocker.ts';
@@ -194,7 +195,7 @@ export class WhatIf {
   get rootOfB(): string | null {
     return this.#second === null || this.seriesLeftOut > 0
       ? null
-      : rootOf(this.#second.state, this.#hashes);
+      : rootOf(this.#second.keep(), this.#hashes);
   }
 
   /** The number of messages in the range about alerts that were already firing when B started. */
@@ -250,7 +251,7 @@ export class WhatIf {
     });
   }
 
-  #begin({ at, index, state }: LogPosition & { readonly state: State }): SecondFold {
+  #begin({ at, index, state }: LogPosition & { readonly state: KeptState }): SecondFold {
     const { integrationTypes, wanted } = this.#options;
     const { localTimeIn, receivers } = this.#modules;
     this.#last = { at, index };
@@ -281,7 +282,7 @@ export class WhatIf {
     return second;
   }
 
-  #unchangedFrom(begins: LogPosition & { readonly state: State }): SecondFold {
+  #unchangedFrom(begins: LogPosition & { readonly state: KeptState }): SecondFold {
     const { localTimeIn } = this.#modules;
     return new SecondFold(
       begins,
@@ -303,7 +304,9 @@ export class WhatIf {
       this.#unchanged = null;
       return;
     }
-    const second = this.#second ?? this.#begin({ index: index - 1, at: batch.at, state: before });
+    // A replay that has not begun with a snapshot begins with the log.
+    const second =
+      this.#second ?? this.#begin({ index: index - 1, at: batch.at, state: INITIAL_STATE });
     this.#prove(index);
     const configOfB = second.state.config;
     second.entry(folded);
@@ -400,7 +403,7 @@ export class WhatIf {
       this.#unchanged = null;
       if (this.seriesLeftOut > 0) continue;
       this.proof.compared++;
-      const root = rootOf(unchanged.state, this.#hashes, next.reducerVersion);
+      const root = rootOf(unchanged.keep(), this.#hashes, next.reducerVersion);
       if (root === next.root) this.proof.matched++;
       else
         this.fault ??= `without a change the state of B differs from the snapshot at ${next.index}`;

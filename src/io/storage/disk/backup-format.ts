@@ -41,7 +41,7 @@ import {
   type StatePage,
 } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { JOURNAL_COPY_BYTES_MAX } from '../../base/ports/journal-copies.ts';
-import type { View } from '../../base/ports/node.ts';
+import type { KeptView } from '../../base/ports/node.ts';
 
 const MAGIC = Buffer.from('TOCSINBK', 'latin1');
 const FORMAT = { stateOnly: 1, withJournal: 2 } as const;
@@ -89,16 +89,16 @@ export type BackupPart =
   | JournalPart;
 
 /**
- * Yields the bytes of a backup of the view's state. States are immutable, so this may take any amount of time. An empty
+ * Yields the bytes of a backup of the view's state. The state never changes, so this may take any amount of time. An empty
  * part asks the caller to let other work run.
  */
-export function backupOf(view: View, clusterId: string): Generator<Uint8Array> {
+export function backupOf(view: KeptView, clusterId: string): Generator<Uint8Array> {
   return stateBytes(view, clusterId, FORMAT.stateOnly);
 }
 
 /** Like {@link backupOf}, but in format 2. */
 export async function* backupWithJournal(
-  view: View,
+  view: KeptView,
   clusterId: string,
   journal: AsyncIterable<JournalPart>,
 ): AsyncGenerator<Uint8Array> {
@@ -114,7 +114,7 @@ export async function* backupWithJournal(
 }
 
 function* stateBytes(
-  { state, ...view }: View,
+  { state, ...view }: KeptView,
   clusterId: string,
   format: number,
 ): Generator<Uint8Array> {

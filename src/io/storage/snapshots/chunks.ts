@@ -9,7 +9,7 @@
 import { encodeCanonicalInParts, rowsToEncode } from '../../../log/codec.ts';
 import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
 import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import {
   pagesOf,
@@ -96,7 +96,7 @@ export class StoredChunks {
   }
 
   /** Returns the state that `manifest` describes, or a message about the first problem found. */
-  async readState(manifest: Manifest, slices: EventLoopYield): Promise<State | string> {
+  async readState(manifest: Manifest, slices: EventLoopYield): Promise<KeptState | string> {
     const pages: StatePage[] = [];
     const texts = new SharedStrings();
     const chunks = notificationsFirst(manifest.chunks);
@@ -119,7 +119,7 @@ export class StoredChunks {
    * Writes the pages that are not stored yet, except for the last batch, which is returned as `rest`. The state is
    * immutable, so it is safe to yield meanwhile.
    */
-  async writeState(state: State, slices: EventLoopYield): Promise<WrittenState> {
+  async writeState(state: KeptState, slices: EventLoopYield): Promise<WrittenState> {
     const chunks: Chunk[] = [];
     const batches = this.#batches(reducerVersionOf(state), slices);
     for (const { path, page } of pagesOf(state)) {

@@ -8,7 +8,7 @@
 
 import { encodeCanonical, rowsToEncode } from '../../../log/codec.ts';
 import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import { pagesOf, storedPage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { chunkList, rootOfList, sha256Hex, type Chunk } from './format.ts';
 
@@ -30,7 +30,7 @@ export class PageHashes {
  * caller keeps `hashes` between calls, only changed pages cost time.
  */
 export function rootOf(
-  state: State,
+  state: KeptState,
   hashes: PageHashes = new PageHashes(),
   reducerVersion: number = reducerVersionOf(state),
 ): string {

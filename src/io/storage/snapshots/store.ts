@@ -11,7 +11,7 @@
 
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../projections/fold/state/state.ts';
 import { UnusableSnapshot } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { realPace, EventLoopYield, type Pace } from '../../base/lib/event-loop-yield.ts';
 import {
@@ -143,7 +143,7 @@ class KeyValueSnapshots implements SnapshotStore {
   }
 
   save(
-    state: State,
+    state: KeptState,
     meta: SnapshotMeta,
     folded?: FoldedReadings,
     pause?: () => Promise<void>,
@@ -221,14 +221,14 @@ class KeyValueSnapshots implements SnapshotStore {
   }
 
   /** Returns the state of a snapshot, or a message about the first problem found. */
-  async #stateOf(manifest: Manifest, slices: EventLoopYield): Promise<State | string> {
+  async #stateOf(manifest: Manifest, slices: EventLoopYield): Promise<KeptState | string> {
     return (
       newerFold(manifest, this.#reducersMax) ?? (await this.#chunks.readState(manifest, slices))
     );
   }
 
   async #save(
-    state: State,
+    state: KeptState,
     meta: SnapshotMeta,
     folded: FoldedReadings | undefined,
     slices: EventLoopYield,
@@ -310,7 +310,7 @@ class KeyValueSnapshots implements SnapshotStore {
   async #readerOf(
     manifest: Manifest,
     slices: EventLoopYield,
-  ): Promise<(() => Promise<State>) | string> {
+  ): Promise<(() => Promise<KeptState>) | string> {
     const { size } = await this.#chunks.lacking(hashesOf(manifest.chunks), slices);
     if (size > 0) return `snapshot ${manifest.index}: ${size} chunks are damaged`;
     return async () => {

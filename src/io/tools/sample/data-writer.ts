@@ -16,7 +16,7 @@ import type { Log } from '../../../log/log.ts';
 import { openLog } from '../../../log/open-log.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
 import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
@@ -66,6 +66,8 @@ export interface DataOptions {
 interface Point {
   readonly entry: LogEntry;
   readonly folded: Folded & { readonly before: State; readonly after: State };
+  /** The state after the entry. Any entry may later turn out to need a snapshot. */
+  readonly state: KeptState;
   /** The log's chain hash at this entry. */
   readonly chain: Uint8Array;
   /** The number of readings up to and including this entry. */
@@ -151,7 +153,8 @@ export class DataWriter implements StoryLog {
     const entry = { term: TERM, index: this.#fold.nextIndex, type: COMMANDS, data };
     const folded = this.#fold.entry(entry) as Point['folded'];
     this.#chain = chainAfter(this.#chain, entry, nodeDigest);
-    this.#waiting.push({ entry, folded, chain: this.#chain, readings: this.#fold.tally.readings });
+    const [state, { readings }] = [this.#fold.keep() as KeptState, this.#fold.tally];
+    this.#waiting.push({ entry, folded, state, chain: this.#chain, readings });
     this.#waitingBytes += data.length;
     return folded.transitions;
   }
@@ -199,10 +202,10 @@ export class DataWriter implements StoryLog {
     return at >= endsAt - (HOURLY_SLOTS + 1) * HOUR_MS ? HOUR_MS : QUARTER_DAY_MS;
   }
 
-  async #snapshot({ chain, folded, readings }: Point): Promise<void> {
+  async #snapshot({ chain, folded, readings, state }: Point): Promise<void> {
     const { clusterId, nodeId } = this.#options.identity;
     const { batch, index, term } = folded;
-    const [state, last] = [folded.after, this.#lastSnapshot];
+    const last = this.#lastSnapshot;
     if (index === last.index) return;
     const config = { index: 1, confState: { ...EMPTY_CONFIG, voters: [nodeId] } };
     const reducerVersion = reducerVersionOf(state);

@@ -19,6 +19,24 @@ export interface SeriesIndex {
   readonly withoutBreach: IdSet;
   /** A bitmap of the series whose stored read time is known to equal `readTime` already: see `series/read-times.ts`. */
   readonly recorded: { readTime: number; bits: Int32Array };
-  /** The rows of `tracks` that a reading may change in place, by series id: see `Projection.changeWindowsInPlace`. */
-  ownTracks?: (readonly Track[] | undefined)[];
+  readonly steady: SteadySeries;
+}
+
+/** The values that cannot begin a breach in the window of a steady series. Both bounds are included. */
+export interface SteadyRange {
+  readonly low: number;
+  readonly high: number;
+}
+
+/** The series whose windows change in place. `sources/steps/steady.ts` describes them. */
+export interface SteadySeries {
+  /**
+   * Takes the point of a steady series, and holds it until the entry is complete. `arrival` is a listening time. Returns
+   * false if the point must take the general path.
+   */
+  hold(id: number, time: number, value: number, arrival: number): boolean;
+  /** Makes a series steady from the next entry on, unless the current entry reads or writes its tracks again. */
+  nominate(id: number, checkId: number, range: SteadyRange): void;
+  /** Ends the steadiness of a series. If points were held for the series, returns a copy of its tracks with these points. */
+  release(id: number): readonly Track[] | undefined;
 }

@@ -122,8 +122,17 @@ export type NameOf<Wanted extends Layout> = {
   [Name in TableName]: Tables[Name]['layout'] extends Wanted ? Name : never;
 }[TableName];
 
-/** The contents of all tables after folding the log. It is plain data, and is never changed in place. */
+/** The contents of all tables after folding the log. It is plain data. */
 export type State = { readonly [Name in TableName]: Tables[Name]['initial'] };
+
+declare const IS_KEPT: unique symbol;
+
+/**
+ * A state that never changes. In any other state, the fold may still add later points to the windows of steady series.
+ * Whatever hashes or stores a state, or folds on from it, demands this type. Only `Projection.keep` and the readers of
+ * snapshots supply it.
+ */
+export type KeptState = State & { readonly [IS_KEPT]: true };
 
 /**
  * The tables that say who is notified of which alert, without the sources of alerts. The journal keeps only these tables,

@@ -44,12 +44,19 @@ const TIMER_CHANGES_MAX = 32_768;
 /** The number of groups whose timers are compared before yielding to the event loop. */
 const GROUPS_PER_YIELD = 1_024;
 
+let isFreezing = true;
+
 /**
  * Turns deep freezing of new states on or off. Freezing catches a reducer that mutates a state, but takes as long as
- * the fold itself. It is on by default.
+ * the fold itself, and no window can then change in place. It is on by default.
  */
 export function freezeStates(isOn: boolean): void {
+  isFreezing = isOn;
   setAutoFreeze(isOn);
+}
+
+export function areStatesFrozen(): boolean {
+  return isFreezing;
 }
 
 /** Whether the entry has written to a table. `written` is undefined if the entry has not touched the table. */
@@ -266,6 +273,7 @@ export class Transaction {
   }
 
   rowAt<Name extends NumberedName>(pages: Name, id: number): NumberedRow<Name> | undefined {
+    if (pages === 'tracks') this.#releaseSteady(id);
     const changed = this.#writtenIn(pages);
     if (changed.size > 0) {
       const written = changed.get(id);
@@ -296,11 +304,12 @@ export class Transaction {
     visitRow();
     if (pages === 'breaches' || pages === 'undecided' || pages === 'newestPoints') {
       this.series.withoutBreach.delete(id);
-    }
+    } else if (pages === 'tracks') this.#releaseSteady(id);
     this.#writtenIn(pages).set(id, row);
   }
 
   removeRow(pages: NumberedName, id: number): void {
+    if (pages === 'tracks') this.#releaseSteady(id);
     this.#writtenIn(pages).set(id, null);
   }
 
@@ -309,7 +318,27 @@ export class Transaction {
     pages: Name,
   ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
     // oxlint-disable-next-line walks/interruptible -- the iterator is lazy, so the caller can yield between rows
-    return this.#writtenIn(pages).over(rowsOf(this.base[pages] as PagedTable<NumberedRow<Name>>));
+    const rows = this.#writtenIn(pages).over(
+      rowsOf(this.base[pages] as PagedTable<NumberedRow<Name>>),
+    );
+    return pages === 'tracks' ? this.#readAgain(pages, rows) : rows;
+  }
+
+  /** Passes each row through {@link rowAt}, which adds the points that are held for a steady series. */
+  *#readAgain<Name extends NumberedName>(
+    pages: Name,
+    rows: Iterable<readonly [id: number, row: NumberedRow<Name>] | undefined>,
+  ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
+    for (const row of rows) yield row && [row[0], this.rowAt(pages, row[0]) as NumberedRow<Name>];
+  }
+
+  /**
+   * Runs before each access to the tracks of a series, and ends its steadiness. So reducers see the held points, and no
+   * window that a reducer has seen changes in place afterwards.
+   */
+  #releaseSteady(id: number): void {
+    const tracks = this.series.steady.release(id);
+    if (tracks !== undefined) this.#writtenIn('tracks').set(id, tracks);
   }
 
   /** Like {@link rows}, but only for the given ids. If `ids` is null, yields all rows. */

@@ -8,7 +8,7 @@ import type { Edit } from '../../../support/broken-copy.ts';
 export interface Mutant {
   readonly name: string;
   /** What shows it: faults of machines and networks, unless hostile frames, aimed stops, escalations, edits or new machines do. */
-  readonly attack?: 'frames' | 'stops' | 'on-call' | 'edits' | 'turnover';
+  readonly attack?: 'frames' | 'stops' | 'on-call' | 'edits' | 'steady' | 'turnover';
   /**
    * The seed at which the search begins; the default is 1. Set it if `node scripts/mutants.mjs` shows that only a late
    * seed catches the mutant. If that seed no longer catches it, the search goes on with the next seeds.
@@ -406,6 +406,28 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
         file: 'src/io/daemon/node/cluster/fitness-watch.ts',
         was: 'return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;',
         becomes: 'return (this.#modules.framesLevel(node) ?? 0) >= 0 && FITNESS_LEVEL > 0;',
+      },
+    ],
+  },
+  {
+    name: 'a snapshot stores windows that still change in place',
+    attack: 'steady',
+    edits: [
+      {
+        file: 'src/io/daemon/node/storage/create-parts.ts',
+        was: 'keptView: () => machine.keptView(),',
+        becomes: 'keptView: () => machine.view(),',
+      },
+    ],
+  },
+  {
+    name: 'a backup or a dry run reads windows that still change in place',
+    attack: 'steady',
+    edits: [
+      {
+        file: 'src/io/daemon/node/node.ts',
+        was: 'return this.#parts.machine.keptView();',
+        becomes: 'return this.#parts.machine.view();',
       },
     ],
   },

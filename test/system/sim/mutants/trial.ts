@@ -2,7 +2,8 @@
  * Runs inside a copy of the sources, with or without a mutant: `trial.js FIRST LAST ATTACK` runs one seed
  * after the other until one fails, prints a line for each, and then the problem as JSON, or null. The attack
  * is `faults` (of machines and networks), `frames` (hostile ones), `stops` (of a leader that sends), `on-call`
- * (faults during escalations), `edits` (faults during edits of what fires) or `turnover` (machines that come and go).
+ * (faults during escalations), `edits` (faults during edits of what fires), `steady` (faults under punctual readings)
+ * or `turnover` (machines that come and go).
  * A program of its own, because a mutant may hang.
  */
 
@@ -12,6 +13,7 @@ import { problemOfSeed } from '../frame-attack.ts';
 import { runOnCall } from '../on-call.ts';
 import { runRelabelled } from '../relabelled.ts';
 import { runCluster } from '../runs.ts';
+import { runSteady } from '../steady-windows.ts';
 import { problemOfStop } from '../stopped-leader.ts';
 import { problemOfTurnover } from '../turnover.ts';
 
@@ -39,6 +41,7 @@ async function firstDetection(): Promise<Detection | null> {
 async function problemOf(seed: number): Promise<string | null> {
   if (attack === 'frames') return problemOfSeed(seed);
   if (attack === 'turnover') return problemOfTurnover(seed);
+  if (attack === 'steady') return (await runSteady(seed)).problem;
   if (attack === 'on-call') return (await runOnCall(seed)).problem;
   if (attack === 'edits') return (await runRelabelled(seed)).problem;
   return attack === 'stops' ? problemOfStop(seed) : (await runCluster({ seed })).problem;

@@ -96,7 +96,7 @@ const WAITING_MAX = 1_024;
 const ATTEMPTS_MAX = 32;
 
 export interface DefinitionsModules {
-  readonly node: Pick<NodeHandle, 'propose' | 'time' | 'view'>;
+  readonly node: Pick<NodeHandle, 'keptView' | 'propose' | 'time' | 'view'>;
   readonly clock: Clock;
   readonly random: Pick<Random, 'uuid'>;
   readonly classicNames: boolean;
@@ -248,7 +248,7 @@ export class DefinitionChanges implements Definitions {
     if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
     if (isDryRun) {
       const changed = withLists(config, changedLists(config, changes));
-      const view = node.view();
+      const view = node.keptView();
       // Only one dry run folds at a time, so that many open forms cannot fill the memory.
       const folding = this.#lastDryRun.then(async () => {
         const after = await runInTurns(clock, stateAfter(view, command));

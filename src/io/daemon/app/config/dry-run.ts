@@ -9,7 +9,7 @@ import {
 import { THIS_BUILD } from '../../../../projections/fold/state/reducers.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { View } from '../../../base/ports/node.ts';
+import type { KeptView } from '../../../base/ports/node.ts';
 
 /** The most rows that a dry run may copy: one for each alert, and one for each series if a check changes. */
 const ROWS_MAX = 50_000;
@@ -18,7 +18,7 @@ const SERIES_MAX = 1_000_000;
 
 /** Returns the state after the command, or null if the state is too large. The state of the node does not change. */
 export function* stateAfter(
-  { at, index, state }: View,
+  { at, index, state }: KeptView,
   command: Define,
 ): Interruptible<State | null> {
   const series = seriesTotal(state.facts);

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { nextEpoch } from '../../../../log/epoch.ts';
 import { openLog } from '../../../../log/open-log.ts';
 import { createSegment } from '../../../../log/segment-file.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../../projections/fold/state/state.ts';
 import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   stateFrom,
@@ -137,7 +137,7 @@ async function fill(
   return { clusterId, nodeId, index, accounts, tokens };
 }
 
-function stateOf(pages: readonly StatePage[]): State {
+function stateOf(pages: readonly StatePage[]): KeptState {
   try {
     return stateFrom(pages);
   } catch (error) {

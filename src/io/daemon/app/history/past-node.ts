@@ -4,25 +4,29 @@ import type { Observe } from '../../../../commands/input/observe.ts';
 import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
 import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
 import type { MembershipAnswer } from '../../../base/ports/membership.ts';
-import type { NodeHandle, View } from '../../../base/ports/node.ts';
+import type { NodeHandle, KeptView, View } from '../../../base/ports/node.ts';
 import type { NodeStatus } from '../../../base/ports/status.ts';
 import type { Present } from './protocol.ts';
 
 const REFUSED = 'past state is read-only';
 
 export class PastNode implements NodeHandle {
-  #view: View = { state: INITIAL_STATE, index: 0, term: 0, at: 0 };
+  #view: KeptView = { state: INITIAL_STATE, index: 0, term: 0, at: 0 };
   #now = 0;
   #present: Present | null = null;
 
   /** Sets the state that the routes will see. */
-  show(view: View, now: number, present: Present): void {
+  show(view: KeptView, now: number, present: Present): void {
     this.#view = view;
     this.#now = now;
     this.#present = present;
   }
 
   view(): View {
+    return this.#view;
+  }
+
+  keptView(): KeptView {
     return this.#view;
   }
 

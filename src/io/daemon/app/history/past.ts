@@ -8,7 +8,7 @@
 import type { Hono } from 'hono';
 import { lastingOffsetMs } from '../../../base/lib/time/clock-records.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { LogTime, View } from '../../../base/ports/node.ts';
+import type { LogTime, KeptView } from '../../../base/ports/node.ts';
 import { withTimes } from '../../../replay/reader/times.ts';
 import { withCheckpoints, type Checkpoint } from '../../../replay/recording/checkpoints.ts';
 import { parsePoint, type Point } from '../../../replay/recording/point.ts';
@@ -25,7 +25,7 @@ import { behindOf, type Present } from './protocol.ts';
 const STATES_MAX = 3;
 
 interface PastState {
-  readonly view: View;
+  readonly view: KeptView;
   readonly now: number;
   /** The time of the wall clock at the log time `now`. */
   readonly wallAt: number;

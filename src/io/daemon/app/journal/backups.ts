@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { syncDirectory } from '../../../base/lib/durable-files.ts';
-import type { View } from '../../../base/ports/node.ts';
+import type { KeptView, View } from '../../../base/ports/node.ts';
 import {
   closedCopy,
   JOURNAL_FOLDER,
@@ -24,7 +24,7 @@ const FLUSH_WAIT_MS = 3_000;
 
 /** Yields the bytes of a backup, in the newest format that every member's release can restore. */
 export function backupFor(
-  view: View,
+  view: KeptView,
   clusterId: string,
   journal: CopiedJournal,
 ): Generator<Uint8Array> | AsyncGenerator<Uint8Array> {

@@ -58,7 +58,7 @@ function streamOf(
   { backup, clock, node }: HttpModules,
   onEnd: () => void,
 ): ReadableStream<Uint8Array> {
-  const parts = backup(node.view(), node.status().clusterId);
+  const parts = backup(node.keptView(), node.status().clusterId);
   let cancelPatience: () => void = () => undefined;
   let isEnded = false;
   const end = (): void => {

@@ -17,13 +17,14 @@ import {
 import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
 import type { Checks, Watchers } from '../../../../projections/fold/state/match/checks.ts';
 import type { Build } from '../../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { Transition } from '../../../../projections/fold/state/transitions.ts';
 import type { Entry } from '../../../../raft/types.ts';
 import type {
   AppliedTransition,
   AppliedListener,
+  KeptView,
   NodeObserver,
   View,
 } from '../../../base/ports/node.ts';
@@ -103,6 +104,10 @@ export class StateMachine {
       term: this.#appliedTerm,
       at: this.#appliedAt,
     };
+  }
+
+  keptView(): KeptView {
+    return { ...this.view(), state: this.#projection.keep() };
   }
 
   /** Calls `listener` after each group of entries. Returns a function that removes the listener. */
@@ -186,7 +191,7 @@ export class StateMachine {
   }
 
   /** Replaces the state with the state of a snapshot from the leader. */
-  *install(index: number, term: number, { at }: Manifest, state: State): Interruptible<void> {
+  *install(index: number, term: number, { at }: Manifest, state: KeptState): Interruptible<void> {
     const ids = yield* seriesIdsOf(state);
     // Compile the expression checks now, because compiling them at first use could not yield.
     yield* compileExpressionChecks(state);

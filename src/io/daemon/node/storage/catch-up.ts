@@ -8,7 +8,7 @@
 
 import { ENTRY_BYTES_MAX } from '../../../../log/entry.ts';
 import { isLaterEpoch } from '../../../../log/epoch.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
+import type { KeptState } from '../../../../projections/fold/state/state.ts';
 import { UnusableSnapshot } from '../../../../projections/fold/state/tables/snapshot-pages.ts';
 import type { Input } from '../../../../raft/types.ts';
 import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../../base/ports/snapshots.ts';
@@ -36,7 +36,7 @@ export interface ReceivedSnapshot {
    * The snapshot's state, or a function that reads it if it might not fit into memory beside the old state. Null once
    * it is installed.
    */
-  readonly state: State | (() => Promise<State>) | null;
+  readonly state: KeptState | (() => Promise<KeptState>) | null;
 }
 
 interface Arriving {

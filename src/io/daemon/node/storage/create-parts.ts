@@ -18,6 +18,7 @@ export function createStorage(
       // Retention uses log time, so that a jump of the wall clock does not drop history.
       clock: logTime.clock,
       view: () => machine.view(),
+      keptView: () => machine.keptView(),
       configAt: () => cluster.configApplied(),
       onSnapshot: (index, root, readings) => latestSnapshot.taken(index, root, readings),
       // From now on, members that lack the dropped entries get a snapshot instead.

@@ -13,7 +13,7 @@ import { reducerVersionOf } from '../../../../projections/fold/state/reducers.ts
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { pagesIn } from '../../../../projections/fold/state/store/paged-table.ts';
 import type { ConfigAt } from '../../../../raft/types.ts';
-import type { NodeObserver, View } from '../../../base/ports/node.ts';
+import type { NodeObserver, KeptView, View } from '../../../base/ports/node.ts';
 import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { BackgroundPace, type Pauses } from './background-pace.ts';
@@ -36,6 +36,7 @@ export interface HousekeepingModules extends Pick<RetentionModules, 'olderLog'> 
   readonly snapshots: SnapshotStore;
   readonly observer: NodeObserver;
   readonly view: () => View;
+  readonly keptView: () => KeptView;
   /** Returns the Raft configuration at the applied index. */
   readonly configAt: () => ConfigAt;
   /** `readings` is the number of readings that this process had folded at `index`. */
@@ -60,7 +61,7 @@ export interface Applied {
 }
 
 /** A state with the metadata of its snapshot. */
-interface Point extends View {
+interface Point extends KeptView {
   readonly config: ConfigAt;
   /** The number of readings that this process had folded at this point. */
   readonly readings: number;
@@ -315,8 +316,8 @@ export class Housekeeping {
 
   /** Returns the current state with the metadata for a snapshot. */
   #point(): Point {
-    const { configAt, view } = this.#modules;
-    return { ...view(), config: configAt(), readings: this.#readings };
+    const { configAt, keptView } = this.#modules;
+    return { ...keptView(), config: configAt(), readings: this.#readings };
   }
 
   async #snapshot({ state, index, term, at, config, readings }: Point): Promise<void> {

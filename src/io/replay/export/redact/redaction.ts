@@ -17,7 +17,7 @@ import { wasDefined } from '../../../../projections/fold/admin/definitions/defin
 import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
 import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
 import { shardOf, shardText } from '../../../../projections/fold/state/match/ownership.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
+import type { KeptState, State } from '../../../../projections/fold/state/state.ts';
 import { rowsOf } from '../../../../projections/fold/state/store/paged-table.ts';
 import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import type { Transition } from '../../../../projections/fold/state/transitions.ts';
@@ -142,7 +142,7 @@ export class Redaction {
   }
 
   /** Starts the second pass. Returns the redacted form of `state`, which is the state after entry `index`. */
-  begin(state: State, index: number): State {
+  begin(state: KeptState, index: number): KeptState {
     const { names, patterns } = this.#context;
     for (const input of this.#inputs) patterns.learnCaptures(input);
     for (const [key, labels] of this.#alerts) names.learn(key, labels);
@@ -198,8 +198,8 @@ export class Redaction {
   }
 
   /** The redacted state after the last entry. */
-  get state(): State | null {
-    return this.#after.state;
+  keep(): KeptState | null {
+    return this.#after.keep();
   }
 
   #config(command: ConfigCommand): ConfigCommand {

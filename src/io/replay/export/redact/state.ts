@@ -17,6 +17,7 @@ import { sizeOf } from '../../../../projections/fold/alerting/on-call/work/notes
 import { expressionCheckKey } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
 import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
 import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
+import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
 import { checkKey } from '../../../../projections/fold/state/match/checks.ts';
 import { formerGroupKey } from '../../../../projections/fold/state/match/group-identity.ts';
 import {
@@ -31,6 +32,7 @@ import type {
   AuditEvent,
   Group,
   Notification,
+  KeptState,
   State,
 } from '../../../../projections/fold/state/state.ts';
 import type { PagedTable } from '../../../../projections/fold/state/store/paged-table.ts';
@@ -91,7 +93,11 @@ interface RowContext extends StateContext {
 
 type StringRedactor = Redactor<string, StateContext>;
 
-export function redactState(state: State, context: Context, redactConfig: RedactConfig): State {
+export function redactState(
+  state: KeptState,
+  context: Context,
+  redactConfig: RedactConfig,
+): KeptState {
   const configured = redactConfigTables(state, context, redactConfig);
   const config = configured.config?.command.config ?? null;
   const groups = groupNames(state, config, context);
@@ -99,7 +105,7 @@ export function redactState(state: State, context: Context, redactConfig: Redact
   // Pseudonyms have other lengths than the notes that they replace.
   const notesSize = sizeOf([...entries(tables.notes)].flatMap(([, { notes }]) => notes));
   const facts = notesSize === 0 ? tables.facts : { ...tables.facts, notesSize };
-  return { ...tables, facts, ...configured };
+  return { ...INITIAL_STATE, ...tables, facts, ...configured };
 }
 
 function redactConfigTables(

@@ -15,7 +15,7 @@ import { messageOfAttempt } from '../../../../projections/fold/alerting/bundles/
 import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
 import { Projection } from '../../../../projections/fold/projection.ts';
 import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
+import type { Notification, KeptState, State } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { nextTimer } from '../../../../projections/fold/state/store/timers.ts';
 import type { Transition } from '../../../../projections/fold/state/transitions.ts';
@@ -117,7 +117,7 @@ export class SecondFold {
 
   /** Starts from a state that both folds share: the state after the entry at `index`. */
   constructor(
-    { at, index, state }: LogPosition & { readonly state: State },
+    { at, index, state }: LogPosition & { readonly state: KeptState },
     options: SecondFoldOptions,
     modules: SecondFoldModules,
   ) {
@@ -135,6 +135,11 @@ export class SecondFold {
 
   get state(): State {
     return this.#projection.state;
+  }
+
+  /** Like {@link state}, but no later entry changes the result. */
+  keep(): KeptState {
+    return this.#projection.keep();
   }
 
   /** Returns the id of a series in B, or -1. */
@@ -220,7 +225,7 @@ export class SecondFold {
       this.#modules.onChange();
       this.#append(next.at, next.commands, next.isSetup);
       if (next.keepsTicks)
-        this.#projection = new Projection(withTicksOf(this.#a, this.state, this.#at));
+        this.#projection = new Projection(withTicksOf(this.#a, this.keep(), this.#at));
     }
   }
 

@@ -6,7 +6,7 @@
  */
 
 import { configOf, routeOfGroup } from '../../../../projections/fold/state/match/routing.ts';
-import type { Group, State } from '../../../../projections/fold/state/state.ts';
+import type { Group, KeptState, State } from '../../../../projections/fold/state/state.ts';
 import { changedTable, entries } from '../../../../projections/fold/state/store/table.ts';
 import {
   changedTimers,
@@ -15,7 +15,7 @@ import {
 import { sameGroupIn } from './same-group.ts';
 
 /** Returns the state `b` at the time `at`, with the ticks that its groups have in `a`. */
-export function withTicksOf(a: State, b: State, at: number): State {
+export function withTicksOf(a: State, b: KeptState, at: number): KeptState {
   if (a.config === null || b.config === null || configOf(a) === configOf(b)) return b;
   const groups: (readonly [key: string, row: Group])[] = [];
   const timers: TimerChange[] = [];

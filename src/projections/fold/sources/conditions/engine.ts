@@ -26,8 +26,6 @@ export interface Engine {
     track: Track,
     point: Point,
     isPast: boolean,
-    /** Whether the engine may change the samples of `track` instead of copying them. */
-    isInPlace?: boolean,
   ): Track;
   /** Evaluates the instance of a single pattern, fires or resolves its alerts, and sets its timer. */
   evaluateSeries(

@@ -7,6 +7,7 @@
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
+import { rowAt } from '../../state/store/paged-table.ts';
 import { visitRows } from '../../state/store/visited.ts';
 import { newInstance, type Instance, type Track } from '../../state/tables/conditions.ts';
 import { listeningTime } from '../../state/time/gaps.ts';
@@ -14,6 +15,7 @@ import type { Transaction } from '../../state/transaction.ts';
 import type { RemovalCause } from '../../state/transitions.ts';
 import { emptySamples } from '../legacy/buckets.ts';
 import { seriesName } from '../series/series-ids.ts';
+import { steadyRangeAfter } from '../steps/steady.ts';
 import { emptyPoints } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
 import type { Samples } from '../windows/samples.ts';
@@ -67,21 +69,17 @@ export function trackReading(
   const tracks = tx.rowAt('tracks', id);
   if (tracks === undefined) return;
   const engine = engineOf(tx);
-  // The point of a poll may leave the samples as they are, and so shared with an earlier state.
-  const own = point.replaces ? undefined : tx.series.ownTracks;
-  if (own?.[id] === tracks && !Object.isFrozen(tracks)) {
-    for (let i = 0; i < tracks.length; i++) {
-      const track = tracks[i] as Track;
-      const compiled = checkWithId(checks, track.checkId);
-      (tracks as Track[])[i] = engine.withReading(tx, compiled, id, track, point, isPast, true);
-    }
-    return;
-  }
   const after = tracks.map((track) =>
     engine.withReading(tx, checkWithId(checks, track.checkId), id, track, point, isPast),
   );
   tx.setRow('tracks', id, after);
-  if (own !== undefined && hasRule(tx, 'steps')) own[id] = after;
+  if (tracks.length !== 1 || !hasRule(tx, 'steps')) return;
+  const [before, track] = [tracks[0] as Track, after[0] as Track];
+  const range = steadyRangeAfter(checkWithId(checks, track.checkId), before, track, point);
+  // The journal reads the state after an entry later, and needs the window of each alert that fired in that entry. So
+  // an instance that the entry has changed stays on the general path.
+  if (range !== null && rowAt(tx.base.tracks, id)?.[0]?.instance === track.instance)
+    tx.series.steady.nominate(id, track.checkId, range);
 }
 
 /** Handles the timer of the instance of a single pattern. */

@@ -94,6 +94,8 @@ function trackFrom(
   // Only a new series or an edit starts tracks. Without either, the state before the entry shows which series have any.
   const tracked =
     tx.facts === tx.base.facts && tx.config === tx.base.config ? tx.base.tracks : null;
+  // A series is steady only for the checks and the fold rules that applied before the entry.
+  const mayHold = !replaces && tx.config === tx.base.config && tx.reducers === tx.base.reducers;
   for (let i = first; i < ids.length; i++) {
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
@@ -101,6 +103,7 @@ function trackFrom(
     if (tracked !== null && rowAt(tracked, id) === undefined) continue;
     const sent = times?.[i] ?? NO_TIME;
     const [time, value] = [timeOrArrival(sent, logTime), values[i] as number];
+    if (mayHold && tx.series.steady.hold(id, time, value, now)) continue;
     const hasOwnTime = time === sent;
     const point = { time, value, hasOwnTime, replaces, pollMs, now, logTime };
     trackReading(tx, checks, id, point, laterValueOfPoll(command, i) !== undefined);

@@ -68,7 +68,6 @@ function withReading(
   track: Track,
   point: Point,
   isPast: boolean,
-  isInPlace = false,
 ): Track {
   const { checkId, input, instance, samples: before } = track;
   const { windows } = compiled.formula.inputs[input] as Input;
@@ -91,10 +90,10 @@ function withReading(
   const readAt = before[READ_AT] as number;
   const isDerived = hasOneSeries && row.progress === undefined && row.hadValue && readAt !== NEVER;
   const closed = isDerived ? reachedBy(compiled, before)[0] : (row.progress?.closed ?? 0);
-  const samples = withPoint(before, windows, point, closed, hasLongWindows, isInPlace);
-  if (samples === before && !isInPlace) return track;
+  const samples = withPoint(before, windows, point, closed, hasLongWindows);
+  if (samples === before) return track;
   if (isDerived && staysCalm(compiled, row, samples, closed))
-    return samples === before ? track : { checkId, input, samples, instance };
+    return { checkId, input, samples, instance };
   const marked = isDerived ? withProgress(row, { closed, born: 0, valuedAt: readAt }) : row;
   if (typeof instance !== 'string') {
     tx.tracksToEvaluate.add(`${checkId}:${id}`);

@@ -70,8 +70,7 @@ export function roundedInterval(gapMs: number): number {
 /**
  * Returns the samples with the point added, or `before` itself if a poll repeats a known point. `closed` is the end of
  * the earliest step that may still be evaluated. Points that no such step needs are dropped. `hasLongWindows`
- * says whether the fold rule `longWindows` applies. With `isInPlace`, the function may change `before` instead of
- * copying it.
+ * says whether the fold rule `longWindows` applies.
  */
 export function withPoint(
   before: Samples,
@@ -79,14 +78,13 @@ export function withPoint(
   point: Point,
   closed: number,
   hasLongWindows: boolean,
-  isInPlace = false,
 ): Samples {
   // Steps that have closed in silence begin again at the newest point, if the missing points turn up.
   const from = closed > newestTime(before) + MINUTE_MS ? newestTime(before) : closed;
   const edge = from - longestMs(windows);
   if (point.replaces && isKnown(before, windows, point, edge)) return before;
   const { length } = before;
-  let samples = isInPlace ? (before as number[]) : before.slice();
+  let samples = before.slice();
   if (isClockSetBack(before, point)) samples = emptyPoints(windows);
   const newest = newestTime(samples);
   const isOnTime = isPunctual(samples, point.time, newest);
@@ -114,6 +112,20 @@ export function withPoint(
   dropOwedBefore(samples, edge);
   // An array that has changed its length keeps unused capacity, so copy it.
   return isShifted && samples.length === length ? samples : samples.slice();
+}
+
+/** Does to the samples of a steady series what {@link withPoint} does for its next punctual point, but in place. */
+export function shiftInPunctual(
+  samples: number[],
+  value: number,
+  now: number,
+  logTime: number,
+): void {
+  const intervalMs = samples[INTERVAL] as number;
+  const time = (samples[STAMP] as number) + intervalMs;
+  samples[STAMP] = time;
+  shiftIn(samples, time, value + 0);
+  noteArrival(samples, { now, logTime, replaces: false }, intervalMs);
 }
 
 function longestMs(windows: readonly Window[]): number {
@@ -215,7 +227,11 @@ function noteOldest(samples: number[], windows: readonly Window[], time: number)
 }
 
 /** `aheadMs` is how much later the point is than the newest point before it. */
-function noteArrival(samples: number[], point: Point, aheadMs: number): void {
+function noteArrival(
+  samples: number[],
+  point: Pick<Point, 'logTime' | 'now' | 'replaces'>,
+  aheadMs: number,
+): void {
   const { logTime, now, replaces } = point;
   const isInBatch = samples[READ_AT] !== NEVER && now - (samples[READ_AT] as number) < SECOND_MS;
   const batchMs = (samples[BATCH_MS] as number) + Math.max(0, aheadMs);

@@ -17,7 +17,15 @@ import {
   type UnderKeys,
 } from '../store/row-page.ts';
 import type { Table } from '../store/table.ts';
-import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from '../tables.ts';
+import {
+  definitionOf,
+  formOf,
+  namesOf,
+  TABLES,
+  type KeptState,
+  type State,
+  type TableName,
+} from '../tables.ts';
 import type { Layout } from './layout.ts';
 
 /** A page in its in-memory form, with its path, such as `alerts/3/17`. */
@@ -143,7 +151,7 @@ export class UnusableSnapshot extends Error {}
  * Restores a state from its pages. Throws an error that names the page if its path belongs to no table. The content of
  * a page is not validated, because its hash has already verified it.
  */
-export function stateFrom(pages: Iterable<StatePage>): State {
+export function stateFrom(pages: Iterable<StatePage>): KeptState {
   const state: Record<string, object> = {};
   for (const { path, page } of pages) {
     const [name = '', high = '', low = ''] = path.split('/');

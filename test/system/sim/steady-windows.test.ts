@@ -1,0 +1,50 @@
+/** Under random faults, windows that change in place give the same states as windows that are copied. */
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { COMMANDS } from '../../../src/io/replay/recording/fold.ts';
+import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
+import { record, temporaryFolder } from '../../io/cli/recording.ts';
+import { writeJournal } from '../../io/replay/journal/journals.ts';
+import { thorough } from '../../support/thorough.ts';
+import { inProcess } from '../blackbox/in-process.ts';
+import { runSteady } from './steady-windows.ts';
+
+const SEEDS = thorough(
+  Array.from({ length: 30 }, (_, i) => i + 1),
+  [2],
+);
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+test.for(SEEDS)(
+  'seed %i: snapshots, backups, dry runs and verify agree with a fold that copies',
+  { timeout: 600_000 },
+  async (seed) => {
+    freezeStates(false);
+    const batches = [];
+    let at = 0;
+    // An empty batch takes the place of each entry of Raft, because commands refer to entries by their index.
+    const { coverage, problem } = await runSteady(seed, ({ data, type }) => {
+      if (type === COMMANDS) at = decodeBatch(data).at;
+      batches.push(type === COMMANDS ? data : encodeBatch({ at, commands: [] }));
+    });
+
+    expect(problem).toBeNull();
+    expect([...coverage.entries()].map(([name]) => name)).toEqual(
+      expect.arrayContaining([
+        'window changed in place',
+        'snapshot compared',
+        'backup and dry run compared',
+      ]),
+    );
+
+    const folder = await temporaryFolder();
+    const snapshotsAt = [1, 2, 3, 4].map((quarter) => Math.floor((batches.length * quarter) / 4));
+    await (await record(folder, { batches, snapshotsAt })).close();
+    await writeJournal(folder, batches);
+    const verified = await inProcess('verify', folder);
+    expect(verified, verified.stdout + verified.stderr).toMatchObject({ code: 0 });
+  },
+);
