@@ -11,12 +11,12 @@ import type { Member } from '../cluster/members.ts';
 import { pause, until } from '../cluster/process.ts';
 import type { Receiver } from '../storm/receiver.ts';
 
-const HOSTS = 2_000;
+export const HOSTS = 2_000;
 /** Each host has five series of each kind: with a window, with a plain check, and without a check. */
-const METRICS = ['load', 'cpu', 'net'].flatMap((kind) =>
+export const METRICS = ['load', 'cpu', 'net'].flatMap((kind) =>
   [0, 1, 2, 3, 4].map((i) => `${kind}.${i}`),
 );
-const INTERVAL_MS = 10 * SECOND_MS;
+export const INTERVAL_MS = 10 * SECOND_MS;
 export const READINGS_PER_SECOND = (HOSTS * METRICS.length * SECOND_MS) / INTERVAL_MS;
 /**
  * On every 16th host, one series is above its threshold at every fourth reading, and never fires. So one reading in
@@ -30,7 +30,7 @@ const ALERTS = 200;
 /** A new series fires this often. The period does not divide a second, so the probes meet every phase of a batch. */
 const PROBE_EVERY_MS = 7_310;
 
-export function configFor(receiver: Receiver): string {
+export function configFor(receiver: Pick<Receiver, 'url'>): string {
   return `
 route: {receiver: hook, group_by: ['...'], group_wait: 0s}
 receivers: [{name: hook, webhook_configs: [{url: '${receiver.url}'}]}]
@@ -41,16 +41,33 @@ checks:
 `;
 }
 
-export class OrdinaryLoad {
-  /** For each probe, the milliseconds from its reading to its webhook. */
-  readonly latenciesMs: number[] = [];
-  readonly #members: readonly Member[];
-  readonly #sockets: Socket[] = [];
+/** The values of all hosts: random walks below the thresholds, with two decimals. */
+export class HostValues {
   readonly #random = new SeededRandom(1);
   readonly #values = Float64Array.from(
     { length: HOSTS * METRICS.length },
     () => 20 + 50 * this.#random.next(),
   );
+
+  /** Returns the next value of each metric of a host. */
+  next(host: number, round: number): readonly number[] {
+    return METRICS.map((_, i) => {
+      const series = host * METRICS.length + i;
+      const walked = (this.#values[series] ?? 0) + 4 * this.#random.next() - 2;
+      const value = (this.#values[series] = Math.min(85, Math.max(1, walked)));
+      const isSpike =
+        i === HOVERING_METRIC && host % (4 * HOVERING_EVERY) === (round % 4) * HOVERING_EVERY;
+      return isSpike ? 95 : Math.round(100 * value) / 100;
+    });
+  }
+}
+
+export class OrdinaryLoad {
+  /** For each probe, the milliseconds from its reading to its webhook. */
+  readonly latenciesMs: number[] = [];
+  readonly #members: readonly Member[];
+  readonly #sockets: Socket[] = [];
+  readonly #values = new HostValues();
   #isStopped = false;
 
   private constructor(members: readonly Member[]) {
@@ -97,24 +114,17 @@ export class OrdinaryLoad {
       for (let host = 0; host < HOSTS; host++) {
         this.#write(host, round, beginsAt + (round + host / HOSTS) * INTERVAL_MS);
       }
-      const sent = (round + 1) * this.#values.length;
+      const sent = (round + 1) * HOSTS * METRICS.length;
       await until(async () => (await applied()) >= before + sent || (await dropped()) > 0, 100);
       if ((await dropped()) > 0) throw new Error(`${member.name} has dropped readings`);
     }
   }
 
-  /** Writes the readings of one host: random walks below the thresholds, with two decimals. */
   #write(host: number, round: number, atMs: number): void {
     const seconds = Math.floor(atMs / SECOND_MS);
     let lines = '';
-    for (const [i, metric] of METRICS.entries()) {
-      const series = host * METRICS.length + i;
-      const walked = (this.#values[series] ?? 0) + 4 * this.#random.next() - 2;
-      const value = (this.#values[series] = Math.min(85, Math.max(1, walked)));
-      const isSpike =
-        i === HOVERING_METRIC && host % (4 * HOVERING_EVERY) === (round % 4) * HOVERING_EVERY;
-      lines += `hosts.host-${host}.${metric} ${isSpike ? 95 : value.toFixed(2)} ${seconds}\n`;
-    }
+    for (const [i, value] of this.#values.next(host, round).entries())
+      lines += `hosts.host-${host}.${METRICS[i]} ${value} ${seconds}\n`;
     this.#sockets[host]?.write(lines);
   }
 

@@ -3,27 +3,19 @@
  * processor time of a whole process. The run fails if the two builds print different answers.
  */
 
-import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { READINGS_BETWEEN_MAX } from '../../src/io/daemon/node/storage/thinning.ts';
 import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
 import { buildFromGit } from '../../test/released/from-git.ts';
 import { inScratch } from '../cluster/process.ts';
 import { minuteText, READINGS_PER_MINUTE, writeBusyLog } from './busy-log.ts';
+import { run, type Run } from './timed-run.ts';
 
 const RELEASE = '575f8a6d';
 const MAIN = path.resolve('dist/io/bundle/main.js');
 /** The minutes between two snapshots after thinning, in this build and in the release. */
 const GAP = Math.floor(READINGS_BETWEEN_MAX / READINGS_PER_MINUTE);
 const RELEASE_GAP = Math.floor(10_000_000 / READINGS_PER_MINUTE);
-/** A module that makes a process print the microseconds of processor time that it has used. */
-const PRINT_TIME =
-  'data:text/javascript,process.on("exit",()=>{const t=process.cpuUsage();console.error(t.user+t.system)})';
-
-interface Run {
-  readonly seconds: number;
-  readonly answer: string;
-}
 
 export function compareReplays(): Promise<void> {
   return withBusyLog(1 + RELEASE_GAP, async (folder, released) => {
@@ -63,17 +55,6 @@ async function withBusyLog(
     );
     await use(folder, released);
   });
-}
-
-function run(main: string, args: readonly string[]): Run {
-  const { status, stderr, stdout } = spawnSync(
-    process.execPath,
-    ['--import', PRINT_TIME, main, ...args],
-    { encoding: 'utf8' },
-  );
-  // The exit code 3 says that a notification still waits at the end of the log.
-  if (status !== 0 && status !== 3) throw new Error(`${args.join(' ')} has failed: ${stderr}`);
-  return { seconds: Number(stderr.trimEnd().split('\n').at(-1)) / 1e6, answer: stdout };
 }
 
 function report(what: string, target: number, ours: Run, theirs: Run): void {

@@ -1,0 +1,121 @@
+/**
+ * Compares the processor time of questions about an hour of the ordinary load with the last release, and the processor
+ * time of a node under punctual readings. Each figure is the median of the ratios of several pairs of runs. The run fails
+ * if a figure misses its target, or if the two builds give different answers.
+ *
+ * `--pairs=N` sets the number of pairs, `--only=WORD` selects the rows with that word, and `--dir=FOLDER` keeps the hour.
+ */
+
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { buildFromGit } from '../test/released/from-git.ts';
+import { inScratch, percentile, progress } from './cluster/process.ts';
+import { BUNDLED_MAIN } from './cluster/program.ts';
+import { ONE_ALERT, writeOrdinaryHour } from './past/ordinary-hour.ts';
+import { floodSeconds } from './past/punctual-flood.ts';
+import { run, type Run } from './replay/timed-run.ts';
+
+const RELEASE = '9b162487b';
+
+interface Row {
+  readonly what: string;
+  readonly target: number;
+  readonly ours: (main: string, hour: string) => Promise<Run> | Run;
+  /** The same question to the release, if the release needs other arguments. The answers are then not compared. */
+  readonly theirs?: Row['ours'];
+}
+
+const TEXT = { type: 'string' } as const;
+const { values } = parseArgs({ options: { pairs: TEXT, only: TEXT, dir: TEXT }, strict: false });
+const PAIRS = Number(values.pairs ?? 3);
+
+const ALERT_FILTER = ['--alert', `series=${ONE_ALERT[1]}`];
+const ROWS: readonly Row[] = [
+  replayRow('replay --no-prove', 0.2, '--no-prove'),
+  replayRow('replay --no-prove of one alert', 0.2, '--no-prove', ...ALERT_FILTER),
+  replayRow('replay --prove', 0.8, '--prove'),
+  { what: 'verify', target: 0.8, ours: command('verify') },
+  {
+    what: 'explain of a resolved alert',
+    target: 0.35,
+    ours: command('explain', ONE_ALERT.join(' ')),
+  },
+  {
+    what: 'tune with three values',
+    target: 0.75,
+    ours: command('tune', '--check', 'HighLoad', '--above', '88,93,98'),
+  },
+  {
+    what: 'a node under punctual readings',
+    target: 0.45,
+    ours: async (main) => ({ seconds: await floodSeconds(main), answer: '' }),
+  },
+];
+
+if (!Number.isInteger(PAIRS) || PAIRS < 1) {
+  process.stderr.write('--pairs needs a whole number from 1, such as --pairs=3\n');
+  process.exit(2);
+}
+const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
+if (released === null) console.log(`skipped: the git history of this checkout lacks ${RELEASE}`);
+else {
+  await inScratch(async (folder) => {
+    const hour = path.resolve(String(values.dir ?? path.join(folder, 'data')));
+    if (!existsSync(hour)) {
+      progress('writing an hour of the ordinary load');
+      await writeOrdinaryHour(hour);
+    }
+    printRow('PROCESSOR SECONDS', 'MEASURED', RELEASE, 'RATIO', 'TARGET');
+    for (const row of ROWS) {
+      if (row.what.includes(String(values.only ?? ''))) await compare(row, released, hour);
+    }
+  });
+}
+
+function command(name: string, ...args: readonly string[]): Row['ours'] {
+  return (main, hour) => run(main, [name, hour, ...args]);
+}
+
+/** The release lacks the flag `source`, and words its table differently. */
+function replayRow(what: string, target: number, source: string, ...filter: string[]): Row {
+  return {
+    what,
+    target,
+    ours: command('replay', source, ...filter),
+    theirs: command('replay', ...filter),
+  };
+}
+
+async function compare(row: Row, theirMain: string, hour: string): Promise<void> {
+  const { target, what } = row;
+  const pairs: (readonly [ours: Run, theirs: Run])[] = [];
+  for (let i = 0; i < PAIRS; i++) {
+    const theirs = (): ReturnType<Row['ours']> => (row.theirs ?? row.ours)(theirMain, hour);
+    // The builds take turns at beginning a pair.
+    const early = i % 2 === 0 ? null : await theirs();
+    pairs.push([await row.ours(BUNDLED_MAIN, hour), early ?? (await theirs())]);
+  }
+  const median = (of: (ours: number, theirs: number) => number): number =>
+    percentile(
+      pairs.map(([ours, theirs]) => of(ours.seconds, theirs.seconds)),
+      0.5,
+    );
+  const [seconds, ratio] = [median((ours) => ours), median((ours, theirs) => ours / theirs)];
+  const isSame =
+    row.theirs !== undefined || pairs.every(([ours, theirs]) => ours.answer === theirs.answer);
+  const verdict = `≤ ${target}${ratio > target ? ' MISSED' : ''}${isSame ? '' : ', ANSWERS DIFFER'}`;
+  printRow(
+    what,
+    seconds.toFixed(1),
+    median((_, theirs) => theirs).toFixed(1),
+    ratio.toFixed(2),
+    verdict,
+  );
+  console.log(JSON.stringify({ bench: 'past', release: RELEASE, what, seconds, ratio, target }));
+  if (ratio > target || !isSame) process.exitCode = 1;
+}
+
+function printRow(what: string, ...cells: readonly string[]): void {
+  console.log([what.padEnd(34), ...cells.map((cell) => cell.padEnd(10))].join(' ').trimEnd());
+}

@@ -1,0 +1,109 @@
+/**
+ * Writes the data directory of a node after an hour of the ordinary load, with its journal. Sixteen alerts fire and
+ * resolve. The log ends 9.5 minutes after a snapshot, which is the worst case for a command that folds its end.
+ */
+
+import path from 'node:path';
+import type { Command } from '../../src/commands/command.ts';
+import { timesField } from '../../src/commands/input/observe.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
+import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
+import { readConfig } from '../../src/io/config/read.ts';
+import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
+import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
+import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
+import { DataWriter } from '../../src/io/tools/sample/data-writer.ts';
+import { AGED_DEFAULTS } from '../../src/io/tools/sample/installation.ts';
+import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
+import { configFor, HOSTS, HostValues, INTERVAL_MS, METRICS } from '../footprint/load.ts';
+
+const BEGINS_AT = Date.parse('2026-01-05T00:00:00Z');
+const ENDS_AT = BEGINS_AT + 59.5 * MINUTE_MS;
+/** A node under the ordinary load appends its readings and takes its snapshots at these intervals. */
+const ENTRY_MS = 225;
+const SNAPSHOT_MS = 10 * MINUTE_MS;
+/** The reducer version of the release that the benchmark compares with. */
+const REDUCERS = 12;
+
+/** On every 125th host, one series is high for a quarter of an hour. These incidents begin two minutes apart. */
+const INCIDENT_EVERY = 125;
+const INCIDENT_MS = 15 * MINUTE_MS;
+/** Words that select one of these alerts. */
+export const ONE_ALERT = ['HighLoad', `hosts.host-${2 * INCIDENT_EVERY}.load.1`];
+
+export async function writeOrdinaryHour(directory: string): Promise<void> {
+  freezeStates(false);
+  const read = readConfig(configFor({ url: 'http://127.0.0.1:1/' }), { file: 'tocsin.yml' });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  const writer = await DataWriter.open({
+    directory,
+    identity: { clusterId: 'bench', nodeId: 'bench' },
+    release: { ...AGED_DEFAULTS.release, reducers: REDUCERS },
+    beginsAt: BEGINS_AT,
+    endsAt: ENDS_AT,
+    busyFrom: BEGINS_AT,
+    retentionMs: DAY_MS,
+  });
+  writer.append(BEGINS_AT, [
+    { kind: 'lead', node: 'bench', previousAt: 0 },
+    { kind: 'reducers', version: REDUCERS },
+    { ...read.command, kind: 'config' },
+  ]);
+  const leader = new VirtualLeader(
+    { node: 'bench', integrationTypes: new Set(['webhook']) },
+    { log: writer, localTimeIn, outcomes: delivering() },
+  );
+  leader.start(BEGINS_AT);
+  const readingsUntil = senders();
+  for (let at = BEGINS_AT + ENTRY_MS; at < ENDS_AT; at += ENTRY_MS) {
+    leader.advanceTo(at);
+    writer.append(at, [readingsUntil(at)]);
+    if (writer.isFull) await writer.flush();
+  }
+  await writer.close();
+  await keepOneSnapshotOfEachSpan(directory);
+}
+
+/** Returns a function that gives the readings that the hosts have sent since its last call. */
+function senders(): (at: number) => Command {
+  const hostValues = new HostValues();
+  const sentAt = (turn: number): number => BEGINS_AT + (turn * INTERVAL_MS) / HOSTS;
+  let turn = 0;
+  return (at) => {
+    const names: string[] = [];
+    const [ids, values, times]: [number[], number[], number[]] = [[], [], []];
+    for (; sentAt(turn) < at; turn++) {
+      const [host, round] = [turn % HOSTS, Math.floor(turn / HOSTS)];
+      for (const [i, value] of hostValues.next(host, round).entries()) {
+        const isNew = round === 0;
+        ids.push(
+          isNew ? -names.push(`hosts.host-${host}.${METRICS[i]}`) : host * METRICS.length + i,
+        );
+        values.push(isInIncident(host, i, at) ? 99 : value);
+        times.push(sentAt(turn) - (sentAt(turn) % SECOND_MS));
+      }
+    }
+    const columns = { ids: Int32Array.from(ids), values: Float64Array.from(values) };
+    return { kind: 'observe', source: 'carbon', names, ...columns, ...timesField(times) };
+  };
+}
+
+function isInIncident(host: number, metric: number, at: number): boolean {
+  const incident = host / INCIDENT_EVERY;
+  if (!Number.isInteger(incident)) return false;
+  const sinceMs = at - BEGINS_AT - (3 + 2 * incident) * MINUTE_MS;
+  const name = incident % 2 === 0 ? 'load.1' : 'cpu.1';
+  return METRICS[metric] === name && sinceMs >= 0 && sinceMs < INCIDENT_MS;
+}
+
+async function keepOneSnapshotOfEachSpan(directory: string): Promise<void> {
+  const opened = await openSnapshotStore({ folder: path.join(directory, 'snapshots') });
+  if (!opened.ok) throw new Error(opened.message);
+  const { good } = await opened.store.list();
+  const spanOf = ({ at }: { readonly at: number }): number => Math.floor(at / SNAPSHOT_MS);
+  const later = good.filter((each) =>
+    good.some((other) => other.index < each.index && spanOf(other) === spanOf(each)),
+  );
+  await opened.store.drop(later.map(({ index }) => index));
+  await opened.store.close();
+}

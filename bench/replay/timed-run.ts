@@ -1,0 +1,23 @@
+/** Runs a command of a build, and measures the processor time of the whole process. */
+
+import { spawnSync } from 'node:child_process';
+
+/** A module that makes a process print the microseconds of processor time that it has used. */
+const PRINT_TIME =
+  'data:text/javascript,process.on("exit",()=>{const t=process.cpuUsage();console.error(t.user+t.system)})';
+
+export interface Run {
+  readonly seconds: number;
+  readonly answer: string;
+}
+
+export function run(main: string, args: readonly string[]): Run {
+  const { status, stderr, stdout } = spawnSync(
+    process.execPath,
+    ['--import', PRINT_TIME, main, ...args],
+    { encoding: 'utf8', maxBuffer: Infinity },
+  );
+  // The exit code 3 says that a notification still waits at the end of the log.
+  if (status !== 0 && status !== 3) throw new Error(`${args.join(' ')} has failed: ${stderr}`);
+  return { seconds: Number(stderr.trimEnd().split('\n').at(-1)) / 1e6, answer: stdout };
+}
