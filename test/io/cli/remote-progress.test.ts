@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { askTool } from '../../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
 import { askNode } from '../../../src/io/cli/shared/ask-node.ts';
+import { send } from '../../../src/io/cli/shared/http-request.ts';
 import { SIGN_OF_LIFE_MS } from '../../../src/io/daemon/http/tool-answer.ts';
 import { openHarness } from '../daemon/http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
@@ -126,7 +127,6 @@ test('a client of release 0.6.0 gets signs of life that it accepts', async () =>
 
 test('the steps of a tool go only to a client that asks for them, and draw its bar', async () => {
   const scenario = incident();
-  for (let i = 0; i < 300; i++) scenario.push({ alertname: 'Disk', round: String(i % 2) });
   const node = { directory: await recorded(scenario), lastIndex: scenario.log.length };
   const harness = await openHarness();
   harness.askHistory = ({ url }) => {
@@ -143,4 +143,28 @@ test('the steps of a tool go only to a client that asks for them, and draw its b
   expect(await exit).toBe(0);
   expect(stderr.text).toMatch(/\r\[[#.]{30}\] entry \d+/);
   expect((await harness.get(OUTPUT)).text).not.toContain('"progress"');
+});
+
+test('a client whose pager does not read for a minute keeps its connection', async () => {
+  const harness = await openHarness();
+  const piece = Buffer.from(`${JSON.stringify({ out: 'x'.repeat(1_000_000) })}\n`);
+  let [sent, isLeft] = [0, false];
+  harness.askHistory = (_query, gone) => {
+    gone.addEventListener('abort', () => (isLeft = true));
+    const pull = (controller): void => {
+      sent++;
+      controller.enqueue(piece);
+    };
+    const body = new ReadableStream({ pull });
+    return Promise.resolve({ ok: true, status: 200, headers: {}, body });
+  };
+  const { close } = await send(harness.url + OUTPUT, { web: undefined });
+  onTestFinished(close);
+  let before;
+  await expect.poll(() => before === (before = sent), { timeout: 20_000 }).toBe(true);
+
+  harness.clock.advance(60_000);
+  await harness.get('/-/healthy');
+
+  expect(isLeft).toBe(false);
 });

@@ -100,9 +100,9 @@ export function withProgress(
       const isCut = range.to !== undefined && range.to < indexNear(recording, to);
       const end = isCut ? ({ kind: 'index', index: range.to } as const) : to;
       const progress = new Progress(stream, recording, end);
-      let count = 0;
       for await (const item of recording.read(range)) {
-        if (item.kind === 'entry' && ++count % STEP_ENTRIES === 0)
+        // A read of only one entry is a lookup, and shows no step.
+        if (item.kind === 'entry' && item.entry.index > (range.from ?? 0))
           progress.at(item.entry.index, pass);
         yield item;
       }
@@ -139,5 +139,3 @@ function leftText(ms: number): string {
 
 /** An earlier estimate would be far too long, because V8 has not yet compiled the fold. */
 const ESTIMATE_AFTER_MS = 2_000;
-/** The number of entries between two steps of {@link withProgress}. A shorter read is only a lookup, and shows no step. */
-const STEP_ENTRIES = 16;

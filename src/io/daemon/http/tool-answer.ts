@@ -15,6 +15,9 @@ import type { History, HistoryAnswer, HistoryQuery, QueryState } from './history
 /** The longest pause between two lines, while the query works or waits for its turn. */
 export const SIGN_OF_LIFE_MS = 250;
 
+/** A client that reads nothing for this long is disconnected. A person may stay on one screen of a pager for minutes. */
+const PAGER_MS = 300_000;
+
 const PAUSE = Symbol('pause');
 
 /**
@@ -29,6 +32,7 @@ export async function askToolOf(
   prepare: () => HistoryQuery | Promise<HistoryQuery>,
 ): Promise<Response> {
   const [isPatient, gone] = [c.req.query('progress') === 'true', c.get('exchange').endSignal()];
+  c.get('exchange').stallMs = PAGER_MS;
   let state: QueryState = 'working';
   const asked = Promise.resolve(prepare()).then((query) =>
     history.ask({ ...query, ...(isPatient && { isPatient }) }, gone, (now) => (state = now)),

@@ -51,12 +51,9 @@ export interface ReplayOptions extends FoldOptions {
   readonly marginMs?: number;
   /** Selects the alerts whose events are shown. Null shows the whole timeline. */
   readonly alertFilter: AlertFilter | null;
-  /** Called at intervals with the index that has been reached. */
+  /** Called before each entry, because one entry of a burst can take a second. */
   readonly onProgress: (index: number) => void;
 }
-
-/** The number of entries between two calls of `onProgress`. */
-const PROGRESS_ENTRIES = 64;
 
 export class Replay {
   readonly proof: Proof;
@@ -369,7 +366,7 @@ export class Replay {
     const { index } = entry;
     this.#chain = chain.slice();
     this.#damagedAt = null;
-    if (index % PROGRESS_ENTRIES === 0) this.#options.onProgress(index);
+    this.#options.onProgress(index);
     const isFolded = index < this.#fold.nextIndex;
     const before =
       index > this.#fold.nextIndex ? await this.#onMissing(index, 'entries missing') : NONE;

@@ -22,8 +22,11 @@ export const HISTORY_LIMITS = {
    * without any work counts.
    */
   queryMs: 300_000,
-  /** A query that has done no work for this long is reported as stuck. Loading a large state can take some seconds. */
-  stuckMs: 10_000,
+  /**
+   * A query that has passed no checkpoint for this long is reported as stuck. The thread has a low priority, so on a busy
+   * machine its start, or one large entry, can take over ten seconds.
+   */
+  stuckMs: 60_000,
   /** Replaces both `waitMs` and `queryMs` for a background query. */
   backgroundMs: 3_600_000,
   /** The thread is terminated, with all its queries, if a cancelled query has not stopped after this time. */
