@@ -35,8 +35,8 @@ export interface SteadySeries {
    * false if the point must take the general path.
    */
   hold(id: number, time: number, value: number, arrival: number): boolean;
-  /** Makes a series steady from the next entry on, unless the current entry reads or writes its tracks again. */
-  nominate(id: number, checkId: number, range: SteadyRange): void;
+  /** Makes a series steady. `samples` belong to its only track, which the current entry has just written. */
+  add(id: number, samples: Track['samples'], range: SteadyRange): void;
   /** Ends the steadiness of a series. If points were held for the series, returns a copy of its tracks with these points. */
   release(id: number): readonly Track[] | undefined;
 }

@@ -79,7 +79,7 @@ export function trackReading(
   // The journal reads the state after an entry later, and needs the window of each alert that fired in that entry. So
   // an instance that the entry has changed stays on the general path.
   if (range !== null && rowAt(tx.base.tracks, id)?.[0]?.instance === track.instance)
-    tx.series.steady.nominate(id, track.checkId, range);
+    tx.series.steady.add(id, track.samples, range);
 }
 
 /** Handles the timer of the instance of a single pattern. */

@@ -100,10 +100,10 @@ function trackFrom(
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
-    if (tracked !== null && rowAt(tracked, id) === undefined) continue;
     const sent = times?.[i] ?? NO_TIME;
     const [time, value] = [timeOrArrival(sent, logTime), values[i] as number];
     if (mayHold && tx.series.steady.hold(id, time, value, now)) continue;
+    if (tracked !== null && rowAt(tracked, id) === undefined) continue;
     const hasOwnTime = time === sent;
     const point = { time, value, hasOwnTime, replaces, pollMs, now, logTime };
     trackReading(tx, checks, id, point, laterValueOfPoll(command, i) !== undefined);

@@ -14,6 +14,7 @@ import type { State } from '../../state/state.ts';
 import { rowAt } from '../../state/store/paged-table.ts';
 import type { Track } from '../../state/tables/conditions.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import type { QuietRange } from '../conditions/quiet-range.ts';
 import { FIRST_SECTION, newestTime, pointsAt, SUMMARIES } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
 import { needsFullWindow, takesDifferences, type Samples } from '../windows/samples.ts';
@@ -29,21 +30,23 @@ import { traitsOf } from './traits.ts';
  */
 export const HELD_POINTS_MAX = 32_768;
 
-/** The marks of series. A mark from `HOLDING` on belongs to a steady series, and also says where its newest held point is. */
-const GENERAL = 0;
-const NOMINATED = 1;
-const STEADY = 2;
-const HOLDING = 3;
-
-/** The offsets of the numbers of a held point. `FORMER_MARK` is the mark that the series had before this point. */
+/** The offsets of the numbers of a held point. `PREVIOUS` is the position of the series' held point before it. */
 const ID = 0;
-const TIME = 1;
-const VALUE = 2;
-const ARRIVAL = 3;
-const FORMER_MARK = 4;
-const HELD_LENGTH = 5;
-/** Replaces the id of a held point that has gone into a copy of its row. */
-const RELEASED = -1;
+const VALUE = 1;
+const ARRIVAL = 2;
+const PREVIOUS = 3;
+const HELD_LENGTH = 4;
+/** Stands for the position of a held point that does not exist, and for the id of a point that has gone into a copy. */
+const NONE = -1;
+
+interface SteadyWindow {
+  readonly samples: number[];
+  readonly range: SteadyRange;
+  readonly epoch: number;
+  /** The number of points that the current entry holds for the series, and the position of the newest of them. */
+  heldCount: number;
+  newestHeld: number;
+}
 
 /** The position of the first point in samples that have one window, no gap and no summary. */
 const PLAIN_POINTS_AT = FIRST_SECTION + 1 + SUMMARIES;
@@ -80,17 +83,27 @@ export function steadyRangeAfter(
   const intervalMs = samples[INTERVAL] as number;
   const { hasOneSeries, usesSteps } = traitsOf(compiled);
   if (!usesSteps || !hasOneSeries || reachedBy(compiled, samples)[1] !== intervalMs) return null;
-  const low = Math.max(quiet.low, -MAGNITUDE_MAX);
-  const high = Math.min(quiet.high, MAGNITUDE_MAX);
-  const range = {
-    low: low + Math.abs(low) * ROUNDING_SHARE,
-    high: high - Math.abs(high) * ROUNDING_SHARE,
-  };
+  const range = steadyRangeOf(quiet);
   let due = earlier[PLAIN_POINTS_AT] as number;
   for (let at = PLAIN_POINTS_AT; at < samples.length; at += 2) {
     due += intervalMs;
     if (samples[at] !== due || !isWithin(range, samples[at + 1] as number)) return null;
   }
+  return range;
+}
+
+const ranges = new WeakMap<QuietRange, SteadyRange>();
+
+/** Returns the same object for all series of a check. */
+function steadyRangeOf(quiet: QuietRange): SteadyRange {
+  const known = ranges.get(quiet);
+  if (known !== undefined) return known;
+  const [low, high] = [Math.max(quiet.low, -MAGNITUDE_MAX), Math.min(quiet.high, MAGNITUDE_MAX)];
+  const range = {
+    low: low + Math.abs(low) * ROUNDING_SHARE,
+    high: high - Math.abs(high) * ROUNDING_SHARE,
+  };
+  ranges.set(quiet, range);
   return range;
 }
 
@@ -100,15 +113,13 @@ function isWithin({ high, low }: SteadyRange, value: number): boolean {
 
 /** The steady series of one projection, and the points that the current entry holds for them. */
 export class SteadyWindows implements SteadySeries {
-  /** The mark of each series, by id. */
-  #marks = new Int32Array(0);
-  /** The range of steady values of each check, by id. */
-  readonly #ranges = new Map<number, SteadyRange>();
-  /** The series that become steady when the current entry is complete. */
-  #nominated: number[] = [];
+  /** The window of each steady series, by id. */
+  readonly #windows: (SteadyWindow | undefined)[] = [];
   #held = new Float64Array(0);
   /** The number of items of `#held` that are in use. */
   #heldLength = 0;
+  /** Only the windows of this epoch are steady. So a new epoch ends the steadiness of all series at once. */
+  #epoch = 0;
   /** The tracks before the current entry, and the log time of that entry. The tracks are null between entries. */
   #tracks: State['tracks'] | null = null;
   #logTime = 0;
@@ -127,22 +138,21 @@ export class SteadyWindows implements SteadySeries {
   /** Begins an entry. */
   begin({ tracks }: State, logTime: number): void {
     const wasAbandoned = this.#tracks !== null;
-    if (this.#isShared || wasAbandoned) this.#marks.fill(GENERAL);
+    if (this.#isShared || wasAbandoned) this.#epoch++;
     this.#isShared = false;
     this.#tracks = tracks;
     this.#logTime = logTime;
     this.#heldLength = 0;
-    if (this.#nominated.length > 0) this.#nominated = [];
   }
 
   hold(id: number, time: number, value: number, arrival: number): boolean {
-    const mark = this.#markOf(id);
+    const window = this.#windowOf(id);
     const at = this.#heldLength;
-    if (mark < STEADY || at === HELD_POINTS_MAX * HELD_LENGTH) return false;
-    const { checkId, samples } = this.#trackOf(id);
-    const newest = mark === STEADY ? samples[STAMP] : this.#held[mark - HOLDING + TIME];
-    if (time !== (newest as number) + (samples[INTERVAL] as number)) return false;
-    if (!isWithin(this.#ranges.get(checkId) as SteadyRange, value)) return false;
+    if (window?.epoch !== this.#epoch) return false;
+    const { heldCount, samples } = window;
+    const due = (samples[STAMP] as number) + (heldCount + 1) * (samples[INTERVAL] as number);
+    if (time !== due || !isWithin(window.range, value) || at === HELD_POINTS_MAX * HELD_LENGTH)
+      return false;
     if (at === this.#held.length) {
       const larger = new Float64Array(Math.max(HELD_LENGTH, 2 * at));
       larger.set(this.#held);
@@ -150,72 +160,66 @@ export class SteadyWindows implements SteadySeries {
     }
     const held = this.#held;
     held[at + ID] = id;
-    held[at + TIME] = time;
     held[at + VALUE] = value;
     held[at + ARRIVAL] = arrival;
-    held[at + FORMER_MARK] = mark;
+    held[at + PREVIOUS] = window.newestHeld;
     this.#heldLength += HELD_LENGTH;
-    this.#marks[id] = HOLDING + at;
+    window.heldCount++;
+    window.newestHeld = at;
     return true;
   }
 
-  nominate(id: number, checkId: number, range: SteadyRange): void {
-    if (id >= this.#marks.length) {
-      const larger = new Int32Array(2 * (id + 1));
-      larger.set(this.#marks);
-      this.#marks = larger;
-    }
-    this.#ranges.set(checkId, range);
-    this.#marks[id] = NOMINATED;
-    this.#nominated.push(id);
+  add(id: number, samples: Samples, range: SteadyRange): void {
+    const windows = this.#windows;
+    // V8 would turn a list with large holes into a slow dictionary.
+    while (windows.length < id) windows.push(undefined);
+    const epoch = this.#epoch;
+    windows[id] = { samples: samples as number[], range, epoch, heldCount: 0, newestHeld: NONE };
   }
 
   release(id: number): readonly Track[] | undefined {
-    let mark = this.#markOf(id);
-    if (mark === GENERAL) return undefined;
-    this.#marks[id] = GENERAL;
-    if (mark < HOLDING) return undefined;
+    const window = this.#windowOf(id);
+    if (window === undefined) return undefined;
+    this.#windows[id] = undefined;
+    if (window.epoch !== this.#epoch || window.heldCount === 0) return undefined;
     const positions: number[] = [];
-    for (; mark >= HOLDING; mark = this.#held[mark - HOLDING + FORMER_MARK] as number)
-      positions.push(mark - HOLDING);
-    const { checkId, input, instance, samples: before } = this.#trackOf(id);
-    const samples = before.slice();
+    for (let at = window.newestHeld; at !== NONE; at = this.#held[at + PREVIOUS] as number)
+      positions.push(at);
+    const samples = window.samples.slice();
     for (const at of positions.toReversed()) {
       this.#shiftIn(samples, at);
-      this.#held[at + ID] = RELEASED;
+      this.#held[at + ID] = NONE;
     }
-    return [{ checkId, input, samples, instance }];
+    const [track] = rowAt(this.#tracks as State['tracks'], id) as readonly [Track];
+    return [{ checkId: track.checkId, input: track.input, samples, instance: track.instance }];
   }
 
   /** Yields the id of the series of each held point. */
   *heldIds(): Generator<number> {
     for (let at = 0; at < this.#heldLength; at += HELD_LENGTH) {
-      if (this.#held[at + ID] !== RELEASED) yield this.#held[at + ID] as number;
+      if (this.#held[at + ID] !== NONE) yield this.#held[at + ID] as number;
     }
   }
 
-  /** Completes an entry: writes the held points into their windows, and makes the nominated series steady. */
+  /** Completes an entry, and writes the held points into their windows. */
   complete(): void {
     for (let at = 0; at < this.#heldLength; at += HELD_LENGTH) {
       const id = this.#held[at + ID] as number;
-      if (id === RELEASED) continue;
-      this.#shiftIn(this.#trackOf(id).samples, at);
-      this.#marks[id] = STEADY;
+      if (id === NONE) continue;
+      const window = this.#windows[id] as SteadyWindow;
+      this.#shiftIn(window.samples, at);
+      window.heldCount = 0;
+      window.newestHeld = NONE;
     }
-    for (const id of this.#nominated) if (this.#marks[id] === NOMINATED) this.#marks[id] = STEADY;
     this.#tracks = null;
   }
 
-  #shiftIn(samples: Samples, at: number): void {
+  #shiftIn(samples: number[], at: number): void {
     const [value, arrival] = [this.#held[at + VALUE] as number, this.#held[at + ARRIVAL] as number];
-    shiftInPunctual(samples as number[], value, arrival, this.#logTime);
+    shiftInPunctual(samples, value, arrival, this.#logTime);
   }
 
-  #markOf(id: number): number {
-    return id < this.#marks.length ? (this.#marks[id] as number) : GENERAL;
-  }
-
-  #trackOf(id: number): Track {
-    return (rowAt(this.#tracks as State['tracks'], id) as readonly Track[])[0] as Track;
+  #windowOf(id: number): SteadyWindow | undefined {
+    return id < this.#windows.length ? this.#windows[id] : undefined;
   }
 }
