@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { buildFromGit } from '../test/released/from-git.ts';
 import { inScratch, percentile, progress } from './cluster/process.ts';
 import { BUNDLED_MAIN } from './cluster/program.ts';
-import { ONE_ALERT, writeOrdinaryHour } from './past/ordinary-hour.ts';
+import { LATE_AT, ONE_ALERT, writeOrdinaryHour } from './past/ordinary-hour.ts';
 import { floodSeconds } from './past/punctual-flood.ts';
 import { run, type Run } from './replay/timed-run.ts';
 
@@ -39,7 +39,7 @@ const ROWS: readonly Row[] = [
   {
     what: 'explain of a resolved alert',
     target: 0.35,
-    ours: command('explain', ONE_ALERT.join(' ')),
+    ours: command('explain', ONE_ALERT.join(' '), '--to', new Date(LATE_AT).toISOString()),
   },
   {
     what: 'tune with three values',

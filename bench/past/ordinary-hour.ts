@@ -1,6 +1,6 @@
 /**
  * Writes the data directory of a node after an hour of the ordinary load, with its journal. Sixteen alerts fire and
- * resolve. The log ends 9.5 minutes after a snapshot, which is the worst case for a command that folds its end.
+ * resolve.
  */
 
 import path from 'node:path';
@@ -19,6 +19,8 @@ import { configFor, HOSTS, HostValues, INTERVAL_MS, METRICS } from '../footprint
 
 const BEGINS_AT = Date.parse('2026-01-05T00:00:00Z');
 const ENDS_AT = BEGINS_AT + 59.5 * MINUTE_MS;
+/** This time lies just before the last snapshot, which is the worst case for a command that folds the end of its range. */
+export const LATE_AT = ENDS_AT - SECOND_MS;
 /** A node under the ordinary load appends its readings and takes its snapshots at these intervals. */
 const ENTRY_MS = 225;
 const SNAPSHOT_MS = 10 * MINUTE_MS;
@@ -101,8 +103,10 @@ async function keepOneSnapshotOfEachSpan(directory: string): Promise<void> {
   if (!opened.ok) throw new Error(opened.message);
   const { good } = await opened.store.list();
   const spanOf = ({ at }: { readonly at: number }): number => Math.floor(at / SNAPSHOT_MS);
-  const later = good.filter((each) =>
-    good.some((other) => other.index < each.index && spanOf(other) === spanOf(each)),
+  const later = good.filter(
+    (each) =>
+      each.at < LATE_AT &&
+      good.some((other) => other.index < each.index && spanOf(other) === spanOf(each)),
   );
   await opened.store.drop(later.map(({ index }) => index));
   await opened.store.close();
