@@ -27,6 +27,15 @@ const silenced = (until: string): Scenario =>
 const joined = (scenario: Scenario): Scenario =>
   scenario.push(fan('other')).at('1:00').push(fan('a'));
 
+const CHECK = 'checks: [{name: Fan, series: fan, above: 1, for: 1m, labels: {host: a}}]';
+const electedDuringBreach = (after: string): Scenario =>
+  scenarioWith(FILE + CHECK)
+    .readings({ fan: 2 })
+    .at('0:20')
+    .dies()
+    .wait(after)
+    .leads('n2');
+
 async function recorded(scenario: Scenario): Promise<string> {
   const folder = await temporaryFolder();
   await record(folder, { batches: scenario.at('20:00').log });
@@ -62,6 +71,22 @@ test.each<readonly [string, () => Scenario, string]>([
     () => scenarioWith(FILE).push(fan('a')).at('0:10').push(fan('b')).dies().at('0:50').leads('n2'),
     '10s group wait + 40s no leader',
   ],
+  [
+    'a new group that has a leader again before its tick',
+    () => scenarioWith(FILE).push(fan('a')).at('0:10').dies().at('0:20').leads('n2'),
+    '30s group wait',
+  ],
+  [
+    'a muted group that has a leader again before its tick',
+    () => joined(silenced('2:00')).at('1:50').dies().at('2:10').leads('n2'),
+    '1m muted + 3m30s group interval',
+  ],
+  ['a breach with a quick election', () => electedDuringBreach('900ms'), '1m for + 30s group wait'],
+  [
+    'a breach that an outage has extended',
+    () => electedDuringBreach('5s'),
+    '1m for + 30s group wait + 5s no leader',
+  ],
 ])('explain names the delay of %s', async (_, scenario, parts) => {
   const { text } = await ask(explainCommand, await recorded(scenario()), 'host=~"a|night"');
   expect(/after it began = (.*)/.exec(text)?.[1]).toBe(parts);
@@ -76,6 +101,15 @@ test('the report has the same parts, and `groupMs` in JSON includes the group in
   expect(storiesSchema.parse(JSON.parse(text)).stories[0]?.lines.at(-1)).toMatchObject({
     latency: { mutedMs: 780_000, groupMs: 150_000 },
     groupIntervalMs: 150_000,
+  });
+});
+
+test('`leaderMs` in JSON also counts an election that has delayed nothing', async () => {
+  const folder = await recorded(electedDuringBreach('900ms'));
+  const { text } = await ask(explainCommand, folder, 'host=a', '-o', 'json');
+  expect(storiesSchema.parse(JSON.parse(text)).stories[0]?.lines.at(-1)).toMatchObject({
+    latency: { forMs: 59_100, leaderMs: 900 },
+    withoutLeader: { forMs: 900 },
   });
 });
 

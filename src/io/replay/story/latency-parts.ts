@@ -8,16 +8,20 @@ export interface LatencyPart {
 }
 
 /** Returns the parts that took any time. Returns no parts for a line without a latency. */
-export function latencyParts({ groupIntervalMs = 0, latency }: StoryLine): readonly LatencyPart[] {
+export function latencyParts(line: StoryLine): readonly LatencyPart[] {
+  const { latency } = line;
   if (latency === null) return [];
+  // A time without a leader that has delayed nothing is shown as the wait that went on meanwhile.
+  const { forMs = 0, groupMs = 0, mutedMs = 0 } = line.withoutLeader ?? {};
+  const groupIntervalMs = (line.groupIntervalMs ?? 0) + (line.withoutLeader?.groupIntervalMs ?? 0);
   return [
-    { name: 'for', ms: latency.forMs },
+    { name: 'for', ms: latency.forMs + forMs },
     { name: 'deferred', ms: latency.deferredMs },
-    { name: 'group wait', ms: latency.groupMs - groupIntervalMs },
-    { name: 'muted', ms: latency.mutedMs },
+    { name: 'group wait', ms: latency.groupMs + groupMs - groupIntervalMs },
+    { name: 'muted', ms: latency.mutedMs + mutedMs },
     { name: 'group interval', ms: groupIntervalMs },
     { name: 'routing', ms: latency.routingMs },
-    { name: 'no leader', ms: latency.leaderMs },
+    { name: 'no leader', ms: latency.leaderMs - forMs - groupMs - mutedMs },
     { name: 'queue', ms: latency.queueMs },
     { name: 'receiver', ms: latency.receiverMs },
   ].filter(({ ms }) => ms > 0);

@@ -1,12 +1,16 @@
 /** Measures how long an alert waits in each stage on its way to a receiver. The alert is in one stage at a time. */
 
-import type { Latency } from '../../service/api/stories.ts';
+import { GAP_MS } from '../../../projections/fold/state/time/gaps.ts';
+import type { Latency, StoryLine } from '../../service/api/stories.ts';
 
 /** In the stage `group`, the alert fires and no notification has been decided. The alert may be muted meanwhile. */
 export type Stage = 'for' | 'deferred' | 'group' | 'routing' | 'queue' | 'receiver';
 
-/** A latency, and the part of its `groupMs` in which the alert waited for `group_interval`. */
-export type Delay = Latency & { groupIntervalMs: number };
+/** The parts of a latency's `leaderMs` that have delayed nothing, by the wait that went on meanwhile. */
+type Overlap = NonNullable<StoryLine['withoutLeader']>;
+
+/** A latency, the part of its `groupMs` in which the alert waited for `group_interval`, and the overlap if there is any. */
+export type Delay = Latency & { groupIntervalMs: number; withoutLeader?: Overlap };
 
 /** A span of time, in epoch milliseconds. */
 export interface Span {
@@ -32,12 +36,16 @@ const ZERO = {
   leaderMs: 0,
 };
 
+const NO_OVERLAP: Overlap = { forMs: 0, groupMs: 0, groupIntervalMs: 0, mutedMs: 0 };
+
 export class StageClock {
   #stage: Stage;
   #since: number;
   readonly #spent: Delay;
   /** The spans in the stage `group` that have not been split yet. Each time without a leader ends a span. */
   #waits: Span[] = [];
+  /** The times without a leader in the current stage that have not moved the end of its wait. */
+  #pauses: Span[] = [];
 
   /** `at` and all other times in this class are epoch milliseconds. */
   constructor(stage: Stage, at: number, spent: Delay = ZERO) {
@@ -54,6 +62,7 @@ export class StageClock {
   copy(): StageClock {
     const copy = new StageClock(this.#stage, this.#since, this.#spent);
     copy.#waits = [...this.#waits];
+    copy.#pauses = [...this.#pauses];
     return copy;
   }
 
@@ -64,12 +73,20 @@ export class StageClock {
         this.#waits.push({ from: this.#since, until: at });
       this.#since = at;
     }
+    const ended = stage === this.#stage ? [] : this.#pauses.splice(0);
+    for (const { from, until } of ended)
+      if (this.#stage === 'for' && until < at) this.#addOverlap({ forMs: until - from });
     this.#stage = stage;
   }
 
-  /** Divides the time in the stage `group` until `at` into muting, `group_wait` and `group_interval`. */
-  splitWaits(at: number, split: SplitWait): void {
+  /** Divides the time in the stage `group` until `at` into muting, `group_wait` and `group_interval`. `tickAt` is when the group's tick was due. */
+  splitWaits(at: number, tickAt: number, split: SplitWait): void {
     if (this.#stage === 'group') this.move('group', at);
+    // If a leader was back before the tick was due, the tick was on time.
+    for (const pause of this.#pauses.splice(0).filter(({ until }) => until <= tickAt)) {
+      const { groupIntervalMs, mutedMs } = split(pause);
+      this.#addOverlap({ groupMs: pause.until - pause.from - mutedMs, groupIntervalMs, mutedMs });
+    }
     for (const { groupIntervalMs, mutedMs } of this.#waits.splice(0).map(split)) {
       this.#spent.groupMs -= mutedMs;
       this.#spent.mutedMs += mutedMs;
@@ -82,6 +99,7 @@ export class StageClock {
     if (this.#stage !== 'group') return;
     const waits = this.#waits;
     this.#waits = [];
+    this.#pauses = this.#pauses.filter(({ from }) => from >= at);
     for (const { from, until } of waits) {
       const unroutedMs = Math.max(0, Math.min(until, at) - from);
       this.#spent.groupMs -= unroutedMs;
@@ -98,6 +116,16 @@ export class StageClock {
     this.move(this.#stage, at - pausedMs);
     this.#spent.leaderMs += pausedMs;
     this.#since += pausedMs;
+    // The ticks of a group stay where they were. A pending breach is extended, but only by a time of over `GAP_MS`.
+    const keepsEnd = this.#stage === 'group' || (this.#stage === 'for' && leaderlessMs <= GAP_MS);
+    if (keepsEnd && pausedMs > 0 && this.#pauses.length < WAITS_MAX)
+      this.#pauses.push({ from: at - pausedMs, until: at });
+  }
+
+  #addOverlap(parts: Partial<Overlap>): void {
+    const sum = { ...(this.#spent.withoutLeader ?? NO_OVERLAP) };
+    for (const [name, ms] of Object.entries(parts)) sum[name as keyof Overlap] += ms;
+    this.#spent.withoutLeader = sum;
   }
 
   /** Returns the time spent in each stage until `at`. */

@@ -174,11 +174,17 @@ export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
     }));
 }
 
-/** Puts `groupIntervalMs` beside the latency, so that the values of the latency add up to the whole delay. */
-function latencyJson(delay: Delay | null): Pick<StoryLine, 'latency' | 'groupIntervalMs'> {
+/** Puts the further figures beside the latency, so that the values of the latency add up to the whole delay. */
+function latencyJson(
+  delay: Delay | null,
+): Pick<StoryLine, 'latency' | 'groupIntervalMs' | 'withoutLeader'> {
   if (delay === null) return { latency: null };
-  const { groupIntervalMs, ...latency } = delay;
-  return groupIntervalMs === 0 ? { latency } : { latency, groupIntervalMs };
+  const { groupIntervalMs, withoutLeader, ...latency } = delay;
+  return {
+    latency,
+    ...(groupIntervalMs > 0 && { groupIntervalMs }),
+    ...(withoutLeader && { withoutLeader }),
+  };
 }
 
 /**

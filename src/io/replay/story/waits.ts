@@ -95,7 +95,7 @@ export class Waits {
 
   /** Names the time that `clock` has waited until a decision. `causes` are the decision's causes for muting the alert. */
   onDecision(
-    { at, group }: EventOf<'notify' | 'withhold'>,
+    { at, group, tickAt }: EventOf<'notify' | 'withhold'>,
     causes: readonly string[],
     clock: StageClock | null,
     state: AlertingState | null,
@@ -104,7 +104,7 @@ export class Waits {
     this.#intervalFrom.set(group, intervalFrom);
     if (state === null) return;
     this.#readInhibitors(causes, state, at);
-    clock?.splitWaits(at, ({ from, until }) => {
+    clock?.splitWaits(at, tickAt, ({ from, until }) => {
       this.#readSilences(state);
       const muted = [
         ...this.#silences.values(),

@@ -110,6 +110,17 @@ const storyLineSchema = z.lazy(() =>
       .describe(
         'The part of `latency.groupMs` that was spent waiting for `group_interval`. Absent if it is 0.',
       ),
+    withoutLeader: z
+      .object({
+        forMs: z.number(),
+        groupMs: z.number(),
+        groupIntervalMs: z.number(),
+        mutedMs: z.number(),
+      })
+      .optional()
+      .describe(
+        'The parts of `latency.leaderMs` that delayed nothing, by the wait that went on meanwhile. `groupIntervalMs` is a part of `groupMs`.',
+      ),
     outage: outageSchema
       .optional()
       .describe(
