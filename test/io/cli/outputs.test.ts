@@ -63,7 +63,7 @@ async function replayed(folder: string, ...args: readonly string[]): Promise<rea
   const stdout = new Captured();
   const command = replayCommand({ stdout, stderr: new Captured(), finish: () => undefined });
   await command.exitOverride().parseAsync([folder, ...args], { from: 'user' });
-  return stdout.lines.slice(1);
+  return stdout.lines.slice(1).filter((line) => line !== '2026-01-05 (UTC)');
 }
 
 describe('a time line', () => {

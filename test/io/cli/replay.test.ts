@@ -36,7 +36,8 @@ async function replayed(directory: string, args: Partial<ReplayArgs> = {}) {
   const stdout = new Captured();
   const stderr = new Captured();
   const code = await replay({ directory, ...EVERYTHING, ...args }, { stdout, stderr });
-  return { code, lines: stdout.lines, talk: stderr.text };
+  const lines = stdout.lines.filter((line) => line !== '2026-01-05 (UTC)');
+  return { code, lines, talk: stderr.text };
 }
 
 async function moments(directory: string, args: Partial<ReplayArgs> = {}) {
@@ -204,10 +205,10 @@ describe('the time line', () => {
     const { lines } = await replayed(folder);
 
     expect(lines.slice(2).map((line) => line.split(/ {2,}/).slice(2).join(' | '))).toEqual([
-      'silence | alice | team="web" until 2026-01-05T00:10:00.000Z, silence s1, actor: unknown',
-      'silence | alice | team="web" until 2026-01-05T00:20:00.000Z, silence s1, edited, actor: unknown',
+      'silence | alice | team="web" until 00:10:00, silence s1, actor: unknown',
+      'silence | alice | team="web" until 00:20:00, silence s1, edited, actor: unknown',
       'expired | alice | silence s1: replaced, actor: unknown',
-      'silence | alice | team="db" until 2026-01-05T00:20:00.000Z, silence s3, replaces s1, actor: unknown',
+      'silence | alice | team="db" until 00:20:00, silence s3, replaces s1, actor: unknown',
       'expired | alice | silence s3: by hand, actor: unknown',
     ]);
   });
@@ -239,7 +240,7 @@ describe('the time line', () => {
     const shown = (await moments(folder)).slice(-3);
 
     expect(lines.slice(-3).map((line) => line.split(/ {2,}/).slice(2).join(' | '))).toEqual([
-      'silence | bob | team="web" until 2026-01-05T00:10:00.000Z, silence s1, actor: user ann: actor: user root',
+      'silence | bob | team="web" until 00:10:00, silence s1, actor: user ann: actor: user root',
       'expired | bob | silence s1: by hand, actor: token deploy',
       'admin | address 10.0.0.7 | asked to remove a member: node-2 (b)',
     ]);
@@ -258,9 +259,7 @@ describe('the time line', () => {
 
     const { lines } = await replayed(folder);
 
-    expect(lines.at(-1)).toMatch(
-      /^4 +2026-01-05T00:05:00\.000Z {2}expired +alice .*time was over$/,
-    );
+    expect(lines.at(-1)).toMatch(/^4 +00:05:00 {2}expired +alice .*time was over$/);
   });
 });
 

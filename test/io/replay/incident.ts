@@ -101,9 +101,13 @@ export async function ask(
   const [stdout, stderr] = [new Captured(), new Captured()];
   let code = -1;
   const io = { stdout, stderr, finish: (given: number) => void (code = given) };
-  await commandOf(io).exitOverride().parseAsync(flags, { from: 'user' });
-  const lines = stdout.lines.map((line) =>
-    line.replace(/ {2,}/g, ' | ').replaceAll(/2026-01-05T00:|\.000Z/g, ''),
-  );
+  const command = commandOf(io);
+  await command.exitOverride().parseAsync(flags, { from: 'user' });
+  // The table of a replay has its dates on lines of their own.
+  const isTimeline = command.name() === 'replay' && stdout.text.startsWith('INDEX');
+  const lines = stdout.lines
+    .filter((line) => !isTimeline || line !== '2026-01-05 (UTC)')
+    .map((line) => line.replace(/ {2,}/g, ' | ').replaceAll(/2026-01-05T00:|\.000Z/g, ''))
+    .map((line) => (isTimeline ? line.replaceAll(/(?<= )00:(?=\d\d:\d\d)/g, '') : line));
   return { code, lines, text: stdout.text, talk: stderr.text };
 }

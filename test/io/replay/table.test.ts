@@ -9,6 +9,7 @@ import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { override } from '../../support/schedules.ts';
 import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';
+import { says, site } from './intake-site.ts';
 
 const withoutIndex = (lines: readonly string[]) =>
   lines.map((line) => line.replace(/^\d+ \| /, ''));
@@ -193,9 +194,7 @@ test.each([40, 80, 120])(
     const wrapped = await printed(columns);
 
     expect(wrapped.split('\n').filter((line) => line.length > columns)).toEqual([]);
-    const whole = await printed();
-    const withOneDate = `2026-01-05 (UTC)${whole.replace(/^(\d+ +)2026-01-05T(\S+)\.000Z/gm, '$1$2')}`;
-    expect(charactersOf(wrapped)).toBe(charactersOf(columns < 120 ? withOneDate : whole));
+    expect(charactersOf(wrapped)).toBe(charactersOf(await printed()));
   },
 );
 
@@ -237,4 +236,66 @@ test.for([
   [['--alert', 'a'], 'give that word without --alert'],
 ] as const)('the first guess %j gets a hint', async ([flags, hint]) => {
   expect((await ask(replayCommand, await recorded(incident()), ...flags)).talk).toContain(hint);
+});
+
+test('the table has each date once and no milliseconds, and the other formats have whole times', async () => {
+  const scenario = scenarioWith().at('1:00').wait('250ms').readings({ 'servers.a.cpu': 95 });
+  scenario.silence('s-1', ['at="2026-01-05T00:00:00.123Z"'], { until: '1500:00' }).at('1501:00');
+  const flags = [
+    await recorded(scenario),
+    '--what',
+    'breach,silence,expired',
+    '--tz',
+    'Europe/Berlin',
+  ];
+
+  const { text } = await ask(replayCommand, ...flags);
+
+  expect(
+    text
+      .replaceAll(/^\d+ +/gm, '')
+      .replaceAll(/ {2,}/g, ' | ')
+      .split('\n')
+      .slice(1, -1),
+  ).toEqual([
+    '2026-01-05 (UTC+01:00)',
+    '01:01:00 | breach | HighCpu on servers.a.cpu | 95 is above 90; fires at 01:01:10 if it lasts',
+    expect.stringContaining('at="2026-01-05T00:00:00.123Z" until 2026-01-06 02:00:00,'),
+    '2026-01-06 (UTC+01:00)',
+    expect.stringMatching(/^02:00:00 \| expired/),
+  ]);
+  for (const format of ['wide', 'csv', 'md'])
+    expect((await ask(replayCommand, ...flags, '-o', format)).text).toMatch(
+      /2026-01-05T01:01:00\.250\+01:00.*fires at 2026-01-05T00:01:10\.250Z/,
+    );
+});
+
+test('a rejected message that is sent again at each tick has the sentence of explain', async () => {
+  const scenario = scenarioWith().answers('chat', 404, 404, 404, 'ok').push({ alertname: 'Down' });
+
+  const { lines } = await ask(
+    replayCommand,
+    await recorded(scenario.at('4:00')),
+    '--what',
+    'outcome',
+  );
+
+  expect(lines.slice(1).map((line) => line.split(' | ').at(-1))).toEqual([
+    'chat was not reached by webhook: the message was rejected (404) (×3, last at 02:05)',
+    'chat was notified by webhook · first notification',
+  ]);
+});
+
+test("an intake's alert is named by its summary, or else by the id that its sender gave", async () => {
+  const scenario = site().sends('trigger', 'disk', says('The disk is full'));
+  for (const id of ['checkout-probe', '0123456789abcdef0123'])
+    scenario.sends('trigger', id, says(''));
+
+  const { lines } = await ask(replayCommand, await recorded(scenario), '--what', 'firing');
+
+  expect(lines.slice(1).map((line) => line.split(' | ')[3]?.split(' (')[0])).toEqual([
+    'The disk is full',
+    'checkout-probe',
+    'id 01234567',
+  ]);
 });

@@ -99,12 +99,31 @@ async function* rowsOf(
     return;
   }
   for await (const row of options.rowsOf(events)) {
-    const { at, index, more, times, what } = row;
+    const { at, event, index, more, times, what } = row;
+    const isTable = options.format === 'table';
+    const timeInRow = (other: number): string =>
+      isTable ? shortTime(time(other), time(at)) : time(other);
     const subject = more === 0 ? row.subject : `${row.subject} and ${more} more`;
-    const often = times === 1 ? '' : ` (×${times}, last at ${time(row.until)})`;
-    const detail = row.detail + often + (row.lacksOutcome ? ' (no outcome yet)' : '');
+    const often = times === 1 ? '' : ` (×${times}, last at ${timeInRow(row.until)})`;
+    const text = isTable ? withTimesOf(event, row.detail, timeInRow) : row.detail;
+    const detail = text + often + (row.lacksOutcome ? ' (no outcome yet)' : '');
     yield { what, cells: [String(index), time(at), what, subject, detail] };
   }
+}
+
+/** Shortens a time to whole seconds. It keeps its date only if the row's time `ofRow` has another date. */
+function shortTime(time: string, ofRow: string): string {
+  const { clock, day } = splitTime(time);
+  const seconds = clock.slice(0, 'hh:mm:ss'.length);
+  return day === splitTime(ofRow).day ? seconds : `${time.split('T')[0]} ${seconds}`;
+}
+
+/** Rewrites the times in a text that are fields of `event`. A time that a person has written stays as it is. */
+function withTimesOf(event: TimelineEvent, text: string, write: (at: number) => string): string {
+  return text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]{12}Z/g, (time) => {
+    const at = Date.parse(time);
+    return Object.values(event).includes(at) ? write(at) : time;
+  });
 }
 
 /**
@@ -120,24 +139,21 @@ interface Row {
   readonly day?: string;
 }
 
-/** A narrower terminal gets each date only once, which leaves room for the name of the alert. */
-const FULL_TIME_WIDTH_MIN = 120;
-
+/** Yields the lines of a table. The default table has each date only once, and no milliseconds. */
 async function* tableLines(
   rows: AsyncIterable<Row>,
   options: PrintOptions,
 ): AsyncGenerator<string> {
-  const { width = 0 } = options;
-  const isNarrow = width >= WIDTH_MIN && width < FULL_TIME_WIDTH_MIN;
   let lastDay = '';
   let waiting: Row[] | null = [];
   let widths: readonly number[] = [];
   for await (const { cells, what } of rows) {
     let row: Row = { what, cells: cells.map(cellText) };
-    if (isNarrow) {
+    if (options.format === 'table') {
       const { clock, day } = splitTime(cells[1]);
-      row = { what, cells: row.cells.with(1, clock.slice(0, 8)), ...(day !== lastDay && { day }) };
-      lastDay = day;
+      const isNewDay = day !== '' && day !== lastDay;
+      row = { what, cells: row.cells.with(1, clock.slice(0, 8)), ...(isNewDay && { day }) };
+      if (isNewDay) lastDay = day;
     }
     if (waiting === null) {
       yield rowLine(row, widths, options);

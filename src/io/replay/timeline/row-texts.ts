@@ -1,11 +1,15 @@
 /** Words timeline events for the default table of `tocsin replay`, with the sentences of `tocsin explain`. */
 
+import { INTAKE_ID_LABEL } from '../../../commands/input/intakes.ts';
+import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { get } from '../../../projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../projections/views/views.ts';
 import { alertTitle } from '../../base/lib/text/alert-title.ts';
 import { numberText } from '../../base/lib/text/evaluation-text.ts';
+import { readableIdOf } from '../../base/lib/text/intake-text.ts';
 import { preciseSpanText } from '../../base/lib/time/time-text.ts';
+import type { KeyValues } from '../../base/template/data.ts';
 import { reasonWithoutRecovery, unrecoveredIn } from '../../service/queries/wording/endings.ts';
 import {
   causeName,
@@ -33,6 +37,9 @@ import {
   type TimelineEvent,
 } from './timeline-event.ts';
 import type { TimelineSource } from './timeline-source.ts';
+
+/** The number of characters that are shown of a sender's id that is a hash. */
+const SHORT_ID = 8;
 
 export interface RowText {
   readonly what: EventKind;
@@ -97,8 +104,19 @@ function subjectOf(
   const labels = run.labelsOf(newest) ?? ownLabels;
   if (labels.length === 0)
     return { subject: ('group' in event && groupName(event.group)) || whoText(event), more: 0 };
-  const subject = alertTitle(labels, labelsObject(run.alertOf(newest)?.annotations ?? []));
+  const ownAnnotations = event.what === 'firing' ? event.annotations : undefined;
+  const annotations = labelsObject(ownAnnotations ?? run.alertOf(newest)?.annotations ?? []);
+  const subject = alertTitle(labels, { ...annotations, summary: summaryOf(labels, annotations) });
   return { subject, more: Math.max(0, alerts.length - 1) };
+}
+
+/**
+ * Returns the words that name the alert of an intake. If the sender has given neither a summary nor a description, the
+ * sender's id takes their place. Otherwise all alerts of that intake would have the same title.
+ */
+function summaryOf(labels: Labels, { description = '', summary = '' }: KeyValues): string {
+  if (summary !== '' || description !== '') return summary;
+  return readableIdOf(labels) || `id ${labelValue(labels, INTAKE_ID_LABEL).slice(0, SHORT_ID)}`;
 }
 
 function sentenceOf(event: TimelineEvent, state: TimelineSource['state']): string {
@@ -173,8 +191,9 @@ function notificationSentence(
     return `a message to ${to} is being sent${doubt} · notification ${event.notification}`;
   }
   if (event.result !== 'delivered') {
-    const sentence = sentences.failureSentence(recipient, event.result, sentences.answerOf(event));
-    return event.result === 'rejected' ? `${sentence} · it is not tried again` : sentence;
+    const answer = sentences.answerOf(event);
+    const why = event.result === 'rejected' ? `the message was rejected (${answer})` : answer;
+    return sentences.failureSentence(recipient, event.result, why);
   }
   if (row !== undefined && isNotice(row.reason) && row.reason !== 'shift')
     return sentences.noticeLine(event, row.reason, state)?.text ?? '';

@@ -17,6 +17,8 @@ import type { EventKind, TimelineEvent } from './timeline-event.ts';
 import type { TimelineSource } from './timeline-source.ts';
 
 export interface TableRow extends RowText {
+  /** The first event that the row stands for. */
+  readonly event: TimelineEvent;
   readonly index: number;
   readonly at: number;
   more: number;
@@ -144,6 +146,7 @@ class RowQueue {
     }
     const isWaiting = 'waitsUntil' in event;
     const row: QueuedRow = {
+      event,
       index,
       at,
       ...text,
