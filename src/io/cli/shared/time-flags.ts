@@ -6,14 +6,10 @@
 import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { firstInstantAtLocalTime } from '../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { instantOf, type TimeRole } from '../../base/lib/time/time-roles.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import {
-  assumptionAbout,
-  isWeekday,
-  localTimeOf,
-  parseTime,
-} from '../../base/lib/time/written-time.ts';
-import { instantsOf, localTimeIn, offsetAt, zoneNamed } from '../../base/lib/time/zone.ts';
+import { assumptionAbout, localTimeOf, parseTime } from '../../base/lib/time/written-time.ts';
+import { localTimeIn, offsetAt, zoneNamed } from '../../base/lib/time/zone.ts';
 import { envOption } from './environment.ts';
 
 export interface ZoneFlag {
@@ -50,19 +46,8 @@ export interface TimeFlag {
 const TIME_HINT =
   'write for example 18:00, "tomorrow 09:00", 2027-01-05, 2027-01-05T09:00:00+01:00, now, +2h or -1d';
 
-/**
- * Says what a flag is for, which decides how an incomplete time is read:
- *
- * - `start`: `09:00` is the next such time, and `2h` is in two hours.
- * - `from`: like `start`, but `2h` is two hours ago, as for every `--from`.
- * - `past`: `09:00` is the last such time, and `2h` is two hours ago.
- * - `end`: like `start`, but counted from the start. A day on which the period has already begun means the end of that day.
- * - `last day`: like `end`, but every day means the end of that day.
- */
-type Role = 'start' | 'from' | 'past' | 'end' | 'last day';
-
 /** Returns the parser for the value of a flag. */
-export function timeParser(role: Role): (text: string) => TimeFlag {
+export function timeParser(role: TimeRole): (text: string) => TimeFlag {
   return (text) => {
     const now = Date.now();
     const parsed = parseTime(text, now);
@@ -73,27 +58,7 @@ export function timeParser(role: Role): (text: string) => TimeFlag {
     const isLocal = time.kind === 'calendar' && time.offsetMs === undefined;
     if (time.kind === 'instant' ? time.at < 0 : isLocal && localTimeOf(time, now, 'UTC') < 0)
       throw new InvalidArgumentError('write a time after 1970.');
-    const at = (zone: string, after: number): number => {
-      if (time.kind === 'instant') return time.at;
-      if (time.kind === 'distance')
-        return role === 'past' || role === 'from' ? now - time.ms : after + time.ms;
-      // A time that the clocks skip means the moment at which they change. A time that they repeat has two instants.
-      const instantsAt = (local: number): readonly [number, ...number[]] =>
-        time.offsetMs === undefined
-          ? [firstInstantAtLocalTime(local, zone, localTimeIn), ...instantsOf(local, zone)]
-          : [local - time.offsetMs];
-      const origin = time.day === undefined || isWeekday(time.day) ? after : now;
-      const local = localTimeOf(time, origin, zone, role === 'past' ? 'back' : 'ahead');
-      const [[first], [nextDay]] = [instantsAt(local), instantsAt(local + DAY_MS)];
-      if (time.day === undefined && role === 'past')
-        return (
-          [local - DAY_MS, local].flatMap(instantsAt).findLast((each) => each < after) ?? first
-        );
-      if (time.day === undefined) return instantsAt(local).find((each) => each > after) ?? nextDay;
-      const isWholeDay = role === 'last day' || (role === 'end' && first <= after);
-      return time.clockMs === undefined && isWholeDay ? nextDay : first;
-    };
-    return { text, at };
+    return { text, at: (zone, after) => instantOf(time, role, { now, zone, after }) };
   };
 }
 
