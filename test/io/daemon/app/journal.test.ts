@@ -1,10 +1,10 @@
 /** The recording, the repair and the retention of a node's journal, on a real log and real files. */
 
-import { appendFile, readdir, rm, utimes, writeFile } from 'node:fs/promises';
+import { appendFile, cp, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readingsIn } from '../../../../src/commands/command.ts';
-import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { journalRetentionFor, parseRetention } from '../../../../src/io/cli/shared/flag-values.ts';
 import { JournalFolder } from '../../../../src/io/daemon/app/journal/folder.ts';
 import { LiveRecorder } from '../../../../src/io/daemon/app/journal/live.ts';
@@ -14,7 +14,7 @@ import { Repair } from '../../../../src/io/daemon/app/journal/repair.ts';
 import { applyRetention, bytesOf } from '../../../../src/io/daemon/app/journal/retention.ts';
 import { listJournal, type JournalFile } from '../../../../src/io/replay/journal/files.ts';
 import type { Stretch } from '../../../../src/io/replay/journal/stretches.ts';
-import { decodeBatch } from '../../../../src/log/codec.ts';
+import { decodeBatch, encodeBatch } from '../../../../src/log/codec.ts';
 import { Projection } from '../../../../src/projections/fold/projection.ts';
 import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
 import { DAMAGES } from '../../../support/file-damage.ts';
@@ -230,6 +230,22 @@ describe('the repair', () => {
     clock.advance(60_000);
     await settle();
     await expectWhole(directory);
+  });
+
+  it("reports the time of the cluster's first entry as its start, and not midnight", async () => {
+    const directory = await temporaryFolder();
+    const later = SCENARIO.log.map((data) => {
+      const batch = decodeBatch(data);
+      return encodeBatch({ ...batch, at: batch.at + 7 * HOUR_MS });
+    });
+    const { directory: own, startAt } = await site();
+    await record(directory, { batches: later.slice(0, 3) });
+    const order = { from: 1, fromAt: 0, to: 3, clusterId: 'cluster', dayBytesMax: Infinity };
+    await rebuild({ ...order, dataDirectory: directory }, ignore);
+    await cp(path.join(directory, 'journal'), path.join(own, 'journal'), { recursive: true });
+    const { repair } = startAt(0);
+    await repair.round();
+    expect(repair.coverage?.reach?.fromAt).toBe((ENTRIES[0]?.batch.at ?? 0) + 7 * HOUR_MS);
   });
 
   it('closes the torn file of a crash, and removes its temporary file', async () => {

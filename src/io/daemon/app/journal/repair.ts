@@ -6,7 +6,8 @@
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { DamagedFile, JournalFile } from '../../../replay/journal/files.ts';
+import { marksIn } from '../../../replay/journal/extent.ts';
+import { loadChunks, type DamagedFile, type JournalFile } from '../../../replay/journal/files.ts';
 import { isThin } from '../../../replay/journal/sections.ts';
 import { stretchesOf, type Stretch } from '../../../replay/journal/stretches.ts';
 import { rewrite, type FolderModules, type JournalFolder } from './folder.ts';
@@ -78,6 +79,8 @@ export class Repair {
   #lostUntilAt = 0;
   /** Entries before this log time had expired at the latest survey. */
   #expiredAt = 0;
+  /** The log time of the cluster's first entry; 0 until it has been read. */
+  #firstEntryAt = 0;
 
   constructor(options: RepairOptions, modules: RepairModules) {
     this.#options = options;
@@ -189,13 +192,24 @@ export class Repair {
     const keys = new Set(wanted.map(keyOf));
     this.#attempts = new Map([...this.#attempts].filter(([key]) => keys.has(key)));
     this.coverage = {
-      reach: first && last ? { ...rangeOf(first), to: last.to, toAt: last.toAt } : null,
+      reach:
+        first && last
+          ? { from: first.from, fromAt: await this.#startOf(first), to: last.to, toAt: last.toAt }
+          : null,
       bytes,
       holes: holes.map(rangeOf),
       isRepairPending: this.#attempts.size < keys.size,
       isShortened: (lacksOldDays && isFull) || this.#lostUntilAt > limits.expiredAt,
     };
     return wanted;
+  }
+
+  /** Returns the time at which the journal begins, given its oldest recorded stretch. Returns 0 if that time is unknown. */
+  async #startOf({ file, fromAt }: Stretch): Promise<number> {
+    if (fromAt > 0 || file === null) return fromAt;
+    // No entry precedes the first file of a cluster, so its head has no time. Its first entry is among its marks.
+    const marks = async () => marksIn(await loadChunks(file, (name) => name === 'counts'));
+    return (this.#firstEntryAt ||= (await marks().catch(() => []))[0]?.at ?? 0);
   }
 
   /** Reports each damaged file once. Its intact sections remain readable until its range is repaired or has expired. */
@@ -234,7 +248,6 @@ function keyOf({ from, to }: Stretch): string {
   return `${from}-${to}`;
 }
 
-function rangeOf({ file, from, fromAt, to, toAt }: Stretch): EntryRange {
-  // No entry precedes the first file of a cluster, so only its day tells when it begins.
-  return { from, fromAt: fromAt === 0 && file !== null ? Date.parse(file.day) : fromAt, to, toAt };
+function rangeOf({ from, fromAt, to, toAt }: Stretch): EntryRange {
+  return { from, fromAt, to, toAt };
 }
