@@ -40,6 +40,22 @@ describe('a point of the log', () => {
     ['sunday', '2026-07-04T22:00:00.000Z'],
     ['11:59', '2026-07-05T09:59:00.000Z'],
     ['09:59:10Z', '2026-07-05T09:59:10.000Z'],
+    ['2026-01-05 03:00:00 UTC', '2026-01-05T03:00:00.000Z'],
+    ['2026-01-05 03:00:00 +0200', '2026-01-05T01:00:00.000Z'],
+    ['2026-01-05 03:00:00 -05:30', '2026-01-05T08:30:00.000Z'],
+    ['2026-01-05 03:00:00.25+02', '2026-01-05T01:00:00.250Z'],
+    ['2026-01-05 03:00:00 GMT+0200', '2026-01-05T01:00:00.000Z'],
+    ['2026-01-05 03:00:00,250', '2026-01-05T02:00:00.250Z'],
+    ['2026-01-05 03:00:00.123456789 +0200 EET m=+0.01', '2026-01-05T01:00:00.123Z'],
+    ['2026/01/05 03:00:00', '2026-01-05T02:00:00.000Z'],
+    ['Mon 2026-01-05 03:00:00 UTC', '2026-01-05T03:00:00.000Z'],
+    ['[05/Jan/2026:03:00:00 +0200]', '2026-01-05T01:00:00.000Z'],
+    ['Mon, 05 Jan 2026 03:00:00 GMT', '2026-01-05T03:00:00.000Z'],
+    ['Mon Jan  5 03:00:00 UTC 2026', '2026-01-05T03:00:00.000Z'],
+    ['Mon Jan  5 03:00:00 PM UTC 2026', '2026-01-05T15:00:00.000Z'],
+    ['Mon Jan 5 03:00:00 2026 +0200', '2026-01-05T01:00:00.000Z'],
+    ['Jul  4 03:00:00', '2026-07-04T01:00:00.000Z'],
+    ['yesterday 3am UTC', '2026-07-04T03:00:00.000Z'],
   ])('%s', (text, point) => {
     expect(pointOf(text, BERLIN)).toEqual(point);
   });
@@ -50,6 +66,9 @@ describe('a point of the log', () => {
     ['2026-10-25T02:30', 'write 2026-10-25T02:30+02:00 or 2026-10-25T02:30+01:00'],
     ['2026-02-30', 'there is no such day'],
     ['2026-01-05T24:00', 'there is no such day or time'],
+    ['2026-01-05 03:00:00 CST', 'write an offset such as +0100'],
+    ['30/Feb/2026:03:00:00 +0100', 'there is no such day'],
+    ['2026-01-05 03:00:00 +2500', 'there is no such offset'],
     ['0', 'the first entry is 1'],
     ['config:0', 'write config:3'],
     ['silence:', 'names no silence'],
@@ -58,6 +77,11 @@ describe('a point of the log', () => {
     ['', 'is not a point in the log'],
   ])('%s is refused', (text, sentence) => {
     expect(pointOf(text, BERLIN)).toContain(sentence);
+  });
+
+  test('a date from syslog is in the last year, if that is nearer', () => {
+    const clock = { now: Date.parse('2027-01-02T10:00:00Z'), zone: null };
+    expect(pointOf('Dec 31 23:00:00', clock)).toBe('2026-12-31T23:00:00.000Z');
   });
 
   test('the answer states what the text left open', () => {
@@ -126,6 +150,11 @@ describe('a range that needs the log', () => {
     expect(shown).toMatchObject({ exit: 0, what: ['silence', 'config'] });
     const around = await replayed(folder, '--around', 'silence:2a6f', '--within', '1m');
     expect(around).toMatchObject({ exit: 0, what: ['silence', 'silence'] });
+  });
+
+  test('a time of day ends a range after its start, also if only the log knows the start', async () => {
+    const shown = await replayed(await incident(), '--from', 'silence:2a6e', '--to', '00:04');
+    expect(shown).toMatchObject({ exit: 0, what: ['silence', 'silence'] });
   });
 
   test.each([

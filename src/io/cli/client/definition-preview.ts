@@ -8,8 +8,9 @@ import { labelsFrom, labelsText } from '../../../commands/labels.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import { counted } from '../../base/lib/text/counted.ts';
-import type { WrittenPoint } from '../../replay/recording/point.ts';
-import { parseRange } from '../../replay/recording/written-range.ts';
+import { offsetText } from '../../base/lib/time/time-text.ts';
+import { offsetAt } from '../../base/lib/time/zone.ts';
+import { parseRange, type WrittenRange } from '../../replay/recording/written-range.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { PREVIEW_PATH, previewSchema, type Preview } from '../../service/api/preview.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
@@ -90,8 +91,13 @@ function rangeForNode({
 }: PreviewFlags): Record<'from' | 'to', string | undefined> {
   const read = tz === undefined ? null : parseRange({ from, to }, { now: Date.now(), zone: tz });
   if (!read?.ok) return { from, to };
-  const textOf = (point: WrittenPoint | null, text?: string): string | undefined =>
-    point?.kind === 'time' ? `@${point.at}ms` : point === null ? undefined : text;
+  const textOf = (point: WrittenRange['to'], text?: string): string | undefined => {
+    if (point?.kind === 'time') return `@${point.at}ms`;
+    // Only the node knows the day of this end, so a time of day gets the present offset of the zone.
+    if (point?.kind === 'next' && text !== undefined && /(?:^| )[\d:.]+(?: ?[ap]m)?$/i.test(text))
+      return text + offsetText(offsetAt(Date.now(), tz ?? 'UTC'));
+    return point === null ? undefined : text;
+  };
   return { from: textOf(read.value.range.from, from) ?? from, to: textOf(read.value.range.to, to) };
 }
 

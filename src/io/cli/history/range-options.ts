@@ -27,6 +27,7 @@ A point is a moment in the history. Write it in one of these forms:
   now, 2h, -2h                   now, or that long ago
   2026-01-05T03:00:00Z, 03:00    a time; a time without a date is today, and without a zone is in
                                  UTC or in --tz
+  "2026-01-05 03:00:00 +0100"    a time as a log prints it, also with UTC, or as in syslog
   2026-01-05, yesterday, monday  the start of that day; "yesterday 03:00" is a time on that day
   @1767582000, @1767582000123ms  seconds or milliseconds since 1970
   1200                           the index of a log entry
@@ -41,7 +42,7 @@ export function rangeOptions(): readonly Option[] {
     ),
     new Option(
       '--until, --to <point>',
-      'end of the range, in the same forms as --from; the same day in both flags selects that whole day',
+      'end of the range, in the same forms as --from; 04:00 is the next 04:00 after the start, and the same day in both flags selects that whole day',
     ),
     new Option('--around <point>', 'middle of the range; use it instead of --from and --to'),
     new Option(

@@ -14,7 +14,7 @@ import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { parseDuration } from '../../base/lib/time/durations.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { outageNotes } from '../../replay/reader/outages.ts';
-import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
+import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import {
@@ -217,7 +217,7 @@ function timesOf({
   from,
   to,
 }: WrittenRange): readonly [from: TimeOrPosition, to: TimeOrPosition] {
-  const timeOf = (point: WrittenPoint | null): TimeOrPosition => {
+  const timeOf = (point: WrittenRange['to']): TimeOrPosition => {
     if (point === null) return null;
     return point.kind === 'time' ? point.at : 'position';
   };

@@ -10,7 +10,7 @@ import { parseMatchers } from '../../config/matcher-text.ts';
 import { problemText } from '../../config/problems.ts';
 import { originalOf, revisionsOf } from '../../replay/reader/revisions.ts';
 import type { Revision } from '../../replay/recording/definition-history.ts';
-import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
+import { parseNextTime, parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
 import { entryUpTo } from '../../replay/recording/range.ts';
 import { recordedState, type Recording } from '../../replay/recording/recording.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
@@ -301,7 +301,8 @@ async function spanOf(
   }
   const from = await timeOf(recording, first, clock);
   if (!from.ok) return from;
-  const to = await timeOf(recording, last, clock);
+  const next = parseNextTime(last, clock);
+  const to = next ? good(next.after(from.value)) : await timeOf(recording, last, clock);
   if (!to.ok) return to;
   if (to.value <= from.value) return bad(`"${text}" ends before it begins`, 'exchange both ends');
   return good({ before, from: from.value, to: to.value });

@@ -8,9 +8,11 @@
 
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { instantOf } from '../../base/lib/time/time-roles.ts';
 import { offsetText, timeText } from '../../base/lib/time/time-text.ts';
 import {
   assumptionAbout,
+  isWeekday,
   localTimeOf,
   parseTime,
   type CalendarTime,
@@ -105,6 +107,25 @@ export function endOfDay(text: string, { now, zone }: Clock): number | null {
   const time = parseTime(text, now);
   if (!time.ok || time.value.kind !== 'calendar' || time.value.clockMs !== undefined) return null;
   return startOfDay(localTimeOf(time.value, now, zone ?? 'UTC') + DAY_MS, zone ?? 'UTC');
+}
+
+/** The end of a range that is a time of day or a weekday. It is the next such time after the start, as for a silence. */
+export interface NextTime {
+  readonly kind: 'next';
+  /** Returns the end for a start. Both are times of the wall clock, in epoch milliseconds. */
+  readonly after: (start: number) => number;
+}
+
+/** Returns null if the text is neither a time of day nor a weekday, and so does not depend on the start. */
+export function parseNextTime(text: string, { now, zone }: Clock): NextTime | null {
+  const parsed = parseTime(text, now);
+  if (!parsed.ok || parsed.value.kind !== 'calendar') return null;
+  const time = parsed.value;
+  if (time.day !== undefined && !isWeekday(time.day)) return null;
+  return {
+    kind: 'next',
+    after: (after) => instantOf(time, 'end', { now, zone: zone ?? 'UTC', after }),
+  };
 }
 
 function instantIn(local: number, text: string, zone: string): Parsed<number> {

@@ -20,8 +20,10 @@ import {
   assumptionOf,
   endOfDay,
   isReversed,
+  parseNextTime,
   parsePoint,
   type Clock,
+  type NextTime,
   type Point,
   type Range,
   type WrittenPoint,
@@ -46,7 +48,8 @@ export const WITHIN_MS = 5 * 60_000;
 /** A range that has been parsed. {@link rangeIn} resolves it against a log. */
 export interface WrittenRange {
   readonly from: WrittenPoint | null;
-  readonly to: WrittenPoint | null;
+  /** It is a `NextTime` only if the time of `from` must be looked up in the log. */
+  readonly to: WrittenPoint | NextTime | null;
   readonly around?: { readonly point: WrittenPoint; readonly withinMs: number };
 }
 
@@ -67,29 +70,39 @@ export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
   }
   const remarks: string[] = [];
   const points = new Map<string, WrittenPoint>();
+  let nextTime: NextTime | null = null;
   for (const name of ['from', 'to', 'around'] as const) {
     const text = texts[name];
     // No entry has the index 0, so `--from 0` means the start of the log.
     if (text === undefined || (name === 'from' && /^0+$/.test(text))) continue;
+    const from = points.get('from');
+    const next = from === undefined ? null : parseNextTime(text, clock);
+    if (next !== null && from?.kind !== 'time') {
+      nextTime = next;
+      remarks.push(
+        `note: --to ${text} is read as the next such time after --from, in ${clock.zone ?? 'UTC'}`,
+      );
+      continue;
+    }
     const parsed = parsePoint(text, clock);
-    if (!parsed.ok) return bad(`--${name}: ${parsed.message}`, parsed.hint);
-    const [from, point] = [points.get('from'), parsed.value];
     const dayEnd = name === 'to' ? endOfDay(text, clock) : null;
     // `--to DAY` is the start of that day. If the range begins on the same day, it would be empty, so it gets the whole day.
     const isSameDay = dayEnd !== null && from?.kind === 'time' && from.at < dayEnd;
-    if (isSameDay && point.kind === 'time' && point.at <= from.at) {
+    if (isSameDay && parsed.ok && parsed.value.kind === 'time' && parsed.value.at <= from.at) {
       // The rest of today has not happened yet, so the range ends with the history.
       const isToday = from.at <= clock.now && clock.now < dayEnd;
       if (!isToday) points.set(name, { kind: 'time', at: dayEnd - (texts.excludesEnd ? 0 : 1) });
       remarks.push(`note: --to ${text} is read as the end of that day`);
       continue;
     }
-    points.set(name, point);
-    const assumption = assumptionOf(text, point, clock);
+    const point = next && from?.kind === 'time' ? good(timePoint(next.after(from.at))) : parsed;
+    if (!point.ok) return bad(`--${name}: ${point.message}`, point.hint);
+    points.set(name, point.value);
+    const assumption = assumptionOf(text, point.value, clock);
     if (assumption !== null) remarks.push(`note: --${name} ${assumption}`);
   }
   const middle = points.get('around');
-  const [from, to] = [points.get('from') ?? null, points.get('to') ?? null];
+  const [from, to] = [points.get('from') ?? null, nextTime ?? points.get('to') ?? null];
   if (isReversed({ from: plain(from), to: plain(to) })) {
     return bad('--from is after --to', 'swap them');
   }
@@ -100,7 +113,9 @@ export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
   return good({ range, remarks });
 }
 
-function plain(point: WrittenPoint | null): Point | null {
+const timePoint = (at: number): Point => ({ kind: 'time', at });
+
+function plain(point: WrittenRange['to']): Point | null {
   return point?.kind === 'index' || point?.kind === 'time' ? point : null;
 }
 
@@ -117,8 +132,10 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
     const [from, to] = [middle.value - withinMs, middle.value + withinMs];
     return good({ from: recording.clock.pointAt(from), to: recording.clock.pointAt(to) });
   }
+  const end = await endIn(recording, written);
+  if (!end.ok) return end;
   const ends: (Point | null)[] = [];
-  for (const point of [written.from, written.to]) {
+  for (const point of [written.from, end.value]) {
     const found = point === null ? good(null) : await resolvePoint(recording, point);
     if (!found.ok) return found;
     ends.push(found.value);
@@ -127,6 +144,16 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
   const range = { from, to };
   if (isReversed(range)) return bad('--from is after --to', 'swap them');
   return clampRange(recording, range);
+}
+
+/** Returns the end of a range. If the end counts from the start, looks up the time of the start. */
+async function endIn(
+  recording: Recording,
+  { from, to }: WrittenRange,
+): Promise<Parsed<WrittenPoint | null>> {
+  if (to?.kind !== 'next') return good(to);
+  const start = from === null ? good(0) : await timeIn(recording, from);
+  return start.ok ? good(timePoint(to.after(start.value))) : start;
 }
 
 /**

@@ -7,6 +7,7 @@
 
 import { bad, good, type Parsed } from '../parsed.ts';
 import { DAY_MS, parseDuration } from './durations.ts';
+import { splitLoggedTime } from './logged-time.ts';
 import { timeText } from './time-text.ts';
 import { WEEKDAYS } from './weekdays.ts';
 import { offsetAt } from './zone.ts';
@@ -33,7 +34,9 @@ const NAMED_DAYS = ['yesterday', 'today', 'tomorrow'];
 /** Matches a unit that is written as a word, as in `2 hours`. */
 const UNIT_WORD = /(?<=\d) ?(sec(?:ond)?|min(?:ute)?|hour|day|week)s?$/;
 const CALENDAR =
-  /^(?:(\d{4}-\d\d-\d\d|[a-z]+day|tomorrow)(?:[t ]|$))?(?:(\d?\d:\d\d)(:\d\d(?:\.\d+)?)?(z|[+-]\d\d:?\d\d)?)?$/;
+  /^(?:(\d{4}-\d\d-\d\d|[a-z]+day|tomorrow)(?:[t ]|$))?(?:(\d?\d:\d\d)(:\d\d(?:\.\d+)?)?)?$/;
+/** Matches a time of day that is followed by the name of a zone, such as `CET` or `Europe/Berlin`. */
+const NAMED_ZONE = /:\d\d(?:\.\d+)? ([a-z][\w/]{2,})$/;
 
 /** Parses a time. `expected` names in an error what the user should have written. Most errors leave the hint to the caller. */
 export function parseTime(text: string, now: number, expected = 'a time'): Parsed<WrittenTime> {
@@ -50,7 +53,14 @@ export function parseTime(text: string, now: number, expected = 'a time'): Parse
   }
   // A number with nine digits was meant as a Unix time, and a number without a unit is no duration.
   if (duration.ok && !/\d{9}|^0$/.test(text)) return good({ kind: 'distance', ms: duration.value });
-  const [, day, minutes, seconds = '', zone] = CALENDAR.exec(in24Hours(text.toLowerCase())) ?? [];
+  const [local, zone] = splitLoggedTime(text, now);
+  const [, day, minutes, seconds = ''] = CALENDAR.exec(in24Hours(local)) ?? [];
+  // An abbreviation is not guessed, because several zones share names such as CST and IST.
+  if (NAMED_ZONE.test(local))
+    return bad(
+      `${problem}: only UTC and GMT are known as names of a zone`,
+      'write an offset such as +0100, or leave the zone out and add --tz, such as --tz Europe/Berlin',
+    );
   if ((day ?? minutes) === undefined) return bad(problem);
   const clock = minutes && `1970-01-01T${minutes.padStart(5, '0')}${seconds}Z`;
   const clockMs = clock === undefined ? undefined : Date.parse(clock);
@@ -64,7 +74,7 @@ export function parseTime(text: string, now: number, expected = 'a time'): Parse
 /** Rewrites a time of day at the end of a text, such as `1am` or `3:30 pm`, for the 24-hour clock. */
 function in24Hours(text: string): string {
   return text.replace(
-    /(?<=^| )(0?[1-9]|1[0-2])(:\d\d)? ?([ap])m$/,
+    /(?<=^| )(0?[1-9]|1[0-2])((?::\d\d){1,2})? ?([ap])m$/,
     (_, hour: string, minutes: string | undefined, half: string) =>
       `${(Number(hour) % 12) + (half === 'p' ? 12 : 0)}${minutes ?? ':00'}`,
   );
@@ -123,7 +133,7 @@ export function localTimeOf(
  * null if nothing had to be assumed. `at` is the result, and a null `zone` means that the user has named no zone.
  */
 export function assumptionAbout(text: string, at: number, zone: string | null): string | null {
-  const time = parseTime(text, 0);
+  const time = parseTime(text, at);
   if (!time.ok || time.value.kind !== 'calendar') return null;
   const { clockMs, day, offsetMs } = time.value;
   if (clockMs !== undefined && (offsetMs ?? zone) !== null && !isWeekday(day)) return null;

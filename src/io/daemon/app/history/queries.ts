@@ -93,7 +93,8 @@ export class HistoryQueries {
     const isPlot = path === HISTORY_PATHS.readings;
     const { from, to } = written.value.range;
     // A plot without `from` covers only the hours before its end. A review also reads the period before its range.
-    const start = from ?? (isPlot ? (to ?? ({ kind: 'time', at: now } as const)) : null);
+    const end = to === null || to.kind === 'next' ? ({ kind: 'time', at: now } as const) : to;
+    const start = from ?? (isPlot ? end : null);
     const recording = isInternal
       ? applied
       : await withTimes(applied, {
