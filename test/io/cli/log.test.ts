@@ -107,10 +107,27 @@ describe('the commands', () => {
 
   test('have a short request in a table, and a hint on fingerprints', async () => {
     const folder = await sampled('request', 'ack');
-    const { talk, text } = await log(folder);
+    const { talk, text } = await log(folder, '--kind', 'request,ack');
     expect(text).toMatch(/request +node=.{1,8} sequence=\d+\n/);
     expect(talk).toContain('tocsin replay');
     expect((await log(folder, '-o', 'wide')).text).toContain('incarnation=');
+  });
+
+  test('lack requests and flushes without news in the default table, which a note counts', async () => {
+    const scenario = scenarioWith().push({ alertname: 'Disk' }, { until: '1:00:00' }).at('12:00');
+    scenario.commit(...fc.sample(commandsOf('request'), { seed: 1, numRuns: 1 }));
+    const folder = await recorded(scenario);
+    const { lines, talk } = await log(folder);
+    expect(lines.filter((line) => /flush|request/.test(line))).toEqual([
+      '4 | 00:05 | flush | Disk, 1 firing · notify chat/webhook[0]: first notification',
+    ]);
+    expect(talk).toMatch(/^note: left out \d+ flushes without news and 1 request \(hint: --kind/);
+    expect((await log(folder, '--kind', 'flush')).text).toMatch(/skip \S+: nothing new/);
+    for (const format of ['wide', 'csv', 'jsonl']) {
+      const all = await log(folder, '-o', format);
+      expect(all.text).toMatch(/nothing new[^]*request/);
+      expect(all.talk).toBe('');
+    }
   });
 
   test('are all named in the manual', async () => {

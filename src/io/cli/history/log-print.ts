@@ -12,6 +12,7 @@ import {
 } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
+import { flushText } from './log-flushes.ts';
 
 type Row = CommandRow | ReadingRow;
 
@@ -61,7 +62,7 @@ export async function* logLines(
       const table = [
         ...(isFirst ? [titles] : []),
         ...rows.map((row) =>
-          cellsOf(format === 'table' ? shortened(row) : row, zone).map(cellText),
+          (format === 'table' ? shortCellsOf : cellsOf)(row, zone).map(cellText),
         ),
       ];
       if (terminal) yield [...readingLines(table, terminal)];
@@ -88,11 +89,16 @@ async function* evenly(batches: AsyncIterable<readonly Row[]>): AsyncGenerator<r
   if (rows.length > 0) yield rows;
 }
 
-/** Shortens a `request`. Most entries begin with a request, so its long ids would bury the other commands. */
-function shortened(row: Row): Row {
-  if ('series' in row || row.kind !== 'request') return row;
+/** Returns the cells for the default table, in which a `flush` is a sentence, and a `request` has short ids. */
+function shortCellsOf(row: Row, zone: string | null): readonly string[] {
+  if ('series' in row || (row.kind !== 'request' && row.kind !== 'flush'))
+    return cellsOf(row, zone);
   const { node, sequence } = row.content;
-  return { ...row, content: { node: String(node).slice(0, 8), sequence } };
+  const text =
+    row.kind === 'flush'
+      ? flushText(row)
+      : fieldsText({ node: String(node).slice(0, 8), sequence });
+  return cellsOf({ ...row, content: {} }, zone).with(3, text);
 }
 
 function jsonText(row: Row): string {

@@ -9,7 +9,13 @@ import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { countedWithCommas } from '../../base/lib/text/counted.ts';
 import { shellQuoted } from '../../base/lib/text/text.ts';
-import { commandRows, ReadingRows, ROW_KINDS } from '../../replay/entries/entry-rows.ts';
+import {
+  commandRows,
+  ReadingRows,
+  ROW_KINDS,
+  type CommandRow,
+  type ReadingRow,
+} from '../../replay/entries/entry-rows.ts';
 import { EntryScan } from '../../replay/entries/entry-scan.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
@@ -17,6 +23,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
 import { outputOption, type Format } from '../shared/render-table.ts';
+import { routineKindOf } from './log-flushes.ts';
 import { logLines } from './log-print.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
@@ -27,6 +34,8 @@ interface SeriesPattern {
   readonly matches: (name: string) => boolean;
   /** The first names that `matches` was called with, and that contain every word of the pattern. */
   readonly similar: ReadonlySet<string>;
+  /** Why the text is no valid pattern, and so matches only a series of exactly that name. Null if it is valid. */
+  readonly problem: string | null;
 }
 
 /** The most series that are suggested if no series matches. */
@@ -49,7 +58,7 @@ export function logCommand(io: CommandIo): Command {
     )
     .option(
       '--series <pattern>',
-      'show the readings of the series that match a pattern as in a check, such as servers.*.cpu',
+      'show the readings of one series, or of the series that match a pattern such as servers.*.cpu',
       (text) => valueOf(parsePattern(text)),
     )
     .addOption(outputOption())
@@ -77,15 +86,16 @@ function parseKinds(text: string): Parsed<readonly string[]> {
 
 function parsePattern(text: string): Parsed<SeriesPattern> {
   const parsed = parseGlob(text);
-  if (!parsed.ok) return bad(`${parsed.message}, at character ${parsed.position + 1}`);
+  const problem = parsed.ok ? null : `${parsed.message}, at character ${parsed.position + 1}`;
+  if (problem !== null && text.trim() === '') return bad(problem);
   const [words, similar] = [text.toLowerCase().split(/[.*?]/), new Set<string>()];
   const matches = (name: string): boolean => {
     if (similar.size < SIMILAR_MAX && words.every((word) => name.toLowerCase().includes(word)))
       similar.add(name);
     // A name that was copied from a page may have characters that are special in a pattern.
-    return name === text || globMatches(parsed.glob, name);
+    return name === text || (parsed.ok && globMatches(parsed.glob, name));
   };
-  return good({ matches, similar });
+  return good({ matches, similar, problem });
 }
 
 const HELP = `${POINT_HELP}
@@ -97,6 +107,7 @@ The log holds every observation and every decision as a command. The main kinds 
   config, define                   changes of the configuration
   newLeader, lead, membership      elections, and changes of the voters
 That an alert fired or resolved is no command, but follows from the commands: see tocsin replay.
+The table leaves out requests and flushes without news, unless you give --kind or -o wide.
 
 With --series, TIME is when a reading entered the log, and OWN TIME is the time that its sender
 gave it. Secrets and the texts of errors are never shown. A running node requires the scope admin.
@@ -120,9 +131,19 @@ async function printLog(
   const readings = series && new ReadingRows(recording, series.matches);
   let count = 0;
   let hasFingerprints = false as boolean;
+  // These commands would fill over half of the table.
+  const hidesRoutine = format === 'table' && kind === undefined;
+  const leftOut = { request: 0, flush: 0 };
+  const isShown = (row: CommandRow | ReadingRow): boolean => {
+    const routine = hidesRoutine && 'kind' in row ? routineKindOf(row) : null;
+    if (routine !== null) leftOut[routine]++;
+    return routine === null;
+  };
   async function* batches() {
-    for await (const rows of readings ? scan.rows(readings.decode) : scan.rows(commandRows(kind))) {
-      count += rows.length;
+    for await (const all of readings ? scan.rows(readings.decode) : scan.rows(commandRows(kind))) {
+      count += all.length;
+      const rows = [...all].filter(isShown);
+      if (rows.length === 0) continue;
       hasFingerprints ||= rows.some(
         (row) => 'kind' in row && row.kind !== 'alerts' && 'alerts' in row.content,
       );
@@ -152,8 +173,10 @@ async function printLog(
   }
   const found = findings();
   const { damages, entries, unknown, unnamedReadings, unreadable } = found;
+  const isInvalid = count === 0 && typeof series?.problem === 'string';
   const unnamed = `unknown: the series of ${countedWithCommas(unnamedReadings, 'reading')} cannot be named, because earlier entries or snapshots are missing`;
   await new Output(stderr).lines([
+    ...leftOutNotes(leftOut),
     ...(hasFingerprints && format === 'table' ? [FINGERPRINTS_NOTE] : []),
     ...problemLines({ ...found, healed }),
     ...missingLines(unknown),
@@ -161,7 +184,11 @@ async function printLog(
     ...(count > 0
       ? []
       : [entries === 0 ? 'note: the range contains no log entries' : noMatchNote(series)]),
+    ...(isInvalid
+      ? [`error: --series names no series of this range, and is no pattern: ${series.problem}`]
+      : []),
   ]);
+  if (isInvalid) return EXIT.usage;
   if (damages.length > 0) return EXIT.corrupt;
   if (unreadable.length > 0) return EXIT.refused;
   return unnamedReadings > 0 ? EXIT.unknown : exitOfUnknown(unknown);
@@ -169,6 +196,15 @@ async function printLog(
 
 const FINGERPRINTS_NOTE =
   'note: alerts=[…] lists fingerprints; tocsin replay shows the same range with the names of the alerts';
+
+function leftOutNotes({ flush, request }: Record<'flush' | 'request', number>): readonly string[] {
+  const parts = [
+    ...(flush > 0 ? [`${countedWithCommas(flush, 'flush', 'flushes')} without news`] : []),
+    ...(request > 0 ? [countedWithCommas(request, 'request')] : []),
+  ];
+  const hint = '--kind flush,request or -o wide shows them';
+  return parts.length === 0 ? [] : [`note: left out ${parts.join(' and ')} (hint: ${hint})`];
+}
 
 function noMatchNote(series: SeriesPattern | undefined): string {
   if (series === undefined) return 'note: the range has no command of these kinds';
