@@ -1,26 +1,29 @@
 /** `tocsin export`: one incident as a data directory that every tool reads. */
 
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { configCommand } from '../../../src/io/cli/history/config.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
-import { exportTo } from '../../../src/io/cli/history/export.ts';
+import { exportCommand, exportTo } from '../../../src/io/cli/history/export.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
-import { replay } from '../../../src/io/cli/history/replay.ts';
+import { replay, replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { report } from '../../../src/io/cli/history/report.ts';
 import { verifyCommand } from '../../../src/io/cli/history/verify.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { INTEGRATIONS } from '../../../src/io/connectors/notify/registry.ts';
 import { revisionsOf } from '../../../src/io/replay/reader/revisions.ts';
 import { openRecording, recordedState } from '../../../src/io/replay/recording/recording.ts';
 import type { WrittenRange } from '../../../src/io/replay/recording/written-range.ts';
 import { PageHashes } from '../../../src/io/storage/snapshots/root.ts';
+import { credentials, HASH_MARK } from '../../support/accounts.ts';
 import { check, config, inhibit, interval, route } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { stagedIncident } from '../../support/staged-incident.ts';
 import { Captured, flipByte, record, temporaryFolder } from '../cli/recording.ts';
+import { ask } from './incident.ts';
 
 const INCIDENT = stagedIncident();
 const at = (clock: string) => ({ kind: 'time', at: Date.parse(`2026-01-05T${clock}Z`) }) as const;
@@ -189,6 +192,103 @@ describe('tocsin export --redact', () => {
 });
 
 const SECRET = 'hunter2';
+
+describe('tocsin export --no-secrets', () => {
+  const FILE = `
+route:
+  receiver: ops
+  group_by: ['...']
+  routes: [{matchers: ['instance=~"https://.*${SECRET}.*"'], receiver: chat}, {matchers: [alertname=HighCpu]}]
+receivers:
+  - name: ops
+    webhook_configs:
+      - url: http://127.0.0.1:1/${SECRET}
+        http_config: {authorization: {credentials: ${SECRET}}, http_headers: {X-Key: {values: [${SECRET}]}}}
+  - {name: chat, slack_configs: [{api_url: 'http://127.0.0.1:1/${SECRET}', channel: ops}]}
+checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90, annotations: {runbook: ${SECRET}}}]
+heartbeats: [{name: backup, interval: 1d, grace: 1h, key: ${SECRET}-0123456789abcdef}]
+monitors:
+  - {name: shop, http: {url: 'http://ana:${SECRET}@127.0.0.1:1/'}}
+`;
+  const ADDRESSES = [
+    `https://ana:${SECRET}@shop.example/`,
+    `https://ana:${SECRET}/a@shop.example/`,
+    `https://shop.example/?mail=a@${SECRET}`,
+    `https://shop.example/hooks/${SECRET}${SECRET}`,
+    `ana:${SECRET}@tcp(db)/shop`,
+    `see shop.example/?token=${SECRET}`,
+    'https://shop.example/healthz',
+  ];
+
+  async function exportedFrom(from: string) {
+    const read = readConfig(FILE, { file: `/${SECRET}.yml` });
+    if (!read.ok) throw new Error(JSON.stringify(read.problems));
+    const scenario = new Scenario({ config: null, integrationTypes: ['webhook', 'slack'] });
+    scenario.append({ kind: 'config', ...read.command }).leads('n1');
+    scenario.commit({ kind: 'linkKey', key: SECRET }, ...credentials('ana', 'p1'));
+    scenario.answers('chat/slack[0]', { receipt: { ts: SECRET } });
+    for (const instance of ADDRESSES)
+      scenario.push({ alertname: 'Probe', instance, api_key: SECRET });
+    scenario.at('2:00').readings({ 'servers.web1.cpu': 95, 'servers.web2.cpu': 85 });
+    scenario.at('4:00').reading('servers.web1.cpu', 96);
+    const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'out')];
+    await record(node, { batches: scenario.log });
+    const done = await ask(exportCommand, node, '--no-secrets', '--from', from, '--out', out);
+    expect(done).toMatchObject({ code: 0 });
+    return { node, out };
+  }
+
+  it.each(['1', '2026-01-05T00:01:00Z'])(
+    'from %s has the names, and no planted secret',
+    async (from) => {
+      const { node, out } = await exportedFrom(from);
+      const [original, text] = [
+        (await everythingIn(node)).join(),
+        (await everythingIn(out)).join(),
+      ];
+      for (const mark of [SECRET, HASH_MARK]) {
+        expect(original).toContain(mark);
+        expect(text).not.toContain(mark);
+      }
+      for (const name of [
+        'servers.*.cpu',
+        'https://shop.example/healthz',
+        'https://shop.example/hidden-',
+      ])
+        expect(text).toContain(name);
+    },
+  );
+
+  it('answers replay, explain and what-if with the real names', async () => {
+    const { node, out } = await exportedFrom('2026-01-05T00:01:00Z');
+    const range = ['--from', '2026-01-05T00:01:00Z'];
+    const timeline = await ask(replayCommand, out, 'servers.web1.cpu');
+    expect(timeline.code).toBe(0);
+    expect(timeline.talk).toContain('secrets, settings and free text are replaced');
+    expect(timeline.text).toBe((await ask(replayCommand, node, 'servers.web1.cpu', ...range)).text);
+    expect((await ask(explainCommand, out, 'HighCpu')).text).toMatch(
+      /servers\.web1\.cpu[^]*ops was notified/,
+    );
+
+    const differencesIn = (text: string) =>
+      text.match(/^\S+ +\w+ B .*HighCpu servers\.web.*/gm) ?? [];
+    const lower = path.join(await temporaryFolder(), 'lower.yml');
+    await writeFile(lower, FILE.replace('above: 90', 'above: 80'));
+    for (const change of [
+      ['--set', 'checks.HighCpu.above=80'],
+      ['--set', 'route.group_wait=10s'],
+      ['--config', lower],
+    ]) {
+      const asked = [...change, '--alert', 'HighCpu', ...range];
+      const [is, was] = [
+        await ask(whatIfCommand, out, ...asked),
+        await ask(whatIfCommand, node, ...asked),
+      ];
+      expect(differencesIn(is.text)).not.toEqual([]);
+      expect(differencesIn(is.text)).toEqual(differencesIn(was.text));
+    }
+  });
+});
 
 /** A secret in every field that takes a text, of every integration, command and row. */
 function hostile(): Scenario {

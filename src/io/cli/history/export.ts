@@ -8,13 +8,15 @@
 
 import { mkdir, readdir, rename } from 'node:fs/promises';
 import path from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { VERSION } from '../../base/version.ts';
 import { readConfig } from '../../config/read.ts';
 import { exportRange } from '../../replay/export/export.ts';
 import { NotExported } from '../../replay/export/not-exported.ts';
 import type { ReadFile } from '../../replay/export/redact/context.ts';
+import { Pseudonyms } from '../../replay/export/redact/pseudonyms.ts';
+import { RealNames } from '../../replay/export/redact/real-names.ts';
 import { Redaction } from '../../replay/export/redact/redaction.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
@@ -29,6 +31,7 @@ import { Progress } from './replay-progress.ts';
 
 interface Flags extends RangeFlags {
   readonly out: string;
+  readonly secrets: boolean;
   readonly redact?: true;
   readonly keep?: readonly string[];
 }
@@ -40,6 +43,12 @@ export function exportCommand(io: CommandIo): Command {
       '--out <folder>',
       'directory to create; it must be empty or not exist',
       notEmpty,
+    )
+    .addOption(
+      new Option(
+        '--no-secrets',
+        'keep names, labels and series, and omit secrets, settings and free text',
+      ).conflicts('redact'),
     )
     .option(
       '--redact',
@@ -55,23 +64,28 @@ export function exportCommand(io: CommandIo): Command {
   return command.action(async (directory: string, flags: Flags) => {
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
-    const { keep, out, redact } = flags;
+    const { keep, out, redact, secrets } = flags;
     if (keep !== undefined && redact !== true) command.error('error: --keep requires --redact');
     const keptLabels = redact === true ? (keep ?? []) : null;
-    io.finish(await exportTo({ directory, range, out, keptLabels }, io));
+    io.finish(await exportTo({ directory, range, out, keptLabels, keepsNames: !secrets }, io));
   });
 }
 
 const HELP = `${POINT_HELP}
 
 The export contains the state at the start of the range, and the log entries of the range. tocsin
-replay, explain, report, config, snapshot and verify read it like the data directory of a node.
+replay, explain, what-if, report, config, snapshot and verify read it like the directory of a node.
 
-Without --redact, the export contains the secrets of the configuration and the key that signs links.
-With --redact, each label value, each name and each part of a series name is replaced with a
-pseudonym, which is the same throughout the export. Free text, addresses and the settings of
-channels are omitted. Label names, times, the values of readings and the types of channels
-are kept.
+Unless you give --no-secrets or --redact, the export contains the secrets of the configuration and
+the key that signs links.
+
+With --no-secrets, for a colleague, the export has the real names, labels and series. Free text,
+addresses, credentials and the settings of channels and monitors are omitted. A label value is
+replaced only if its label is named like a secret, or if it has a URL that may hold one.
+
+With --redact, for a stranger, the same is omitted. Also, each label value, each name and each part
+of a series name is replaced with a pseudonym, which is the same throughout the export. Label names,
+times, the values of readings and the types of channels are kept.
 
 Exit codes:
   0  success
@@ -83,14 +97,17 @@ Exit codes:
 
 Examples:
   tocsin export /var/lib/tocsin --around 03:12 --within 30m --out incident-42
+  tocsin export /var/lib/tocsin --from -2h --no-secrets --out for-a-colleague
   tocsin export /var/lib/tocsin --from -2h --redact --keep alertname,severity --out for-bug-report`;
 
 export interface ExportArgs {
   readonly directory: string;
   readonly range: WrittenRange;
   readonly out: string;
-  /** The labels whose values a redacted export keeps. Null means that the export is not redacted. */
+  /** The labels whose values a redacted export keeps. Null means that the export has no pseudonyms. */
   readonly keptLabels: readonly string[] | null;
+  /** True for an export that has the real names, but no secrets. */
+  readonly keepsNames?: boolean;
 }
 
 export function exportTo(args: ExportArgs, io: Terminals): Promise<ExitCode> {
@@ -102,7 +119,7 @@ export function exportTo(args: ExportArgs, io: Terminals): Promise<ExitCode> {
 async function write(
   recording: Recording,
   range: Range,
-  { keptLabels, out }: ExportArgs,
+  { keepsNames = false, keptLabels, out }: ExportArgs,
   { stderr }: Terminals,
 ): Promise<ExitCode> {
   const diagnostics = new Output(stderr);
@@ -123,7 +140,8 @@ async function write(
       );
     }
     const onProgress = (index: number): void => progress.at(index);
-    const redaction = keptLabels === null ? null : new Redaction(new Set(keptLabels), readRedacted);
+    const names = keepsNames ? new RealNames() : keptLabels && new Pseudonyms(new Set(keptLabels));
+    const redaction = names && new Redaction(names, readRedacted);
     const how = { range, folder, build: VERSION, redaction, onProgress };
     const done = await withCleanup([folder], async () => {
       await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -145,7 +163,8 @@ async function write(
     progress.clear();
     const { code, message } = error as NodeJS.ErrnoException;
     if (!(error instanceof NotExported) && code === undefined) throw error;
-    return diagnostics.fail(error instanceof NotExported ? EXIT.unknown : EXIT.disk, message);
+    const text = keepsNames ? message.replace('without --redact', 'without --no-secrets') : message;
+    return diagnostics.fail(error instanceof NotExported ? EXIT.unknown : EXIT.disk, text);
   }
 }
 

@@ -61,9 +61,16 @@ export async function exportRange(
       onProgress(entry.index);
     }
     const differing = await copy.end();
-    const leader = isRedacted ? undefined : ((await leaderAt(recording, first)) ?? undefined);
+    const keepsNames = redaction?.keepsNames === true;
+    const leader =
+      isRedacted && !keepsNames ? undefined : ((await leaderAt(recording, first)) ?? undefined);
     const about = { firstIndex: first, lastIndex: last, clusterId, leader, build };
-    await writer.close({ schema: 'tocsin.export/1', ...about, isRedacted });
+    await writer.close({
+      schema: 'tocsin.export/1',
+      ...about,
+      isRedacted,
+      ...(keepsNames && { keepsNames }),
+    });
     return { firstIndex: first, lastIndex: last, differing };
   } catch (error) {
     await writer.abandon();

@@ -12,12 +12,14 @@ export interface ExportNote {
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly clusterId: string;
-  /** The leader at the first entry. Absent if the leader is unknown, or if the export is redacted. */
+  /** The leader at the first entry. Absent if the leader is unknown, or if the export has pseudonyms. */
   readonly leader?: string | undefined;
   /** The version of Tocsin that wrote the export. */
   readonly build: string;
   /** Whether labels, names and other strings were replaced. If so, the export's hashes cover the replaced content. */
   readonly isRedacted: boolean;
+  /** Present if a redacted export has the real names, and lacks only secrets, settings and free text. */
+  readonly keepsNames?: true;
   /** The snapshots of the export, oldest first. With this list, a tool joins many exports without opening their stores. */
   readonly snapshots?: readonly ManifestHead[];
 }
@@ -47,11 +49,11 @@ export async function exportNotesOf(directories: readonly string[]): Promise<rea
 }
 
 export function noteText(
-  { build, clusterId, firstIndex, isRedacted, lastIndex }: ExportNote,
+  { build, clusterId, firstIndex, isRedacted, keepsNames, lastIndex }: ExportNote,
   directory: string,
 ): string {
   const what = `note: ${directory} is an export of entries ${firstIndex} to ${lastIndex} of ${isRedacted ? 'a cluster' : `cluster ${clusterId}`}`;
-  const hashes =
-    'labels, names and texts are replaced, and the hashes are computed from the replaced content';
+  const replaced = keepsNames ? 'secrets, settings and free text' : 'labels, names and texts';
+  const hashes = `${replaced} are replaced, and the hashes are computed from the replaced content`;
   return `${what}, written by tocsin ${build}${isRedacted ? `; ${hashes}` : ''}`;
 }

@@ -1,4 +1,4 @@
-/** Exports a log with `--redact`, and checks all that a redacted export promises. */
+/** Exports a log with `--redact` or `--no-secrets`, and checks all that a redacted export promises. */
 
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -11,6 +11,9 @@ import { replayOf } from './replayed.ts';
 
 /** The histories put one of these marks into each text and each number that a redacted export must hide. */
 const PRIVATE = /privat|7654321/i;
+/** The texts of the histories that are no names: free text, addresses, keys, phone numbers and errors. */
+const SECRET =
+  /privat words|127\.0\.0\.1|7654321|privat-(?:key|link|id)|@example|\/\/privat|\/privat\.yml|privat:1|busy for|: privat"|"privat"/;
 
 interface ExportSketch {
   /** The index of the first entry to export. */
@@ -18,16 +21,19 @@ interface ExportSketch {
   readonly snapshotsAt?: readonly number[];
   /** Gives `--keep alertname,severity`. The export then has private texts, so nothing is searched for. */
   readonly keepsLabels?: boolean;
+  /** Gives `--no-secrets` instead of `--redact`. */
+  readonly keepsNames?: boolean;
 }
 
 export async function checkExport(
   { log }: Pick<Scenario, 'log'>,
-  { from, keepsLabels = false, snapshotsAt = [] }: ExportSketch,
+  { from, keepsLabels = false, keepsNames = false, snapshotsAt = [] }: ExportSketch,
 ): Promise<void> {
   const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];
   await record(node, { batches: log, snapshotsAt });
   const keep = keepsLabels ? ['--keep', 'alertname,severity'] : [];
-  const flags = ['--from', String(from), '--redact', ...keep, '--out', out];
+  const how = keepsNames ? ['--no-secrets'] : ['--redact', ...keep];
+  const flags = ['--from', String(from), ...how, '--out', out];
   const { code, talk } = await ask(exportCommand, node, ...flags);
   expect(code === 0 ? 'exported' : `from ${from}: ${talk}`).toBe('exported');
 
@@ -41,11 +47,11 @@ export async function checkExport(
   for (const file of await readdir(out, { recursive: true, withFileTypes: true })) {
     if (file.isFile()) texts.push(await readFile(path.join(file.parentPath, file.name), 'latin1'));
   }
-  expect(texts.flatMap(leakIn)).toEqual([]);
+  expect(texts.flatMap((text) => leakIn(text, keepsNames ? SECRET : PRIVATE))).toEqual([]);
 }
 
 /** Returns the first private text with its surroundings, or an empty list. */
-function leakIn(text: string): readonly string[] {
-  const at = text.search(PRIVATE);
+function leakIn(text: string, mark: RegExp): readonly string[] {
+  const at = text.search(mark);
   return at < 0 ? [] : [text.slice(Math.max(0, at - 80), at + 40)];
 }

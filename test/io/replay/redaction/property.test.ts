@@ -70,6 +70,11 @@ test.for(SEEDS)('the history %i of a company', (seed) =>
   checkRandomExport(companyHistory(seed, VERSIONS[seed % 2] ?? 0), seed),
 );
 
+test.for(SEEDS)('the history %i of a company, with its real names', async (seed) => {
+  const log = beforeRegrouping(companyHistory(seed, REDUCERS_MAX).log);
+  await checkExport({ log }, { from: seed % 2 === 0 ? 1 : log.length >> 1, keepsNames: true });
+});
+
 test('the exported histories of the company have every kind of command', () => {
   const missing = new Set(COMMAND_KINDS);
   for (let seed = 1; seed <= 10 && missing.size > 0; seed++) {

@@ -39,8 +39,7 @@ import { emptyList, omit, redact, type Redactors } from './redactors.ts';
 export function configFileOf(config: Config, context: Context): string {
   const { names } = context;
   const people = config.receivers.filter(({ isPerson }) => isPerson === true);
-  const head =
-    '# Redacted by tocsin export: names are replaced, integrations have no settings of their own.\n';
+  const head = `# Redacted by tocsin export: ${names.keepsNames ? '' : 'names are replaced, '}integrations have no settings of their own.\n`;
   // A new field of the configuration does not compile until it is listed here, even if it is left out of the file.
   const sections: Record<keyof Config, object> = {
     resolveTimeoutMs: { global: { resolve_timeout: durationText(config.resolveTimeoutMs) } },
@@ -121,7 +120,7 @@ const RULE_GROUP: Redactors<RuleGroup> = {
   params: pseudonym('params'),
   // An id is a hash of names, so the names could be guessed from it.
   id: fingerprint,
-  name: pseudonym('group'),
+  name: (name, { names }) => (names.keepsNames ? name : names.of('group', name)),
   file: pseudonym('file'),
   rules: {
     id: fingerprint,

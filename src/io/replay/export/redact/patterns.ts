@@ -80,7 +80,7 @@ export class Patterns {
   matcher(matcher: Matcher): Matcher {
     const { name, op, value } = matcher;
     if (op === '=' || op === '!=') return { name, op, value: this.#names.value(name, value) };
-    if (PLAIN_EXPRESSION.test(value)) return matcher;
+    if (PLAIN_EXPRESSION.test(value) || this.#isKept(matcher)) return matcher;
     const positive: Matcher = { ...matcher, op: '=~' };
     const matched = [...(this.#values.get(name) ?? []), ''].filter((each) =>
       matches(positive, each),
@@ -96,10 +96,19 @@ export class Patterns {
     return { name, op, value: pattern };
   }
 
+  /** Whether an export with real names changes neither the expression of a matcher nor any value of its label. */
+  #isKept({ name, value }: Matcher): boolean {
+    if (!this.#names.keepsNames) return false;
+    // An expression may escape the characters by which a URL is recognized.
+    const texts = [value.replaceAll('\\', ''), ...(this.#values.get(name) ?? [])];
+    return texts.every((text) => this.#names.value(name, text) === text);
+  }
+
   /**
    * Redacts a series pattern part by part. `of` is `input` for the pattern of a named input, which can have captures.
    */
   glob(pattern: string, of: 'check' | 'input' = 'check'): string {
+    if (this.#names.keepsNames) return pattern;
     if (pattern.startsWith(FAILURES)) return this.#failuresGlob(pattern.slice(FAILURES.length));
     const [path = '', ...tags] = pattern.split(';');
     const partOf = (part: string, kind: string, partIn: PartIn): string => {

@@ -60,6 +60,8 @@ const KEPT = new Set([
 ]);
 
 export class Pseudonyms {
+  /** True in the subclass that leaves names as they are. */
+  readonly keepsNames: boolean = false;
   readonly #names = new Map<string, string>();
   readonly #counts = new Map<string, number>();
   readonly #intakes = new Set<string>();

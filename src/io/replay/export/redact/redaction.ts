@@ -36,7 +36,7 @@ import { redactedFormerKeys } from './former-groups.ts';
 import { Imports } from './imports.ts';
 import { NotificationIds } from './notification-ids.ts';
 import { Patterns } from './patterns.ts';
-import { Pseudonyms } from './pseudonyms.ts';
+import type { Pseudonyms } from './pseudonyms.ts';
 import { withoutForeignNames } from './shards.ts';
 import { groupNames, redactState } from './state.ts';
 
@@ -55,8 +55,7 @@ export class Redaction {
   readonly #before = new Fold();
   readonly #after = new Fold();
 
-  constructor(keptLabels: ReadonlySet<string>, readFile: ReadFile) {
-    const names = new Pseudonyms(keptLabels);
+  constructor(names: Pseudonyms, readFile: ReadFile) {
     const imports = new Imports(names, this.#alerts);
     this.#context = { names, patterns: new Patterns(names), imports, readFile };
     this.#notificationIds = new NotificationIds(names);
@@ -195,6 +194,10 @@ export class Redaction {
       `with other names entry ${entry.index} does something else (${transitionKinds(was)}; now ${transitionKinds(is)}): ` +
         'export without --redact, or report this',
     );
+  }
+
+  get keepsNames(): boolean {
+    return this.#context.names.keepsNames;
   }
 
   /** The redacted state after the last entry. */
