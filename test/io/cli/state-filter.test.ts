@@ -85,7 +85,16 @@ describe('tocsin snapshot show', () => {
     const { stdout } = await snapshot('show', folder, String(stored), '--where', 'Cpu');
     expect(stdout).toMatch(/WHERE +alertname="Cpu"/);
     expect(stdout).toMatch(/PENDING AND FIRING CHECKS\n.*\nservers\.a\.cpu .* 99 +\S*Cpu/);
-    expect(stdout).toContain('\nALERTS\nno rows\n');
+  });
+
+  it('names the empty tables in one line, and gives each a section only in the wide format', async () => {
+    const args = ['show', folder, String(stored), '--where', 'Cpu'];
+    const { stdout } = await snapshot(...args);
+    expect(stdout).not.toContain('no rows');
+    expect(stdout).toMatch(
+      /\n\nNo row matches in: labelSets, intakeAlerts, alerts, .*notifications\n$/,
+    );
+    expect((await snapshot(...args, '-o', 'wide')).stdout).toContain('\nALERTS\nno rows\n');
   });
 
   it('finds a silence by its matchers where no alert is left', async () => {

@@ -36,7 +36,7 @@ type Keyboard = Readable & { readonly isTTY?: boolean };
 export function seriesCommand(io: CommandIo, stdin?: Keyboard): Command {
   const forget = new Command('forget')
     .description('forget the series that match a pattern, and end their alerts')
-    .argument('<pattern>', 'pattern as in a check, such as servers.web-1.*')
+    .argument('<pattern>', 'name of a series, or pattern as in a check, such as servers.web-1.*')
     .option('-a, --author <name>', 'name of the person who forgets the series', userName())
     .option('-r, --recursive', 'also forget every series below a path that matches, at any depth')
     .option('-y, --yes', 'do not ask if the pattern matches every series')
@@ -52,6 +52,7 @@ the alerts, and do not report a recovery. A series that reports again starts ane
 
 A * matches within one element of the path:
 servers.web-1.* does not match servers.web-1.disk.used. The output names the series that are left.
+If a series has exactly the given name, such as 'queue[0].lag', only that series is forgotten.
 
 Exit codes:
   0  success

@@ -7,7 +7,7 @@ import { shellQuoted } from '../../base/lib/text/text.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { isSelector, parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { AlertSearch, SELECTORS_MAX } from '../../replay/timeline/alert-search.ts';
 import type { Terminal } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -24,11 +24,6 @@ export function alertArgument(): Argument {
     if (query.ok || !isSelector(text)) return text;
     throw new InvalidArgumentError(sentenceOf(query));
   });
-}
-
-/** Returns whether `text` is meant as matchers or as a whole fingerprint. Other words must be searched for. */
-export function isSelector(text: string): boolean {
-  return /^\s*(?:$|"[^"]*"\s*[=!]|[^\s=!{]*(?:\{|\s*(?:=|![=~])))|^\[?[0-9a-f]{16}\]?$/i.test(text);
 }
 
 interface Searched {

@@ -19,7 +19,11 @@ import {
   storyText,
   noStoryLines,
 } from '../../replay/story/story-text.ts';
-import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import {
+  isSelector,
+  parseAlertQuery,
+  type AlertQuery,
+} from '../../replay/timeline/alert-filter.ts';
 import type { Stories, Story } from '../../service/api/stories.ts';
 import { integrationName } from '../../service/queries/wording/names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -27,7 +31,7 @@ import { valueOf } from '../shared/flag-values.ts';
 import { wrapLine } from '../shared/render-cells.ts';
 import { Output } from '../shared/render-output.ts';
 import { terminalLines, outputOption } from '../shared/render-table.ts';
-import { ALERT_FORMS, isSelector, searchAlert } from './alert-argument.ts';
+import { ALERT_FORMS, searchAlert } from './alert-argument.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';

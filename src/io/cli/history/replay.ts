@@ -18,6 +18,7 @@ import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import {
+  parseAlertOrSeries,
   parseAlertQuery,
   AlertFilter,
   type AlertQuery,
@@ -100,8 +101,8 @@ export function replayCommand(io: CommandIo): Command {
     .addArgument(alertArgument())
     .option(
       '--alert <alert>',
-      'show only the alerts with this name or fingerprint, or that match these matchers',
-      (text) => valueOf(parseAlertQuery(text)),
+      'show only the alerts with this name, series or fingerprint, or that match these matchers',
+      (text) => valueOf(parseAlertOrSeries(text)),
     )
     .option(
       '--against <other-data-dir>',

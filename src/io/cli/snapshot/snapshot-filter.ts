@@ -29,7 +29,12 @@ import {
 } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { instancesOf } from '../../../projections/views/conditions/views.ts';
 import { shellQuoted } from '../../base/lib/text/text.ts';
-import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import {
+  isSelectedBy,
+  parseAlertOrSeries,
+  type AlertQuery,
+} from '../../replay/timeline/alert-filter.ts';
+import { seriesIdIn } from '../../service/queries/checks/series-search.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { TABLE_NAMES, tableListLines, tablesAbout } from './snapshot-table-list.ts';
 
@@ -68,8 +73,8 @@ export function filterOptions(): readonly Option[] {
     ).argParser(parseTables),
     new Option(
       '--where <alert>',
-      'show only the rows that concern the alerts with this name or fingerprint, or that match these matchers',
-    ).argParser((text) => valueOf(parseAlertQuery(text))),
+      'show only the rows that concern the alerts with this name, series or fingerprint, or that match these matchers',
+    ).argParser((text) => valueOf(parseAlertOrSeries(text))),
   ];
 }
 
@@ -122,6 +127,8 @@ export class RowFilter {
   readonly #closed: readonly string[];
   /** A matcher that the user may have meant by `--where`. */
   #similar: string | null = null;
+  /** The value of `--where`, if {@link select} has found a series of that name. */
+  #series: string | null = null;
   /** The keys of the rows that {@link select} has selected so far, by table. */
   readonly #keys: Readonly<Record<TableAboutAlerts, Set<string>>> = {
     breaches: new Set(),
@@ -154,7 +161,12 @@ export class RowFilter {
   get about(): ShownRows | null {
     const where = this.#where;
     if (this.tables === null) return null;
-    return { tables: this.tables, where: where === null ? null : queryText(where) };
+    return { tables: this.tables, where: where === null ? null : this.#whereText(where) };
+  }
+
+  #whereText(where: AlertQuery): string {
+    const value = this.#series;
+    return value === null ? queryText(where) : matcherText({ name: 'series', op: '=', value });
   }
 
   /** Whether {@link select} must be called with each state before {@link has} can answer for its rows. */
@@ -170,7 +182,7 @@ export class RowFilter {
       this.#similar === null
         ? 'without --where, you see all alerts'
         : `write --where ${shellQuoted(this.#similar)}`;
-    return `note: --where is read as ${queryText(where)}, which matches no alert (hint: ${hint})`;
+    return `note: --where is read as ${this.#whereText(where)}, which matches no alert (hint: ${hint})`;
   }
 
   /** Whether the page at `path` must be read to show and to select rows. */
@@ -197,27 +209,34 @@ export class RowFilter {
     if (where === null) return;
     const { alerts, breaches, groups, notifications, silences, withheld } = this.#keys;
     const found = new Map<string, Labels>();
+    const named = where.kind === 'matchers' ? where.series : undefined;
+    const seriesId = named === undefined ? -1 : runToCompletion(seriesIdIn(state, named));
+    if (seriesId >= 0) {
+      this.#series = named ?? null;
+      // The alerts of a check with named inputs have no label `series`.
+      if (rowAt(state.tracks, seriesId) !== undefined) this.#keys.tracks.add(String(seriesId));
+    }
     // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, { labels }] of entries(state.alerts)) {
-      if (isWanted(where, labels, key)) found.set(key, labels);
+      if (isSelectedBy(where, labels, key)) found.set(key, labels);
       else this.#similar ??= similarMatcher(where, labels);
     }
     for (const key of found.keys()) alerts.add(key);
     for (const [series, labels] of breachesIn(state)) {
-      if (!isWanted(where, labels)) continue;
+      if (!isSelectedBy(where, labels)) continue;
       breaches.add(String(series));
       found.set(fingerprint(labels), labels);
     }
     this.#selectInstances(state, where, found);
     // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, { labels }] of entries(state.labelSets)) {
-      if (!isWanted(where, labels, key)) continue;
+      if (!isSelectedBy(where, labels, key)) continue;
       this.#keys.labelSets.add(key);
       found.set(key, labels);
     }
     // oxlint-disable-next-line walks/interruptible -- runs in a command-line tool, where no other work waits
     for (const [key, { labels }] of entries(state.intakeAlerts)) {
-      if (!isWanted(where, labels)) continue;
+      if (!isSelectedBy(where, labels)) continue;
       this.#keys.intakeAlerts.add(key);
       found.set(fingerprint(labels), labels);
     }
@@ -246,7 +265,7 @@ export class RowFilter {
       const { compiled, instance, seriesOf, values } = view;
       const wanted = compiled.check.levels
         .map((_, level) => [level, labelsOfLevel(compiled, values, level)] as const)
-        .filter(([, labels]) => isWanted(where, labels));
+        .filter(([, labels]) => isSelectedBy(where, labels));
       if (wanted.length === 0) continue;
       for (const [level, labels] of wanted) {
         const phase = instance.alerts.find((each) => each.level === level)?.phase ?? 'clear';
@@ -296,12 +315,6 @@ function similarMatcher(query: AlertQuery, labels: Labels): string | null {
     if (value.toLowerCase().includes(only.value.toLowerCase()))
       return matcherText({ name, op: '=', value });
   return null;
-}
-
-function isWanted(query: AlertQuery, labels: Labels, key?: string): boolean {
-  return query.kind === 'matchers'
-    ? matchesAll(query.matchers, labels)
-    : query.fingerprint === (key ?? fingerprint(labels));
 }
 
 /** Yields the series id and the alert labels of each breach of a plain check, whether pending or firing. */

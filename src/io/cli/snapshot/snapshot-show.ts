@@ -134,8 +134,13 @@ function linesOf(
       const names = new StateNames([named], clock.zone);
       const lines = heading(names);
       const width = session.widthFor(format);
+      const namesEmptyTables = format !== 'wide' && !filter.hasNamedTables;
       if (format === 'wide' || filter.about !== null)
-        return wrapped(width, lines, stateLines(selected, filter.about, names, width));
+        return wrapped(
+          width,
+          lines,
+          stateLines(selected, filter.about, names, { namesEmptyTables, width }),
+        );
       // Hashes and other details of the heading follow the overview.
       const top = lines.filter((line) => /^(INDEX|AT|DAMAGED) /.test(line));
       const details = lines.filter((line) => !top.includes(line));

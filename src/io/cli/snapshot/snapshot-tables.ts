@@ -103,18 +103,24 @@ function memberPairs(
   ]);
 }
 
+interface Layout {
+  readonly width: number | undefined;
+  /** Whether one last line names the empty tables, instead of a section for each. */
+  readonly namesEmptyTables: boolean;
+}
+
 /**
- * Yields a section for each table of the state that has rows. If `shown` is given, yields a section for each table in
- * it, even an empty one, so that the user sees that it has no rows.
+ * Yields a section for each table of the state that has rows. If `shown` is given, yields only the tables in it,
+ * and also says which of these tables have no rows.
  */
 export function* stateLines(
   state: State,
   shown: ShownRows | null,
   names: StateNames,
-  width: number | undefined,
+  layout: Layout,
 ): Generator<string> {
   if (shown !== null) {
-    yield* shownLines(state, shown, names, width);
+    yield* shownLines(state, shown, names, layout);
     return;
   }
   const sizes = Object.entries(sizesOf(state)).map(([table, rows]) => [
@@ -134,27 +140,21 @@ function* shownLines(
   state: State,
   { tables }: ShownRows,
   names: StateNames,
-  width: number | undefined,
+  { namesEmptyTables, width }: Layout,
 ): Generator<string> {
+  const empty: TableName[] = [];
   for (const name of tables) {
-    const { section } = TABLES[name];
-    if (section === null || TABLES[name].layout === 'timers') {
-      yield* sectionLines(name.toUpperCase(), ['KEY', 'ROW'], rowsAsStored(state, name, names), {
-        width,
-        isAskedFor: true,
-      });
-    } else {
-      const { columns, print, title } = section;
-      // `--where` also selects the tables of expression checks, which most configurations do not have. Omit those
-      // tables if they are empty.
-      const isAskedFor =
-        (name !== 'tracks' && name !== 'instances') || !tables.includes('breaches');
-      yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, names), {
-        width,
-        isAskedFor,
-      });
-    }
+    const section = TABLES[name].layout === 'timers' ? null : TABLES[name].section;
+    const { columns, title } = section ?? { columns: ['KEY', 'ROW'], title: name.toUpperCase() };
+    const rows = section?.print(state, ROWS_SHOWN_MAX, names) ?? rowsAsStored(state, name, names);
+    // `--where` also selects the tables of expression checks, which most configurations do not have. Omit those
+    // tables if they are empty.
+    const isAskedFor = (name !== 'tracks' && name !== 'instances') || !tables.includes('breaches');
+    if (!namesEmptyTables || rows.count > 0)
+      yield* sectionLines(title, columns, rows, { width, isAskedFor });
+    else if (isAskedFor) empty.push(name);
   }
+  if (empty.length > 0) yield* ['', `No row matches in: ${empty.join(', ')}`];
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Defines `tocsin what-if`. The what-if flags of `tocsin replay` run the same code. */
 
 import { Command } from 'commander';
-import { parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { parseAlertOrSeries } from '../../replay/timeline/alert-filter.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/range-options.ts';
 import { verboseOption } from '../history/replay-summary.ts';
 import type { CommandIo } from '../shared/command-io.ts';
@@ -19,7 +19,7 @@ export function whatIfCommand(io: CommandIo): Command {
   for (const option of whatIfOptions('--config, --what-if')) command.addOption(option);
   command
     .option('--alert <alert>', 'compare only the notifications about these alerts', (text) =>
-      valueOf(parseAlertQuery(text)),
+      valueOf(parseAlertOrSeries(text)),
     )
     .option('--receiver <name>', 'compare only the notifications to this receiver')
     .option('--text <word>', 'show only differences with this word in an alert, group or reason')

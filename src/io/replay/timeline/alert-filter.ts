@@ -18,7 +18,12 @@ import { definitionOf, type TimelineEvent } from './timeline-event.ts';
 /** The value of `--alert`: a fingerprint, or matchers on labels. */
 export type AlertQuery =
   | { readonly kind: 'fingerprint'; readonly fingerprint: string }
-  | { readonly kind: 'matchers'; readonly matchers: readonly Matcher[] };
+  | {
+      readonly kind: 'matchers';
+      readonly matchers: readonly Matcher[];
+      /** The query also selects the alerts of the series that has exactly this name. */
+      readonly series?: string;
+    };
 
 /** Lists print a fingerprint in square brackets, and an alert as `HighCpu{host="a"}`. Both may be copied. */
 const FINGERPRINT = /^\[?([0-9a-f]{16})\]?$/i;
@@ -37,6 +42,37 @@ export function parseAlertQuery(text: string): Parsed<AlertQuery> {
   if (name !== undefined) return parseAlertQuery(`{alertname="${name}",${labels}}`);
   const parsed = parseStrictly(NAME.test(text) ? `alertname=${JSON.stringify(text)}` : text);
   return parsed.ok ? good({ kind: 'matchers', matchers: parsed.value }) : parsed;
+}
+
+/** Returns whether `text` is meant as matchers or as a whole fingerprint. Other words are a name, such as `cpu;host=a`. */
+export function isSelector(text: string): boolean {
+  const hasBracesOfName = /^(?!\s*\{[^{}]*\}\s*$)[^=~{}]*(?:\{[^=~{}]+\}[^=~{}]*)+(?:;.*)?$/.test(
+    text,
+  );
+  return (
+    !hasBracesOfName &&
+    /^\s*(?:$|"[^"]*"\s*[=!]|[^\s=!{;]*(?:\{|\s*(?:=|![=~])))|^\[?[0-9a-f]{16}\]?$/i.test(text)
+  );
+}
+
+/** Like {@link parseAlertQuery}, but also takes any name of an alert or of a series, whatever characters it has. */
+export function parseAlertOrSeries(text: string): Parsed<AlertQuery> {
+  const parsed =
+    isSelector(text) || !/[\p{L}\d]/u.test(text)
+      ? parseAlertQuery(text)
+      : good<AlertQuery>({
+          kind: 'matchers',
+          matchers: [{ name: 'alertname', op: '=', value: text }],
+        });
+  return parsed.ok && parsed.value.kind === 'matchers'
+    ? good({ ...parsed.value, series: text })
+    : parsed;
+}
+
+/** Whether a query selects the alert with these labels. `key` is the fingerprint of the alert, if it is known. */
+export function isSelectedBy(query: AlertQuery, labels: Labels, key?: string): boolean {
+  if (query.kind === 'fingerprint') return query.fingerprint === (key ?? fingerprint(labels));
+  return matchesAll(query.matchers, labels) || labelValue(labels, 'series') === query.series;
 }
 
 /**
@@ -209,23 +245,19 @@ export class AlertFilter implements SelectedAlerts {
 
   /** Returns false if `json`, which has the fingerprint and the labels of an alert, lacks a text that the query needs. */
   mayMatchJson(json: string): boolean {
+    const series = this.#query.kind === 'matchers' ? this.#query.series : undefined;
+    if (series !== undefined && json.includes(JSON.stringify(series))) return true;
     return this.#neededTexts.every((text) => json.includes(text));
   }
 
   /** Whether the query matches an alert. Unlike {@link select}, this does not remember the alert. */
   matches(key: string, labels: Labels): boolean {
-    const query = this.#query;
-    return query.kind === 'matchers'
-      ? matchesAll(query.matchers, labels)
-      : query.fingerprint === key;
+    return isSelectedBy(this.#query, labels, key);
   }
 
   select(labels: Labels, known?: string): boolean {
-    const query = this.#query;
-    if (query.kind === 'matchers' && !matchesAll(query.matchers, labels)) return false;
-    const key = known ?? fingerprint(labels);
-    if (query.kind === 'fingerprint' && query.fingerprint !== key) return false;
-    this.#alerts.set(key, labels);
+    if (!isSelectedBy(this.#query, labels, known)) return false;
+    this.#alerts.set(known ?? fingerprint(labels), labels);
     return true;
   }
 

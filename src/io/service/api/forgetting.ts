@@ -14,7 +14,9 @@ export const forgetRequestSchema = z.strictObject({
   match: z
     .string()
     .optional()
-    .describe('A pattern as in a check; a `<capture>` counts as `*`. Give either this or `alert`.'),
+    .describe(
+      'The exact name of a series, or else a pattern as in a check, in which a `<capture>` counts as `*`. Give either this or `alert`.',
+    ),
   alert: z
     .string()
     .optional()

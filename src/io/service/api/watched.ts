@@ -101,7 +101,14 @@ export const WATCHED_OPERATIONS = {
     hasPast: true,
     summary: 'Searches the names of series.',
     parameters: [
-      inQuery('match', 'A pattern as in a check; a `<capture>` counts as `*`.'),
+      inQuery(
+        'match',
+        'The exact name of a series, or a pattern as in a check, in which a `<capture>` counts as `*`.',
+      ),
+      inQuery(
+        'patternOnly',
+        'With `true`, `match` is only read as a pattern, as a check would read it.',
+      ),
       inQuery('search', 'A string that the name must contain, ignoring case.'),
       limitParameter('At most 1,000 (default: 100).'),
     ],

@@ -13,7 +13,7 @@ import type { Range } from '../../../replay/recording/point.ts';
 import { earliestKnown } from '../../../replay/recording/range.ts';
 import type { Recording } from '../../../replay/recording/recording.ts';
 import { explain } from '../../../replay/story/explain.ts';
-import { AlertFilter, parseAlertQuery } from '../../../replay/timeline/alert-filter.ts';
+import { AlertFilter, parseAlertOrSeries } from '../../../replay/timeline/alert-filter.ts';
 import { parseEventKinds } from '../../../replay/timeline/event-filter.ts';
 import { eventJson } from '../../../replay/timeline/event-json.ts';
 import {
@@ -33,7 +33,7 @@ export async function story(
   { asked, query, range }: Work,
 ): Promise<Response> {
   const text = query.get('alert') ?? '';
-  const alert = parseAlertQuery(text);
+  const alert = parseAlertOrSeries(text);
   if (!alert.ok) return refused(400, `alert=${text}: ${alert.message} (hint: ${alert.hint})`);
   const wrong = flagProblem(query, ['quick']);
   if (wrong !== null) return wrong;
@@ -57,7 +57,7 @@ export async function timeline(
   { asked, query, range }: Work,
 ): Promise<Response> {
   const text = query.get('alert');
-  const alert = text === null ? null : parseAlertQuery(text);
+  const alert = text === null ? null : parseAlertOrSeries(text);
   if (alert?.ok === false) {
     return refused(400, `alert=${text}: ${alert.message} (hint: ${alert.hint})`);
   }

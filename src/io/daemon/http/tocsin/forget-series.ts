@@ -24,7 +24,9 @@ import {
   forgottenBetween,
   idsBelow,
   idsMatching,
+  idsNamed,
   leftWarnings,
+  seriesText,
 } from '../../../service/queries/checks/forgetting.ts';
 import { nearestSeries } from '../../../service/queries/checks/series-search.ts';
 import { alertName } from '../../../service/queries/wording/names.ts';
@@ -36,6 +38,12 @@ import { bodyProblem, readAuthor } from './posted-override.ts';
 import { globOf } from './watched.ts';
 
 const FORM = 'write {"match": PATTERN, "author": TEXT} or {"alert": FINGERPRINT, "author": TEXT}';
+
+/**
+ * Matches a name such as `queue[0].lag`, whose only wildcards are brackets with one character. Nobody means it as a
+ * pattern. If its series is already forgotten, a repeated request must not forget `queue0.lag`.
+ */
+const INDEXED_NAME = /^[^*?[{<]*(?:\[\w\][^*?[{<]*)+$/;
 
 /** The series that a request names, and the words for them in the audit and the timeline. */
 interface Selection {
@@ -117,8 +125,24 @@ async function selectMatching(
   { all = false, match = '', recursive = false }: ForgetRequest,
 ): Promise<Selection | Response> {
   const glob = globOf(match);
+  const subject = recursive ? `${match} and everything below it` : match;
+  const ids =
+    typeof glob === 'string'
+      ? []
+      : await c.get('work').steps((recursive ? idsBelow : idsMatching)(state, glob));
+  // A name may have characters that are special in a pattern. The name wins, because it forgets the least.
+  const named = await c.get('work').steps(idsNamed(state, match, recursive));
+  const isNamed = new Set(named);
+  const others = ids.filter((id) => !isNamed.has(id));
+  if (named.length > 0 && (others.length > 0 || named.length > ids.length)) {
+    const sentence = `${match} was taken as a name; as a pattern it also matches ${seriesText(state, others)}`;
+    return { ids: named, subject, left: others.length > 0 ? [`${sentence}, which stayed`] : [] };
+  }
   if (typeof glob === 'string') return problem(c, 400, glob);
-  const ids = await c.get('work').steps((recursive ? idsBelow : idsMatching)(state, glob));
+  if (ids.length > 0 && named.length === 0 && INDEXED_NAME.test(match)) {
+    const sentence = `no series is named ${match}; as a pattern it matches ${seriesText(state, ids)}`;
+    return problem(c, 404, `${sentence} (hint: to forget that, leave out the brackets)`);
+  }
   const left = recursive ? [] : await c.get('work').steps(leftWarnings(state, glob, ids));
   if (ids.length === 0) {
     const nearest = await c.get('work').steps(nearestSeries(state, glob));
@@ -131,11 +155,12 @@ async function selectMatching(
     ];
     return problem(c, 404, sentences.join('; '));
   }
-  if (!all && (recursive || glob.literal === null) && ids.length === seriesTotal(state.facts)) {
+  const isBroad = recursive || (glob.literal === null && named.length === 0);
+  if (!all && isBroad && ids.length === seriesTotal(state.facts)) {
     const message = `${match} matches every series of the cluster, ${ids.length} in all`;
     return problem(c, NEEDS_CONFIRMATION, `${message}; to forget them, add "all": true`);
   }
-  return { ids, left, subject: recursive ? `${match} and everything below it` : match };
+  return { ids, left, subject };
 }
 
 async function selectOfAlert(

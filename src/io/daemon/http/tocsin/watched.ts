@@ -45,7 +45,11 @@ import {
   plainInstance,
   plainSeries,
 } from '../../../service/queries/checks/instances.ts';
-import { firstSeries, nearestSeries } from '../../../service/queries/checks/series-search.ts';
+import {
+  firstSeries,
+  isSelected,
+  nearestSeries,
+} from '../../../service/queries/checks/series-search.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
@@ -203,14 +207,24 @@ async function getSeries(c: Context<HttpEnv>, { node }: HttpModules): Promise<Re
   if (typeof numbers === 'string') return problem(c, 400, numbers);
   const pattern = c.req.query('match') ?? '';
   const glob = pattern === '' ? null : globOf(pattern);
-  if (typeof glob === 'string') return problem(c, 400, glob);
   const text = searchOf(c);
+  // A name may have characters that are special in a pattern, so that the name does not match itself.
+  const isUnmatchedName =
+    c.req.query('patternOnly') !== 'true' &&
+    node.seriesId(pattern) >= 0 &&
+    (typeof glob === 'string' || !isSelected({ glob, text: '' }, pattern));
+  if (typeof glob === 'string' && !isUnmatchedName) return problem(c, 400, glob);
   const { state } = node.view();
   const work = c.get('work');
-  const { count, items } = await work.steps(firstSeries(state, { glob, text }, numbers.limit));
-  const isUnmatched = count === 0 && glob !== null && text === '';
+  const found =
+    typeof glob === 'string'
+      ? { count: 0, items: [] }
+      : await work.steps(firstSeries(state, { glob, text }, numbers.limit));
+  const named = isUnmatchedName && isSelected({ glob: null, text }, pattern) ? [pattern] : [];
+  const count = found.count + named.length;
+  const isUnmatched = count === 0 && typeof glob !== 'string' && glob !== null && text === '';
   const nearest = isUnmatched ? await work.steps(nearestSeries(state, glob)) : [];
-  const series = items.map(({ name }) => name);
+  const series = [...named, ...found.items.map(({ name }) => name)].sort().slice(0, numbers.limit);
   const watchedBy = await work.steps(watchersOf(state, series));
   return c.json({ count, series, watchedBy, nearest } satisfies SeriesSearchAnswer);
 }

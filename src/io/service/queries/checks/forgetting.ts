@@ -35,6 +35,27 @@ export function* idsBelow({ series }: State, glob: Glob): Interruptible<readonly
   return ids;
 }
 
+/** Returns the series that has exactly this name. With `isRecursive`, also returns the series below that name. */
+export function* idsNamed(
+  { series }: State,
+  wanted: string,
+  isRecursive: boolean,
+): Interruptible<readonly number[]> {
+  const ids: number[] = [];
+  for (const [id, name] of rowsOf(series)) {
+    yield;
+    const next = name.startsWith(wanted) ? name.charAt(wanted.length) : null;
+    if (next === '' || (isRecursive && (next === '.' || next === ';'))) ids.push(id);
+  }
+  return ids;
+}
+
+/** Lists the names of the first few series, and counts the rest. */
+export function seriesText({ series }: State, ids: readonly number[]): string {
+  const names = ids.slice(0, LEFT_NAMED_MAX).map((id) => rowAt(series, id) ?? '');
+  return listText(names, ids.length);
+}
+
 /** The most series that the sentence about the remaining series names. Further series are only counted. */
 const LEFT_NAMED_MAX = 5;
 
@@ -63,7 +84,7 @@ export function* leftWarnings(
   const tags = glob.tags.map(({ name, value }) => `;${name}=${value.text}`).join('');
   const path = parts.map(({ text }) => text).join('.') + tags;
   return [
-    `${count} series below ${path} ${count === 1 ? 'is' : 'are'} left: ${listText(names, count)} (hint: to forget everything below that path, run \`tocsin series forget --recursive '${path}'\`)`,
+    `${count} series below ${path} ${count === 1 ? 'is' : 'are'} left: ${listText(names, count)} (hint: to forget everything below that path, run \`tocsin series forget --recursive '${path.replaceAll("'", String.raw`'\''`)}'\`)`,
   ];
 }
 

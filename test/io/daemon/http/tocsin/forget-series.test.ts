@@ -257,3 +257,49 @@ describe('a host whose series have paths of different depths', () => {
     expect(seriesOf(harness)).toEqual([OTHER]);
   });
 });
+
+describe('a name with characters that are special in a pattern', () => {
+  async function harnessOf(names: readonly string[]): Promise<ApiHarness> {
+    const harness = await harnessWith(PLAIN);
+    await report(harness, Object.fromEntries(names.map((name) => [name, 50])));
+    return harness;
+  }
+
+  it.each([
+    ['k.queue[0].lag', 'k.queue0.lag'],
+    ['k.{a,b}', 'k.a'],
+    ['k.{a}', 'k.a'],
+    ['k.*', 'k.a'],
+    ['k.<host>', 'k.a'],
+    ['k.a]', 'k.a'],
+    ['k.cpu;host=a', 'k.cpu;dc=x;host=a'],
+  ])('%s is found, and is forgotten without %s', async (name, other) => {
+    const harness = await harnessOf([name, other]);
+    const found = await harness.get(`/tocsin/v1/series?match=${encodeURIComponent(name)}`);
+    expect(found.json()).toMatchObject({ series: expect.arrayContaining([name]) });
+    const said = await run(harness, ['forget', name]);
+    expect(said).toContain('forgot 1 series');
+    expect(said.includes(`as a pattern it also matches ${other}`)).toBe(name !== 'k.a]');
+    expect(seriesOf(harness)).toEqual([other]);
+  });
+
+  it('is also the start of a path', async () => {
+    const harness = await harnessOf(['q[12].lag', 'q[12].size;dc=x', 'q[12]0.lag', 'q1.lag']);
+    await forget(harness, { match: 'q[12]', recursive: true });
+    expect(seriesOf(harness)).toEqual(['q[12]0.lag', 'q1.lag']);
+  });
+
+  it('forgets no other series when the command is repeated', async () => {
+    const harness = await harnessOf(['k.queue0.lag', 'k.other']);
+    expect(await run(harness, ['forget', 'k.queue[0].lag'])).toMatch(
+      /no series is named[^]*exit 1/,
+    );
+    expect(seriesOf(harness)).toHaveLength(2);
+  });
+
+  it('is not found for the form of a check, which would read it as a pattern', async () => {
+    const harness = await harnessOf(['q[0]']);
+    const found = await harness.get('/tocsin/v1/series?match=q[0]&patternOnly=true');
+    expect(found.json()).toMatchObject({ count: 0 });
+  });
+});

@@ -68,7 +68,7 @@ export function useRecorded(check: Definition, hours: number, round: number): Re
 
 async function matching(match: string, signal: AbortSignal) {
   if (match === '') return undefined;
-  const path = withQuery('tocsin/v1/series', { match, limit: PLOTTED_MAX });
+  const path = withQuery('tocsin/v1/series', { match, patternOnly: 'true', limit: PLOTTED_MAX });
   return read<SeriesSearchAnswer>(path, signal).catch((error: unknown) => {
     if (hasStatus(error, 400)) return undefined;
     throw error;
