@@ -45,10 +45,15 @@ function plainKeysOf(
 
 function conditionOf(condition: Condition): Readonly<Record<string, unknown>> {
   const { high, kind, low, missingMs, recoverHigh, recoverLow } = condition;
+  // A `recover` that equals its threshold is left out, so that it follows a what-if that moves the threshold.
+  const [hasOwnLow, hasOwnHigh] = [recoverLow !== low, recoverHigh !== high];
   const conditions = {
-    above: { above: high, recover: recoverHigh },
-    below: { below: low, recover: recoverLow },
-    outside: { outside: [low, high], recover: [recoverLow, recoverHigh] },
+    above: { above: high, ...(hasOwnHigh && { recover: recoverHigh }) },
+    below: { below: low, ...(hasOwnLow && { recover: recoverLow }) },
+    outside: {
+      outside: [low, high],
+      ...((hasOwnLow || hasOwnHigh) && { recover: [recoverLow, recoverHigh] }),
+    },
     missing: { missing: durationText(missingMs) },
   };
   return conditions[kind];

@@ -187,10 +187,7 @@ function routeOf(route: Route, context: Context, parent: Route | null): object {
     all.map((name) => names.of('interval', name));
   return {
     receiver: names.of('receiver', route.receiver),
-    group_by: route.groupByAll ? ['...'] : route.groupBy,
-    group_wait: durationText(route.groupWaitMs),
-    group_interval: durationText(route.groupIntervalMs),
-    repeat_interval: durationText(route.repeatIntervalMs),
+    ...groupingOf(route, parent),
     ...(route.escalation !== parent?.escalation && {
       escalation: names.of('escalation', route.escalation ?? ''),
     }),
@@ -208,6 +205,21 @@ function routeOf(route: Route, context: Context, parent: Route | null): object {
   };
 }
 
+/** Returns the keys in which a route differs from its parent. The others are inherited, and so follow a what-if. */
+function groupingOf(route: Route, parent: Route | null): object {
+  const keysOf = (each: Route): Readonly<Record<string, unknown>> => ({
+    group_by: each.groupByAll ? ['...'] : each.groupBy,
+    group_wait: durationText(each.groupWaitMs),
+    group_interval: durationText(each.groupIntervalMs),
+    repeat_interval: durationText(each.repeatIntervalMs),
+  });
+  const inherited = parent === null ? {} : keysOf(parent);
+  const keys = Object.entries(keysOf(route));
+  return Object.fromEntries(
+    keys.filter(([key, value]) => JSON.stringify(value) !== JSON.stringify(inherited[key])),
+  );
+}
+
 /** Writes the subscription to which a route belongs. Returns undefined for a route of the routing tree. */
 function subscriptionOf(route: Route, config: Config, context: Context): object | undefined {
   if (route.subscription === undefined) return undefined;
@@ -216,6 +228,7 @@ function subscriptionOf(route: Route, config: Config, context: Context): object 
   return {
     name: context.names.of('subscription', route.subscription),
     ...routeOf(route, context, parent),
+    ...groupingOf(route, config.route),
     ...(!hasReceiver && { receiver: undefined }),
     otherwise: config.subscriptions?.find(({ name }) => name === route.subscription)?.isOtherwise,
     continue: undefined,
