@@ -67,6 +67,16 @@ describe('a read', () => {
     for (const { requests } of failing) expect(requests).toHaveLength(1);
   });
 
+  it('says what to upgrade if a member does not know a flag of a history tool', async () => {
+    const { url } = await member(
+      answers(400, '--no-prove cannot be used with --url: it is unknown'),
+    );
+    expect(await inProcess('replay', '--no-prove', '--url', url)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('upgrade the member, or leave out --no-prove'),
+    });
+  });
+
   it('takes a refusal as final', async () => {
     const [a, b] = [await member(answers(403, 'no')), await member(answers(200, []))];
     expect(await inProcess('silence', 'ls', '--url', `${a.url},${b.url}`)).toMatchObject({

@@ -133,7 +133,7 @@ async function printAnswer(
     if (status !== 200) {
       const json = jsonOf(await textOf(answer), status);
       const hint = status === 401 ? ` (hint: ${credentialsHint(answer, web)})` : '';
-      return refusal(status, json, hint);
+      return refusal(status, json, hint || upgradeHint(json, asked.query.get('arg')));
     }
     let report = '';
     for await (const text of linesOf(body)) {
@@ -165,6 +165,14 @@ async function printAnswer(
     const { code, message } = error as NodeJS.ErrnoException;
     return failure(`${url} did not respond: ${message || code}${asked.hint}`);
   }
+}
+
+/** Returns a hint if a member has refused a flag of a tool that members of this release accept. Otherwise returns ''. */
+function upgradeHint(refusal: unknown, tool: string | null): string {
+  const [, flag = ''] = /^(--[\w-]+)\S* cannot be used with --url/.exec(String(refusal)) ?? [];
+  return NODE_FLAGS[tool ?? '']?.includes(flag) === true
+    ? `\nhint: the member runs an earlier release than this command; upgrade the member, or leave out ${flag}`
+    : '';
 }
 
 /** Parses the flags that say which node to ask, or their environment variables. */
