@@ -166,7 +166,13 @@ export class FromJournal implements EntryLookup {
     const complete = tables.filter((name) => name !== 'groups' || groups === null);
     this.#loaded = { index: stretch.to, tables: complete };
     this.#selectedBefore = own ?? [];
-    const isWanted = searched === null ? undefined : bodyFilterFor(searched, groups);
+    const ofSelected = searched === null ? undefined : bodyFilterFor(searched, groups);
+    // Left-out breaches can be counted and restored only if all recorded breaches are seen.
+    const mayNeedBreach = this.#breachStarts === null ? question.mayNeedBreach : undefined;
+    const isWanted: BodyFilter = (section, json) =>
+      section === 'events.breach' || section === 'events.recovered'
+        ? mayNeedBreach?.(json) !== false
+        : ofSelected?.(section, json) !== false;
     return this.#events({ stretch, file, chunks, sideOf, extent, isWanted });
   }
 
@@ -251,7 +257,7 @@ interface Loaded {
   readonly chunks: readonly Chunk[];
   readonly sideOf: SideOf;
   readonly extent: Extent | null;
-  readonly isWanted: BodyFilter | undefined;
+  readonly isWanted: BodyFilter;
 }
 
 class JournalMoment implements Moment {

@@ -158,6 +158,7 @@ export class JournalTimeline implements TimelineSource {
       journal: this.#journal,
       tables: TABLES,
       sections: sectionsFor(this.#asked),
+      mayNeedBreach: (json) => alertFilter?.mayMatchLabelsIn(json) ?? true,
       isTimeline: true,
     });
   }

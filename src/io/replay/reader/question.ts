@@ -48,6 +48,11 @@ export interface Question {
   readonly sections: ReadonlySet<Section>;
   /** Selects the alerts whose events are yielded. Null selects all events. */
   readonly alertFilter: AlertFilter | null;
+  /**
+   * Tests the JSON of the beginning or the end of a breach, which has the labels of its alert but no fingerprint. If it
+   * returns false, the event need not be parsed. Breaches are most of a journal's events.
+   */
+  readonly mayNeedBreach?: (json: string) => boolean;
   /** With `alertFilter`: shortens the range to this many newest days on which a selected alert occurs. */
   readonly daysMax?: number | undefined;
   /** True for a view, which must not wait: the end of the range is not folded, and a hole only for a few seconds. */

@@ -250,6 +250,11 @@ export class AlertFilter implements SelectedAlerts {
     return this.#neededTexts.every((text) => json.includes(text));
   }
 
+  /** Like {@link mayMatchJson}, for JSON that has only the labels of an alert. */
+  mayMatchLabelsIn(json: string): boolean {
+    return this.#query.kind === 'fingerprint' || this.mayMatchJson(json);
+  }
+
   /** Whether the query matches an alert. Unlike {@link select}, this does not remember the alert. */
   matches(key: string, labels: Labels): boolean {
     return isSelectedBy(this.#query, labels, key);

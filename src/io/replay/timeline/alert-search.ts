@@ -40,12 +40,15 @@ export class AlertSearch {
     recording: Recording,
     asked: Pick<Question, 'onProgress' | 'range'>,
   ): Promise<HistoryReader> {
+    const wantedJson = JSON.stringify(this.#wanted).slice(1, -1);
     const reader = new HistoryReader(recording, {
       ...asked,
       tables: [],
       startTables: ['alerts'],
       sections: sectionsOf(['breach', 'firing']),
       alertFilter: null,
+      // Once the words are known to be a name, no further breach can change the result.
+      mayNeedBreach: (json) => !this.isName && json.toLowerCase().includes(wantedJson),
       onStart: ({ state }) => {
         for (const [key, alert] of entries(state.alerts))
           this.#take(key, { ...alert, value: null });

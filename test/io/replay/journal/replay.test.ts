@@ -130,6 +130,28 @@ it('left-out breaches do not concern a question that hides breaches', async () =
   });
 });
 
+it('words find an alert that never fired in the journal', async () => {
+  const { dropLog, replay } = await site();
+  await dropLog();
+
+  const { rows } = (await replay('SPIKE', '--no-prove')).answer;
+
+  expect(rows.filter((row) => / (breach|recovered) /.test(row))).toEqual(
+    Array.from({ length: 8 }, () => expect.stringContaining('HighCpu on servers.spike.cpu')),
+  );
+});
+
+it('an export has no journal, so --no-prove replays its log', async () => {
+  const { directory } = await site();
+  const exported = `${await temporaryFolder()}/export`;
+  await inProcess('export', directory, '--from', String(THIRD_DAY_END + 2), '--out', exported);
+
+  const { answer, source } = await timelineOf(exported, '--no-prove');
+
+  expect([answer.code, source]).toEqual([0, expect.stringMatching(/^from the log/)]);
+  expect(answer).toEqual((await timelineOf(exported)).answer);
+});
+
 it('the journal names the outage in which the range ends', async () => {
   const scenario = scenarioWith().leads('n1').at('1:00').push({ alertname: 'Down' }).at('2:00');
   const { replay } = await site(scenario.dies().at('10:00').leads('n2'));
