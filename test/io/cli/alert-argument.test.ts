@@ -79,7 +79,7 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
       await tocsin(tool, ...args, '--verbose'),
     ];
 
-    expect(quiet.talk).toMatch(tool === 'replay' ? /^replayed .*\n$/ : /^$/);
+    expect(quiet.talk).toMatch(tool === 'replay' ? /^from the log: replayed .*\n$/ : /^$/);
     expect(verbose.talk).toMatch(/the state was taken from the snapshot at 2\n[^]*replayed/);
   });
 });

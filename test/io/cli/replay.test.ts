@@ -21,6 +21,7 @@ import { check, config, receiver, route } from '../../support/scenario-config.ts
 import { Scenario } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
+import { slowClock } from './slow-clock.ts';
 
 const SECRET = 'hunter2-in-the-settings';
 
@@ -680,6 +681,7 @@ describe('output', () => {
   });
 
   test('a bar and colours are for terminals only', async () => {
+    slowClock();
     const folder = await temporaryFolder();
     const scenario = new Scenario({ config: config({ checks: [check()] }) });
     for (let i = 0; i < 200; i++) scenario.commit(...crossing(i));

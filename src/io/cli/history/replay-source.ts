@@ -66,7 +66,8 @@ function logSource(recording: Recording, question: TimelineQuestion): Source {
   const ending = (tookMs: number): Ending => {
     const unknown = [...run.unknown, ...run.unrecorded];
     const outages = new Outages();
-    if (run.leaderAfterRange !== null) outages.take([run.leaderAfterRange]);
+    if (run.leaderAfterRange !== null && range.to?.kind === 'time')
+      outages.take([run.leaderAfterRange]);
     return {
       findings: run,
       unknown,

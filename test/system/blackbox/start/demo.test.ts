@@ -97,7 +97,7 @@ async function followAfterAnIncident(folder: string, port: string): Promise<void
     /has lost a disk[^]* firing [^]* outcome /,
   );
   expect(await page.follow('See what else happened', copied)).toMatch(
-    new RegExp(`^${index} .* ${second} was paged[^]*^replayed `, 'm'),
+    new RegExp(`^${index} .* ${second} was paged[^]*^from the log: replayed `, 'm'),
   );
   const [whatIf = ''] = /^tocsin what-if \.tocsin.*/m.exec(page.text) ?? [];
   expect(await page.attempt(whatIf)).toMatchObject({
