@@ -59,7 +59,7 @@ test.for([
   ['an answer from the history', (url) => askFor({ readsHistory: true }, url)],
 ] as const)('%s may take longer than the timeout', async ([, succeeds]) => {
   const { finish, url } = await nodeThatIs('working');
-  setTimeout(finish, 1_500);
+  setTimeout(() => finish(), 1_500);
 
   expect(await succeeds(url)).toBe(true);
 });
@@ -73,7 +73,7 @@ test('a query that is stuck times out', async () => {
   const { exit, stderr } = ask((await nodeThatIs('stuck')).url, '--timeout=100ms');
 
   expect(await exit).toBe(4);
-  expect(stderr.text).toContain('Timeout');
+  expect(stderr.text).toMatch(/Timeout Error \(hint: .*--timeout/);
 });
 
 test.for([

@@ -103,9 +103,12 @@ test('a long run of events has checkpoints, and is read no further than its read
   function* events() {
     while (made < 2_345) yield ++made;
   }
+  const checkpoint = (): undefined => {
+    checkpoints++;
+  };
   const seen: number[] = [];
 
-  for await (const slice of inSlices(events(), () => void checkpoints++))
+  for await (const slice of inSlices(events(), checkpoint))
     for (const event of slice) seen.push(event === made ? event : NaN);
 
   expect(seen).toEqual(Array.from({ length: 2_345 }, (_, i) => i + 1));

@@ -20,6 +20,9 @@ import { formatOf, problemOfReport, writeReport } from './report-file.ts';
 const NO_NODE_HINT =
   'hint: no data directory was given, so a running node was asked. Name another node with --url, or a data directory with --data-dir.';
 
+const SILENT_HINT =
+  ' (hint: the node hangs, or it runs release 0.6.0, which is silent while it works: upgrade it, or raise --timeout)';
+
 const OWN_FLAGS = ['--url', '--timeout', '--web-client-config'] as const;
 
 /** If `--url` lists several members, the next member is asked after this long a wait for other queries. */
@@ -163,7 +166,8 @@ async function printAnswer(
   } catch (error) {
     if (error instanceof OutputFailed) throw error;
     const { code, message } = error as NodeJS.ErrnoException;
-    return failure(`${url} did not respond: ${message || code}${asked.hint}`);
+    const silent = message === 'Body Timeout Error' ? SILENT_HINT : '';
+    return failure(`${url} did not respond: ${message || code}${silent}${asked.hint}`);
   }
 }
 

@@ -25,7 +25,7 @@ const SHOW_AFTER_MS = 1_000;
 /** The minimum time between two redraws. Ten redraws a second look smooth. */
 const REDRAW_MS = 100;
 /** A step stays on the bar for this long. Without a newer step, the bar then shows the elapsed time. */
-const STEP_MS = 2_000;
+const STEP_MS = 5_000;
 /** The time that output may take through a pipe to the terminal. */
 const PIPE_MS = 50;
 const WIDTH = 30;
@@ -81,6 +81,8 @@ class Bar {
   clear(): void {
     if (this.#isDrawn) this.#stream.write('\r\u001b[K');
     this.#isDrawn = false;
+    // If no new step follows, the terminal stays without a bar no longer than at the start.
+    this.#steppedAt = Math.min(this.#steppedAt, performance.now() - STEP_MS + SHOW_AFTER_MS);
   }
 
   /** Erases the bar, and keeps it away until other output has reached the terminal. */
