@@ -144,7 +144,7 @@ describe('silences', () => {
   });
 
   test('with one more: its alerts are notified when it has ended, so none is lost', async () => {
-    const silence = 'team="web"@2026-01-05T00:01:00Z..2026-01-05T00:04:00Z';
+    const silence = 'team="web"@2026-01-05T00:01:00Z..00:04';
 
     const { code, lines } = await ask(
       replayCommand,

@@ -302,7 +302,11 @@ async function spanOf(
   const from = await timeOf(recording, first, clock);
   if (!from.ok) return from;
   const next = parseNextTime(last, clock);
-  const to = next ? good(next.after(from.value)) : await timeOf(recording, last, clock);
+  const wallEnd = next?.after(recording.clock.wallTimeOf(from.value));
+  const to =
+    wallEnd !== undefined
+      ? good(recording.clock.logTimeOf(wallEnd))
+      : await timeOf(recording, last, clock);
   if (!to.ok) return to;
   if (to.value <= from.value) return bad(`"${text}" ends before it begins`, 'exchange both ends');
   return good({ before, from: from.value, to: to.value });
