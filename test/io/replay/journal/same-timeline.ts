@@ -105,7 +105,8 @@ export async function expectSameTimelines(
     ...one(ranges())!,
     ...one(alerts())!,
     ...one([[], one(filters())!])!,
-    ...['-o', one(['table', 'table', 'table', 'jsonl', 'wide', 'csv', 'md'])!],
+    '-o',
+    one(['table', 'table', 'table', 'jsonl', 'wide', 'csv', 'md'])!,
   ]);
 
   for (const flags of [['-o', 'jsonl'], [], ...asked]) {
