@@ -181,6 +181,11 @@ export const REFERRED_KINDS = DEFINITION_KINDS.filter(
   (kind): kind is ReferredKind => KINDS[kind].role === 'is referred to',
 );
 
+/** The kinds of definitions that produce alerts or readings. No route refers to them. */
+export const SOURCE_KINDS = DEFINITION_KINDS.filter(
+  (kind) => KINDS[kind].role === 'raises alerts' || KINDS[kind].role === 'produces readings',
+);
+
 /** The kinds that a step of an escalation can notify. They share one namespace. */
 export const NOTIFIED_KINDS: readonly DefinitionKind[] = ['receivers', 'people', 'schedules'];
 export const ON_CALL_KINDS: readonly DefinitionKind[] = ['people', 'schedules', 'escalations'];

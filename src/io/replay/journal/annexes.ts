@@ -3,6 +3,7 @@
  * pages, acknowledgements and firings can be read without any table, and even from the thin file of a storm.
  */
 
+import { SOURCE_KINDS } from '../../../commands/config/kinds.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
 import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
@@ -23,7 +24,6 @@ import { evaluationOfAlert } from '../../service/queries/checks/evaluations.ts';
 import { breachWords, type BreachWords } from '../checks/breach-words.ts';
 import { zoneOfPerson } from '../messages/nights.ts';
 import { isPageOf } from '../messages/pages.ts';
-import { SOURCE_KINDS } from '../story/definitions.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 
 export interface Annex {

@@ -4,6 +4,7 @@
  * The input is the events of the timeline in order, each with the state after the event.
  */
 
+import { SOURCE_KINDS } from '../../../commands/config/kinds.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
 import { routesOfLabels, routingOf } from '../../../projections/fold/state/match/routing.ts';
@@ -37,7 +38,7 @@ import {
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
 import { resolvedLine, firingLine, type Beginning } from './alert-lines.ts';
-import { definitionLine, keepsReceivers, reloadLine, SOURCE_KINDS } from './definitions.ts';
+import { definitionLine, keepsReceivers, reloadLine } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import {
   addReceiverLine,

@@ -1,6 +1,6 @@
 /** Selects the changes of definitions that belong in the history of an alert. */
 
-import { DEFINITION_KINDS, KINDS, singular } from '../../../commands/config/definitions.ts';
+import { singular, SOURCE_KINDS } from '../../../commands/config/definitions.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
@@ -13,11 +13,6 @@ import { bySuffix } from '../../service/queries/wording/sentences.ts';
 import { actorSuffix } from '../timeline/event-fields.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
-
-/** The kinds of definitions that produce alerts or readings. No route refers to them. */
-export const SOURCE_KINDS = DEFINITION_KINDS.filter(
-  (kind) => KINDS[kind].role === 'raises alerts' || KINDS[kind].role === 'produces readings',
-);
 
 /**
  * Returns the line for a changed definition. Returns null unless the definition is the alert's source, or is
