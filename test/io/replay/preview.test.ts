@@ -3,9 +3,10 @@
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
-import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
+import type { DefinitionChange, DefinitionKind } from '../../../src/commands/config/definitions.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { PREVIEW_LIMITS, type PreviewQuery } from '../../../src/io/base/ports/preview.ts';
+import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { Previewer, type PreviewResult } from '../../../src/io/replay/preview/previewer.ts';
 import { limitedTo, openRecording } from '../../../src/io/replay/recording/recording.ts';
 import type { Preview } from '../../../src/io/service/api/preview.ts';
@@ -29,7 +30,7 @@ import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { recorded } from './incident.ts';
+import { recorded, scenarioWith as scenarioOfFile } from './incident.ts';
 
 const iso = (at: number): string => new Date(at).toISOString();
 const PLAIN = { others: [], warnings: [] };
@@ -423,6 +424,62 @@ describe('a preview', () => {
     const change = put(check({ above: 90 }), ownRoute({ receiver: 'nobody' }));
     const result = await resultOf(scenarioWith(), change);
     expect(result).toMatchObject({ status: 400, message: expect.stringContaining('"nobody"') });
+  });
+});
+
+describe('a preview in a company whose definitions the API owns', () => {
+  const channel = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
+  const shifts = (...people: string[]) => ({ people, start: '2026-01-04T00:00', shift: '1h' });
+
+  function defined(scenario: Scenario, kind: DefinitionKind, name: string, item: object) {
+    const context = { applied: scenario.state.config!.command, classicNames: false };
+    const read = readDefinition(kind, name, JSON.stringify(item), context);
+    if (!read.ok) throw new Error(read.message);
+    const change = { kind, name, expected: null, definition: read.definition };
+    scenario.append(define(change));
+    return change;
+  }
+
+  /** The team `search` has a subscription that pages Eve. Nina and Omar only get notices of their shifts. */
+  function company(check: object) {
+    const scenario = scenarioOfFile(
+      JSON.stringify({
+        route: { receiver: 'chat' },
+        receivers: [{ name: 'chat', ...channel }],
+        people: ['eve', 'nina', 'omar'].map((name) => ({ name, shift_notice: '10m', ...channel })),
+        time_intervals: [
+          {
+            name: 'night',
+            time_intervals: [{ times: [{ start_time: '00:00', end_time: '02:00' }] }],
+          },
+        ],
+      }),
+    );
+    defined(scenario, 'teams', 'search', { people: ['eve'] });
+    defined(scenario, 'schedules', 'payments', {
+      rotations: [{ ...shifts('nina', 'omar'), active_time_intervals: ['night'] }],
+    });
+    defined(scenario, 'escalations', 'payments', { steps: [{ notify: ['payments'] }] });
+    defined(scenario, 'escalations', 'search', { steps: [{ notify: ['eve'] }] });
+    for (const team of ['payments', 'search'])
+      defined(scenario, 'subscriptions', team, { matchers: [`team="${team}"`], escalation: team });
+    const change = defined(scenario, 'checks', 'Queue', { series: 'search.*.queue', ...check });
+    scenario.at('1:00').reading('search.a.queue', 95).at('3:00').reading('search.a.queue', 5);
+    return { scenario: scenario.wait('4h'), change };
+  }
+
+  it('accepts the team of the check, and pages whom the subscriptions page', async () => {
+    const { change, scenario } = company({ above: 90, team: 'search', labels: { team: 'search' } });
+    const preview = await previewOf(scenario, change);
+    expect(Object.keys(preview.notifications).sort()).toEqual(['chat', 'eve']);
+    expect(sorted(preview)).toEqual(sorted(happened(scenario, 'Queue')));
+  });
+
+  it('counts neither notices of shifts nor the alert about a gap in a schedule', async () => {
+    const { change, scenario } = company({ above: 99 });
+    expect(scenario.notifications.length).toBeGreaterThan(0);
+    expect(await previewOf(scenario, change)).toMatchObject({ alerts: [] });
+    expect((await previewOf(scenario, change)).notifications).toEqual({});
   });
 });
 

@@ -63,7 +63,7 @@ export interface PreviewQuery extends Omit<PreviewedCheck, 'others'> {
   readonly to: string | undefined;
   /** Whether the answer includes a plot. */
   readonly plot?: boolean | undefined;
-  /** The applied configuration, without checks, heartbeats and monitors. */
+  /** The applied configuration, without the definitions that produce alerts or readings. */
   readonly config: Config;
   readonly limits: StateLimits | undefined;
   /** The series of the current state that the check selects, and the series generation of that state. */

@@ -6,8 +6,10 @@
 
 import type { Lead } from '../../../commands/cluster/leadership.ts';
 import type { Command } from '../../../commands/command.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import { timesField, type Observe } from '../../../commands/input/observe.ts';
 import type { Labels } from '../../../commands/labels.ts';
+import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { Projection } from '../../../projections/fold/projection.ts';
 import { expressionChecksOf } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
 import {
@@ -15,8 +17,9 @@ import {
   seriesIdsOf,
 } from '../../../projections/fold/sources/series/series-ids.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
+import { ownerOf } from '../../../projections/fold/state/match/routing.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/fold/state/reducers.ts';
-import type { Alert, KeptState, State } from '../../../projections/fold/state/state.ts';
+import type { Alert, KeptState, Notification, State } from '../../../projections/fold/state/state.ts';
 import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { changedTable, get } from '../../../projections/fold/state/store/table.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
@@ -84,7 +87,10 @@ export class PreviewRun {
   readonly #names = runToCompletion(seriesIdsOf(INITIAL_STATE));
   /** For each position in `inputs.names`, the id of the series in the preview's fold; -1 until it is known. */
   readonly #ids: Int32Array;
-  readonly #open = new Map<string, Firing>();
+  /** The newest firing of each alert of the check, by fingerprint. */
+  readonly #newest = new Map<string, Firing>();
+  /** The bundle of the last message that was counted. The outcomes of one bundle follow each other. */
+  #countedBundle: string | undefined;
   #projection: Projection;
   #index = 0;
   #hasBegun = false;
@@ -323,6 +329,9 @@ export class PreviewRun {
 
   #count(at: number, transition: Transition): void {
     if (transition.kind === 'firing') {
+      // A schedule with a gap raises an alert too.
+      const origin = get(this.#projection.state.alerts, transition.fingerprint)?.origin;
+      if (origin && ownerOf(origin) !== definitionKey('checks', this.#options.query.name)) return;
       const { alerts } = PREVIEW_LIMITS;
       if (this.firings.length >= alerts) throw new LimitReached(`${alerts} alerts`);
       const firing = {
@@ -332,13 +341,22 @@ export class PreviewRun {
         endsAt: null,
       };
       this.firings.push(firing);
-      this.#open.set(transition.fingerprint, firing);
+      this.#newest.set(transition.fingerprint, firing);
     } else if (transition.kind === 'resolved') {
-      const firing = this.#open.get(transition.fingerprint);
+      const firing = this.#newest.get(transition.fingerprint);
       if (firing !== undefined) firing.endsAt = at;
     } else if (transition.kind === 'notification' && transition.outcome?.result === 'delivered') {
-      const { receiver } = transition.row;
-      this.notifications.set(receiver, (this.notifications.get(receiver) ?? 0) + 1);
+      this.#countMessage(transition.row);
     }
+  }
+
+  /** Counts a delivered message if it is about an alert of the check. A notice of a shift, for example, is not. */
+  #countMessage({ bundle, carries, firing, reason, receiver, resolved }: Notification): void {
+    if (isNotice(reason) || ![...firing, ...resolved].some((each) => this.#newest.has(each)))
+      return;
+    // A bundle is one message. It is counted with the first of the notifications that it carries.
+    if (carries !== undefined || (bundle !== undefined && bundle === this.#countedBundle)) return;
+    this.#countedBundle = bundle;
+    this.notifications.set(receiver, (this.notifications.get(receiver) ?? 0) + 1);
   }
 }

@@ -3,16 +3,15 @@
  * no access to that state.
  */
 
+import type { Config, Route } from '../../../../commands/config/config.ts';
+import { KINDS, SOURCE_KINDS } from '../../../../commands/config/kinds.ts';
 import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
-import {
-  changedLists,
-  fileConfigOf,
-  withLists,
-} from '../../../../projections/fold/state/config/lists.ts';
+import { changedLists, withLists } from '../../../../projections/fold/state/config/lists.ts';
 import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
+import type { DefinedRoute, MergedConfig } from '../../../../projections/fold/state/tables/config.ts';
 import {
   patternsOf,
   PREVIEW_LIMITS,
@@ -42,20 +41,26 @@ export function* previewQueryOf(
     }
   }
   const { config: applied, limits } = configOf(state).command;
-  const {
-    escalations = [],
-    receivers,
-    schedules = [],
-    timeIntervals,
-  } = { ...applied, ...changedLists(applied, others) };
-  const none = { checks: [], expressionChecks: [], heartbeats: [], monitors: [] };
-  const config = withLists(fileConfigOf(applied), {
-    ...none,
-    escalations,
-    receivers,
-    schedules,
-    timeIntervals,
-  });
+  const config = withoutSources(withLists(applied, changedLists(applied, others)));
   const generation = seriesGenerationOf(state.facts);
   return { ...asked, config, limits, series: [...series.values()], generation };
+}
+
+/**
+ * Returns the applied configuration as one file, without the definitions that produce alerts or readings. Everything
+ * else is kept, whatever its kind, so that the alerts of the previewed check reach the same people as on the node.
+ */
+function withoutSources({ defined, ...config }: MergedConfig): Config {
+  // The routes of the API are not part of the tree. A file has such routes as the last children of its root.
+  const ofApi = (defined?.routes ?? [])
+    .filter(({ kind }) => !SOURCE_KINDS.includes(kind))
+    .flatMap(({ routes }) => routes?.map(routeOfFile) ?? []);
+  const route = { ...config.route, routes: [...config.route.routes, ...ofApi] };
+  const emptied = SOURCE_KINDS.flatMap((kind) => KINDS[kind].lists.map((list) => [list, []]));
+  return withLists({ ...config, route }, Object.fromEntries(emptied));
+}
+
+/** Drops the position that the API has given to a route. The position of a route in a file follows from the tree. */
+function routeOfFile({ position: _position, routes, ...route }: DefinedRoute): Route {
+  return { ...route, routes: routes.map(routeOfFile) };
 }
