@@ -171,6 +171,12 @@ export type KindWith<Values> = {
   [Kind in DefinitionKind]: (typeof TABLE)[Kind] extends Values ? Kind : never;
 }[DefinitionKind];
 
+/** The lists whose items can have secrets. */
+export type ListWithSecrets = (typeof TABLE)[Exclude<
+  DefinitionKind,
+  KindWith<{ secrets: 'none' }>
+>]['lists'][number];
+
 export const KINDS: Readonly<Record<DefinitionKind, KindDescription>> = TABLE;
 export const DEFINITION_KINDS = Object.keys(KINDS) as readonly DefinitionKind[];
 

@@ -1,5 +1,6 @@
 /** Knows which fields of a parsed configuration can hold secrets. The journal and the snapshot tools mask these fields. */
 
+import type { ListWithSecrets } from '../../commands/config/kinds.ts';
 import type { Interruptible } from '../../projections/fold/state/store/interruptible.ts';
 import type { Defined, MergedConfig } from '../../projections/fold/state/tables/config.ts';
 
@@ -22,9 +23,8 @@ export function* maskedConfig(
   const withoutKey = ({ keyHash }: { keyHash: string }) => ({
     keyHash: keyHash && secret(keyHash),
   });
-  return {
-    ...config,
-    ...(defined && { defined: withOwnCounts(defined, cache) }),
+  // A new kind with secrets does not compile until its list is masked here.
+  const lists: { readonly [List in ListWithSecrets]: MergedConfig[List] } = {
     receivers: yield* maskedList(receivers, cache, ({ integrations }) => ({
       integrations: integrations.map((each) => ({
         ...each,
@@ -39,8 +39,13 @@ export function* maskedConfig(
         ),
       }),
     })),
-    ...(heartbeats && { heartbeats: yield* maskedList(heartbeats, cache, withoutKey) }),
-    ...(intakes && { intakes: yield* maskedList(intakes, cache, withoutKey) }),
+    heartbeats: heartbeats && (yield* maskedList(heartbeats, cache, withoutKey)),
+    intakes: intakes && (yield* maskedList(intakes, cache, withoutKey)),
+  };
+  return {
+    ...config,
+    ...(defined && { defined: withOwnCounts(defined, cache) }),
+    ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list !== undefined)),
     ...(hostedGraphite && {
       hostedGraphite: {
         ...(prefix && { prefix: { ...prefix, hash: secret(prefix.hash) } }),

@@ -14,16 +14,18 @@ const LINE_LENGTH_MAX = 110;
 /** A longer name of the vendor is cut in a comment. */
 const COMMENT_LIMIT = inUnits(100);
 
-/** Each section refers only to the sections before it. */
-const SECTIONS = [
-  'people',
-  'teams',
-  'time_intervals',
-  'schedules',
-  'escalations',
-  'intakes',
-  'heartbeats',
-] as const;
+type Section = keyof Conversion['definitions'];
+
+/** Each section refers only to the sections before it. A new section does not compile until it is listed here. */
+const SECTIONS = Object.keys({
+  people: true,
+  teams: true,
+  time_intervals: true,
+  schedules: true,
+  escalations: true,
+  intakes: true,
+  heartbeats: true,
+} satisfies Record<Section, true>) as readonly Section[];
 
 /** `fetchedAt` is the time at which the vendor's answers were fetched, in epoch milliseconds. */
 export function definitionsText(
