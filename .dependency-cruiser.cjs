@@ -105,7 +105,7 @@ const STRICTER = {
   'pipeline-tests-run-the-pipeline': [
     'tools/pipeline-test/',
     '(base/(lib|schema)|config|service/(actions|queries)|replay)/',
-    'connectors/(intakes/|monitors/series-name.ts)',
+    'connectors/intakes/',
   ],
   'the-importer-knows-no-node': [
     'tools/importer/',

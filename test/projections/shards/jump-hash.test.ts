@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Shard } from '../../../src/commands/config/config.ts';
-import { normalSeriesName } from '../../../src/io/connectors/monitors/series-name.ts';
+import { normalSeriesName } from '../../../src/io/base/lib/text/series-name.ts';
 import { ownerOf } from '../../../src/projections/fold/state/match/ownership.ts';
 import { BASE, configOf } from '../../io/config/reading.ts';
 import { hasTool } from '../../support/tools.ts';

@@ -9,6 +9,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defer, type Observable, type SchedulerLike, type Subscription } from 'rxjs';
 import type { Condition, Monitor } from '../../../commands/config/config.ts';
+import { monitorSeriesName } from '../../base/lib/text/series-name.ts';
 import type { Ingest } from '../../base/ports/ingest.ts';
 import type { DroppedOfMonitor, MonitorReport } from '../../base/ports/status.ts';
 import type { Clock, Logger, Random } from '../../base/ports/system.ts';
@@ -19,7 +20,6 @@ import { PollReports } from './poll-reports.ts';
 import type { Fault, PollResult, Reading } from './polling.ts';
 import { ReadingBatch } from './reading-batch.ts';
 import { MONITOR_TYPES } from './registry.ts';
-import { monitorSeriesName } from './series-name.ts';
 import { SeriesOwners } from './series-owners.ts';
 
 export interface MonitorsOptions {

@@ -21,13 +21,13 @@ import {
 } from '../../../projections/fold/alerting/on-call/without-channels.ts';
 import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
 import { routingOf } from '../../../projections/fold/state/match/routing.ts';
+import { normalSeriesName } from '../../base/lib/text/series-name.ts';
 import { MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import { readConfigFile, readConfigText } from '../../config/files/file.ts';
 import { missingName } from '../../config/nearest.ts';
 import type { Problem } from '../../config/problems.ts';
 import { Reader } from '../../config/reader.ts';
-import { normalSeriesName } from '../../connectors/monitors/series-name.ts';
 import { alertsCommand } from './inputs.ts';
 import { requestOfBody, requestOfEvent } from './intake-requests.ts';
 import { matchersText } from './matchers-text.ts';

@@ -6,7 +6,7 @@ import { normalizeDots } from '../../../../src/commands/input/series-path.ts';
 import {
   monitorSeriesName,
   normalSeriesName,
-} from '../../../../src/io/connectors/monitors/series-name.ts';
+} from '../../../../src/io/base/lib/text/series-name.ts';
 import { globMatches, parseGlob } from '../../../../src/projections/fold/state/match/glob.ts';
 
 const part = fc.stringMatching(/^[a-c]{1,2}$/);

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchFromWire, batchToWire, type Command } from '../../../../src/commands/command.ts';
-import { normalSeriesName } from '../../../../src/io/connectors/monitors/series-name.ts';
+import { normalSeriesName } from '../../../../src/io/base/lib/text/series-name.ts';
 import {
   PostedAlerts,
   pushCommands,

@@ -9,12 +9,12 @@
 import type { Shard } from '../../../../commands/config/config.ts';
 import { CARBON } from '../../../../commands/input/observe.ts';
 import { foreignText, owns } from '../../../../projections/fold/state/match/ownership.ts';
+import { normalSeriesName } from '../../../base/lib/text/series-name.ts';
 import { hasMarkAt } from '../../../base/lib/text/text.ts';
 import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../../../base/lib/time/point-time.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import type { ReadingBatch } from '../reading-batch.ts';
-import { normalSeriesName } from '../series-name.ts';
 import { readDecimal, type Cursor } from './decimal.ts';
 import type { PrefixCutter } from './metric-prefix.ts';
 import { bytesOf, type Bytes, type SeriesTable } from './series-table.ts';

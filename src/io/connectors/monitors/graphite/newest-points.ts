@@ -9,11 +9,11 @@
  */
 
 import type { Condition } from '../../../../commands/config/config.ts';
+import { monitorSeriesName } from '../../../base/lib/text/series-name.ts';
 import { lateBeforeSeconds } from '../../../base/lib/time/point-time.ts';
 import type { DropReason } from '../ingest-counters.ts';
 import type { Fault, Reading } from '../polling.ts';
 import { READINGS_MAX } from '../reading-batch.ts';
-import { monitorSeriesName } from '../series-name.ts';
 import { describe, type RawPoint, type Rendered, type RenderedSeries } from './rendered-json.ts';
 import {
   mergePoints,
