@@ -12,7 +12,7 @@ import { findingsOf } from '../../replay/reader/findings.ts';
 import { outageNotes } from '../../replay/reader/outages.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { explain } from '../../replay/story/explain.ts';
+import { collectStories, explain } from '../../replay/story/explain.ts';
 import {
   overviewRows,
   storyMarkdown,
@@ -54,7 +54,10 @@ export function explainCommand(io: CommandIo): Command {
     .argument('<alert>', `the alert to explain: ${ALERT_FORMS}`)
     .option('--receiver <name>', 'show only the notifications to this receiver')
     .option('--why-not <receiver>', 'explain why this receiver or person was not notified')
-    .option('--full', 'do not shorten the output, and explain every matching alert in full')
+    .option(
+      '--full',
+      'do not shorten the output, explain every matching alert, and search all readings of a series',
+    )
     .addOption(outputOption(EXPLAIN_FORMATS))
     .addOption(verboseOption())
     .addHelpText('after', HELP);
@@ -84,6 +87,10 @@ const HELP = `${POINT_HELP}
 Without --from, the whole history is read. If more than three alerts match, each gets only a summary
 line; add --full to explain them all.
 
+For a series that raised no alert, the command says whether readings arrived, which checks matched,
+and how near the values came to each threshold. It searches about the newest 20 million readings of
+the range; --full searches them all.
+
 Exit codes:
   0  success
   1  no such alert fired, or the replayed state differs from a snapshot
@@ -112,17 +119,18 @@ async function explainRecording(
 ): Promise<ExitCode> {
   const began = performance.now();
   const progress = new Progress(io.stderr, recording, range.to);
-  const onProgress = (index: number): void => progress.at(index);
-  const options = { text: args.text, range, whyNot: args.whyNot ?? null, onProgress };
-  const byName = await explain(recording, { ...options, query: args.query });
+  const onProgress = (index: number, pass?: string): void => progress.at(index, pass);
+  const { full: isFull, text, tz: zone, whyNot = null } = args;
+  const options = { text, range, whyNot, isFull, zone, onProgress };
+  const byName = await collectStories(recording, { ...options, query: args.query });
   progress.clear();
   // The search reads all alerts of the range, so it runs only if the words are no name.
-  const isFound = byName.stories.stories.length > 0 || isSelector(args.text);
-  const searched = isFound ? null : await searchAlert(args.text, recording, range, io.stderr);
+  const isFound = byName.isFound || isSelector(text);
+  const searched = isFound ? null : await searchAlert(text, recording, range, io.stderr);
   const { lines: searchLines = [], selector = null } = searched ?? {};
   const { reader, stories } =
     selector === null || searchLines.length === 0
-      ? byName
+      ? await byName.finish()
       : await explain(recording, { ...options, query: valueOf(parseAlertQuery(selector)) });
   progress.clear();
   const diagnostics = new Output(io.stderr);
@@ -141,7 +149,7 @@ async function explainRecording(
   // An error already says that no alert was found.
   const closing = failure === null ? findings : { ...findings, alertFilter: null };
   await diagnostics.lines([
-    ...(failure?.lines ?? []),
+    ...(failure?.lines ?? stories.series?.lines ?? []),
     ...searchLines,
     ...(needsOutages ? outageNotes(reader.outages, args.tz ?? null) : []),
     ...closingLines(closing, performance.now() - began, { isVerbose: args.verbose }),
@@ -161,7 +169,8 @@ function failureOf(
     return { exit: EXIT.usage, lines: [`error: ${more} (hint: add matchers or a range)`] };
   }
   if (stories.stories.length > 0 || exit !== EXIT.ok) return null;
-  if (syntaxError !== null)
+  // The name of a series may have characters that a matcher cannot have.
+  if (syntaxError !== null && stories.series === undefined)
     return {
       exit: EXIT.usage,
       lines: [hasChoices ? 'error: no alert has this name' : syntaxError],

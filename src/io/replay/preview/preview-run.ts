@@ -19,7 +19,12 @@ import {
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import { ownerOf } from '../../../projections/fold/state/match/routing.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/fold/state/reducers.ts';
-import type { Alert, KeptState, Notification, State } from '../../../projections/fold/state/state.ts';
+import type {
+  Alert,
+  KeptState,
+  Notification,
+  State,
+} from '../../../projections/fold/state/state.ts';
 import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { changedTable, get } from '../../../projections/fold/state/store/table.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
@@ -40,7 +45,8 @@ export interface Firing {
 }
 
 export interface PreviewRunOptions {
-  readonly query: PreviewQuery;
+  readonly query: Pick<PreviewQuery, 'config' | 'definition' | 'name'> &
+    Partial<Pick<PreviewQuery, 'limits'>>;
   /** The state before the first input. */
   readonly before: Pick<State, 'facts' | 'overrides' | 'silences'>;
   /** The range in log time, inclusive at both ends. */

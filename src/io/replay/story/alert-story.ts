@@ -137,6 +137,11 @@ export class AlertStory {
     return this.#labels;
   }
 
+  /** Whether the history has ended. If it has not fired in the range, an expression check still shows its last values. */
+  isSettled(expressionChecks: ReadonlySet<string | null>): boolean {
+    return this.#isIdle && (this.#firings > 0 || !expressionChecks.has(this.#check));
+  }
+
   get isPushed(): boolean {
     return this.#check === null;
   }

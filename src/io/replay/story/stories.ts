@@ -84,10 +84,20 @@ export class StoryCollector {
     }
   }
 
-  /** Whether there are histories, and all are about pushed alerts that have resolved. No series can add to these. */
-  get areAllClosed(): boolean {
-    const stories = [...this.#stories.values()];
-    return stories.length > 0 && stories.every(({ isOver, isPushed }) => isOver && isPushed);
+  get isEmpty(): boolean {
+    return this.#stories.size === 0;
+  }
+
+  /**
+   * Whether the series at the end of the range can add to a history, so that the end must be folded. If the journal has
+   * left out breaches, only the series show whether the alert of a check is pending again.
+   */
+  needsSeries({ cursor, state }: Pick<HistoryReader, 'cursor' | 'state'>): boolean {
+    const checks = state?.config?.command.config.expressionChecks;
+    const names = new Set(checks?.map(({ name }) => name));
+    return [...this.#stories.values()].some((story) =>
+      story.isPushed ? !story.isOver : cursor.breachesLeftOut > 0 || !story.isSettled(names),
+    );
   }
 
   /** Starts a history for each carried breach now, so that a breach without any event in the range also gets one. */

@@ -68,16 +68,18 @@ function valueLines(when: string, evaluation: Story['whenFired']): readonly stri
   return [`  ${when}:`, ...evaluationLines(evaluation).map((line) => `    ${line}`)];
 }
 
-/** Returns the lines for a query that selected no alert: what the checks of that name see at the end of the range. */
+/** Returns the lines for a query that selected no alert: what is known about the check or the series that it names. */
 export function noStoryLines({
   checks = [],
   hint = '',
-}: Pick<Stories, 'checks' | 'hint'>): readonly string[] {
-  if (checks.length === 0) return hint === '' ? [] : [hint];
-  return checks.flatMap(({ instances, text }) => [
+  series,
+}: Pick<Stories, 'checks' | 'hint' | 'series'>): readonly string[] {
+  if (checks.length === 0) return hint === '' ? [] : hint.split('\n');
+  const ofChecks = checks.flatMap(({ instances, text }) => [
     text,
     ...instances.flatMap((each) => valueLines(each.name || each.check, each)),
   ]);
+  return [...ofChecks, ...(series?.lines ?? [])];
 }
 
 /** Returns one history as Markdown, for a post-mortem or a chat. */

@@ -10,6 +10,7 @@ import type { AlertingState } from '../../../projections/fold/state/state.ts';
 import { entries } from '../../../projections/fold/state/store/table.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { normalSeriesName } from '../../base/lib/text/series-name.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
 import { labelsInKey } from '../recording/recorded-lookup.ts';
 import type { SelectedAlerts } from './event-definition.ts';
@@ -32,12 +33,18 @@ const NAME_AND_LABELS = /^([\w.:-]+)\{(.+)\}$/s;
 /** A bare word means the name of an alert, as in amtool. */
 const NAME = /^[\w.:-]+$/;
 
+/** A series with tags, such as `cpu;host=a`, would otherwise be read as a matcher on the label `cpu;host`. */
+const TAGGED_SERIES = /^[^\s=!{",;]+;[^\s=!{",;]+=[^~"]/;
+
 const HINT =
   'write a name such as HighCpu, matchers such as alertname="HighCpu",team=~"web|db", or a fingerprint';
 
 export function parseAlertQuery(text: string): Parsed<AlertQuery> {
   const [, key] = FINGERPRINT.exec(text) ?? [];
   if (key !== undefined) return good({ kind: 'fingerprint', fingerprint: key.toLowerCase() });
+  const series = TAGGED_SERIES.test(text) ? normalSeriesName(text) : null;
+  if (series !== null)
+    return good({ kind: 'matchers', matchers: [{ name: 'series', op: '=', value: series }] });
   const [, name, labels] = NAME_AND_LABELS.exec(text) ?? [];
   if (name !== undefined) return parseAlertQuery(`{alertname="${name}",${labels}}`);
   const parsed = parseStrictly(NAME.test(text) ? `alertname=${JSON.stringify(text)}` : text);

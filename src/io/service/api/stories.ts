@@ -229,6 +229,55 @@ const storySchema = z.lazy(() =>
 
 export type Story = z.infer<typeof storySchema>;
 
+const seriesStorySchema = z.lazy(() =>
+  z.object({
+    name: z.string(),
+    hasArrived: z
+      .boolean()
+      .nullable()
+      .describe(
+        'Whether a reading arrived in the range. Null if none was found, but a part of the range was not searched.',
+      ),
+    readings: z
+      .object({
+        count: z.number(),
+        firstAt: time,
+        lastAt: time,
+        min: z.number(),
+        max: z.number(),
+        last: z.number(),
+      })
+      .nullable()
+      .describe('The readings that were found. Null if there are none.'),
+    searchedFrom: optionalTime.describe(
+      'Where the search for readings began. Null if it began with the range, or if the log has no part of the range.',
+    ),
+    checks: z
+      .array(
+        z.object({
+          name: z.string(),
+          from: optionalTime.describe(
+            'When the check was added or changed. Null if that was before the range.',
+          ),
+          to: optionalTime.describe(
+            'When the check was removed or changed. Null if that was not in the range.',
+          ),
+          nearest: z
+            .object({ value: z.number(), at: time, distance: z.number() })
+            .nullable()
+            .describe(
+              'The value that came nearest to a threshold. `distance` is negative beyond the threshold. Null if no value was compared.',
+            ),
+        }),
+      )
+      .readonly()
+      .describe('The checks that matched the series, with one item for each version.'),
+    lines: stringList.describe('The whole answer in sentences.'),
+  }),
+);
+
+export type SeriesStory = z.infer<typeof seriesStorySchema>;
+
 export const storiesSchema = z.lazy(() =>
   z.object({
     schema: z.literal('tocsin.explain/1'),
@@ -242,6 +291,11 @@ export const storiesSchema = z.lazy(() =>
       .optional()
       .describe('If no alert was found: the checks with that name at the end of the range.'),
     hint: z.string().optional().describe('If no alert was found: what is known about the name.'),
+    series: seriesStorySchema
+      .optional()
+      .describe(
+        'If no alert was found, and the query names a series: its readings and its checks.',
+      ),
     more: z.number().describe('The number of further matching alerts that are left out.'),
     unknown: stringList.describe('Parts of the range that are not known.'),
     outages: outageList,

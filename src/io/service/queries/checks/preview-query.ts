@@ -11,7 +11,10 @@ import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import type { DefinedRoute, MergedConfig } from '../../../../projections/fold/state/tables/config.ts';
+import type {
+  DefinedRoute,
+  MergedConfig,
+} from '../../../../projections/fold/state/tables/config.ts';
 import {
   patternsOf,
   PREVIEW_LIMITS,
@@ -50,7 +53,7 @@ export function* previewQueryOf(
  * Returns the applied configuration as one file, without the definitions that produce alerts or readings. Everything
  * else is kept, whatever its kind, so that the alerts of the previewed check reach the same people as on the node.
  */
-function withoutSources({ defined, ...config }: MergedConfig): Config {
+export function withoutSources({ defined, ...config }: MergedConfig): Config {
   // The routes of the API are not part of the tree. A file has such routes as the last children of its root.
   const ofApi = (defined?.routes ?? [])
     .filter(({ kind }) => !SOURCE_KINDS.includes(kind))

@@ -72,6 +72,7 @@ import { groupBlocker } from '../why-not/first-blocker.ts';
 import { replacementOf } from '../why-not/replacement.ts';
 import type { AlertSelector } from './alert-selector.ts';
 import { explainedChecks } from './explained-checks.ts';
+import { askedSeries, hintOf, seriesLines } from './explained-series.ts';
 import { originOf, plainCondition } from './origins.ts';
 import { retainedHistory } from './retained-history.ts';
 
@@ -139,13 +140,17 @@ export function* explain(
     yield;
   }
   const matchers = 'matchers' in selector ? selector.matchers : [];
-  const { checks, hint } = yield* explainedChecks(state, matchers, now);
+  const explained = yield* explainedChecks(state, matchers, now);
+  const { checks } = explained;
   const isFound = found.count + pending.count > 0;
+  const series = isFound ? null : yield* askedSeries(matchers, state, state);
+  const lines = series && (yield* seriesLines(state, series));
+  const hint = isFound ? '' : yield* hintOf(state, matchers, explained, lines);
   return {
     alerts,
     pending: waiting,
     ...(checks.length === 0 ? {} : { checks }),
-    ...(isFound || hint === '' ? {} : { hint }),
+    ...(hint === '' ? {} : { hint }),
     truncated: Math.max(found.count, pending.count) > EXPLAINED_ALERTS_MAX,
     memory: retainedHistory(state, selector, {
       now,

@@ -9,7 +9,6 @@ import {
   inputsOf,
   type AnyCheck,
 } from '../../../../projections/fold/sources/conditions/check-census.ts';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
 import { ruleIndexOf } from '../../../../projections/fold/sources/prometheus/definitions.ts';
 import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
 import { exclusionOf } from '../../../../projections/fold/state/match/exclusions.ts';
@@ -17,7 +16,6 @@ import { matchesAll } from '../../../../projections/fold/state/match/matching.ts
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
-import { nearestName } from '../../../base/lib/text/edit-distance.ts';
 import {
   notesText,
   unknownInstancesText,
@@ -26,14 +24,13 @@ import {
 import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { checkStatuses } from '../checks/check-status.ts';
 import { instancesOfCheck } from '../checks/instances.ts';
+import { exactValue, nearestDefinedName } from './defined-names.ts';
 import { intakeText, queriedIntakesTexts } from './intakes.ts';
 import { heartbeatText, ruleText } from './origins.ts';
 
 const CHECKS_MAX = 10;
 const INSTANCES_MAX = 10;
 const EXCLUSIONS_SHOWN = 10;
-/** The number of names that are compared with an unknown name between two yields. */
-const NAMES_PER_YIELD = 64;
 
 export interface ExplainedChecks {
   readonly checks: NonNullable<ExplanationAnswer['checks']>;
@@ -43,7 +40,7 @@ export interface ExplainedChecks {
 
 /**
  * Describes the checks, heartbeat, intake and Prometheus rules that the matcher `alertname="…"` names. Without that
- * matcher, it names only the checks that exclude the queried series. A query for the labels of intakes describes these
+ * matcher, it describes nothing. A query for the labels of intakes describes these
  * intakes instead. `now` is a log time.
  */
 export function* explainedChecks(
@@ -54,7 +51,7 @@ export function* explainedChecks(
   const intakes = intakesOf(state).size === 0 ? [] : yield* queriedIntakesTexts(state, matchers);
   if (intakes.length > 0) return { checks: [], hint: intakes.join('\n') };
   const name = exactValue(matchers, 'alertname');
-  if (name === undefined) return { checks: [], hint: yield* excludingChecksText(state, matchers) };
+  if (name === undefined) return { checks: [], hint: '' };
   const named = checksByName(state).get(name)?.slice(0, CHECKS_MAX);
   const others = yield* otherDefinitions(state, name);
   if (named === undefined) {
@@ -106,27 +103,8 @@ function excludedText(compiled: AnyCheck, series: string | undefined): string {
     : `; the series ${series} is excluded by the pattern ${pattern}`;
 }
 
-/** Returns one line for each check that excludes the queried series. */
-function* excludingChecksText(state: State, matchers: readonly Matcher[]): Interruptible<string> {
-  const series = exactValue(matchers, 'series');
-  if (series === undefined) return '';
-  const lines: string[] = [];
-  for (const [name, checks] of checksByName(state)) {
-    const [pattern] = checks.flatMap((each) => excludingPattern(each, series) ?? []);
-    if (pattern !== undefined)
-      lines.push(`The check ${name} excludes the series ${series} by the pattern ${pattern}`);
-    if (lines.length === CHECKS_MAX) break;
-    yield;
-  }
-  return lines.join('\n');
-}
-
 function excludingPattern(check: AnyCheck, series: string): string | undefined {
   return inputsOf(check).flatMap(({ glob }) => exclusionOf(glob, series) ?? [])[0];
-}
-
-function exactValue(matchers: readonly Matcher[], label: string): string | undefined {
-  return matchers.find(({ name, op }) => name === label && op === '=')?.value;
 }
 
 /** Describes the heartbeat, the intake and the Prometheus rules that have this name. */
@@ -140,20 +118,7 @@ function* otherDefinitions(state: State, name: string): Interruptible<readonly s
 }
 
 function* unknownText(state: State, name: string): Interruptible<string> {
-  const rules = Array.from(ruleIndexOf(state).rules.values(), ({ rule }) => rule.name);
-  const known = [
-    ...checksByName(state).keys(),
-    ...heartbeatsOf(state).keys(),
-    ...intakesOf(state).keys(),
-    ...rules,
-  ];
-  const candidates: string[] = [];
-  for (let i = 0; i < known.length; i += NAMES_PER_YIELD) {
-    const near = nearestName(name, known.slice(i, i + NAMES_PER_YIELD));
-    if (near !== null) candidates.push(near);
-    yield;
-  }
-  const near = nearestName(name, candidates);
+  const near = yield* nearestDefinedName(state, name);
   const unknown =
     intakesOf(state).size === 0
       ? `No check, heartbeat or rule is named ${name}, so only a client can push such an alert`
