@@ -1,10 +1,11 @@
 /** `tocsin explain` of a series that raised no alert, and what `explain` folds. */
 
 import fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { collectStories, explain } from '../../../src/io/replay/story/explain.ts';
+import { SEARCH_LIMITS } from '../../../src/io/replay/story/series/scan.ts';
 import { storiesSchema } from '../../../src/io/service/api/stories.ts';
 import { explain as explainState } from '../../../src/io/service/queries/explain/explain.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
@@ -281,6 +282,9 @@ describe('a series', () => {
   });
 
   it('is searched only in the newest part of a large log, unless --full is given', async () => {
+    const { bytes } = SEARCH_LIMITS;
+    onTestFinished(() => void (SEARCH_LIMITS.bytes = bytes));
+    SEARCH_LIMITS.bytes = 8_000;
     const folder = await journaled(aged(), [], 1);
     expect(await toldIn(folder, DISK)).toMatch(/is not known.*\nOnly the readings since .* --full/);
     expect(await toldIn(folder, DISK, '--full')).toContain('was 94 at 01:00');

@@ -13,10 +13,10 @@ import type { Recording } from '../../recording/recording.ts';
 import type { Unknown } from '../../recording/unknown.ts';
 
 /**
- * The most segments that are read by default: about 20 million readings of all series, or some seconds of work. Each
+ * The most bytes of entries that are read by default: about 20 million readings of all series, or some seconds of work. Each
  * segment must be unpacked to find one series, so a log of two weeks would take over ten minutes.
  */
-const SEGMENTS_MAX = 16;
+export const SEARCH_LIMITS = { bytes: 256 * 1024 * 1024 };
 const LEAD_TAGS = new Set([tagOf('lead')]);
 
 /** A reading, or a change of the leader, before which nobody was listening. A polled reading replaces an earlier
@@ -37,8 +37,19 @@ export interface Scan {
 export async function newestPartOf(recording: Recording, range: Range): Promise<Point | null> {
   const { segments } = recording;
   const last = range.to === null ? segments.at(-1) : await startOf(recording, range.to);
-  const index = segments[segments.indexOf(last ?? 1) + 1 - SEGMENTS_MAX] ?? 0;
   const first = range.from === null ? segments[0] : await startOf(recording, range.from);
+  const position = segments.indexOf(last ?? 1);
+  if (last === undefined || position - segments.indexOf(first ?? 1) < 2) return null;
+  // The size of segments depends on the retention size. The larger of two closed segments stands for all.
+  let segmentBytes = 1;
+  for (const i of [position - 2, position - 1]) {
+    let bytes = 0;
+    const whole = { from: segments[i] as number, to: (segments[i + 1] as number) - 1 };
+    for await (const item of recording.read(whole))
+      if (item.kind === 'entry') bytes += item.entry.data.length;
+    segmentBytes = Math.max(segmentBytes, bytes);
+  }
+  const index = segments[position - Math.ceil(SEARCH_LIMITS.bytes / segmentBytes)] ?? 0;
   return index > (first ?? 1) ? { kind: 'index', index } : null;
 }
 
