@@ -131,7 +131,9 @@ async function selectMatching(
       ? []
       : await c.get('work').steps((recursive ? idsBelow : idsMatching)(state, glob));
   // A name may have characters that are special in a pattern. The name wins, because it forgets the least.
-  const named = await c.get('work').steps(idsNamed(state, match, recursive));
+  // A path without such characters is no name: the series below it may have further tags.
+  const isPlainPath = recursive && typeof glob !== 'string' && !/[*?[{<]/.test(match);
+  const named = isPlainPath ? [] : await c.get('work').steps(idsNamed(state, match, recursive));
   const isNamed = new Set(named);
   const others = ids.filter((id) => !isNamed.has(id));
   if (named.length > 0 && (others.length > 0 || named.length > ids.length)) {

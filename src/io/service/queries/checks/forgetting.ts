@@ -35,17 +35,25 @@ export function* idsBelow({ series }: State, glob: Glob): Interruptible<readonly
   return ids;
 }
 
-/** Returns the series that has exactly this name. With `isRecursive`, also returns the series below that name. */
+/**
+ * Returns the series that has exactly this name. With `isRecursive`, also returns the series below its path. If the name
+ * has tags, these series must have the same tags.
+ */
 export function* idsNamed(
   { series }: State,
   wanted: string,
   isRecursive: boolean,
 ): Interruptible<readonly number[]> {
   const ids: number[] = [];
+  const [start = ''] = wanted.split(';', 1);
+  const tags = wanted.slice(start.length);
   for (const [id, name] of rowsOf(series)) {
     yield;
-    const next = name.startsWith(wanted) ? name.charAt(wanted.length) : null;
-    if (next === '' || (isRecursive && (next === '.' || next === ';'))) ids.push(id);
+    if (!name.startsWith(start)) continue;
+    const [path = ''] = name.split(';', 1);
+    const isBelow =
+      `${path}.`.startsWith(`${start}.`) && (tags === '' || name.slice(path.length) === tags);
+    if (name === wanted || (isRecursive && isBelow)) ids.push(id);
   }
   return ids;
 }

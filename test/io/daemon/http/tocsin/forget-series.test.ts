@@ -289,6 +289,19 @@ describe('a name with characters that are special in a pattern', () => {
     expect(seriesOf(harness)).toEqual(['q[12]0.lag', 'q1.lag']);
   });
 
+  it.each(['k.cpu', 'k.q[12]'])('%s with a tag is the start of a path too', async (path) => {
+    const otherHost = `${path};host=a.example.com`;
+    const harness = await harnessOf([`${path};host=a`, `${path}.idle;host=a`, otherHost]);
+    await forget(harness, { match: `${path};host=a`, recursive: true });
+    expect(seriesOf(harness)).toEqual([otherHost]);
+  });
+
+  it('forgets series with further tags below a path without special characters', async () => {
+    const harness = await harnessOf(['k.io;host=a', 'k.io.read;dev=x;host=a', 'k.io;host=b']);
+    await forget(harness, { match: 'k.io;host=a', recursive: true });
+    expect(seriesOf(harness)).toEqual(['k.io;host=b']);
+  });
+
   it('forgets no other series when the command is repeated', async () => {
     const harness = await harnessOf(['k.queue0.lag', 'k.other']);
     expect(await run(harness, ['forget', 'k.queue[0].lag'])).toMatch(
