@@ -5,6 +5,7 @@ import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { logCommand } from '../../../src/io/cli/history/log.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
+import { parseAlertOrSeries } from '../../../src/io/replay/timeline/alert-filter.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded } from '../replay/incident.ts';
@@ -41,4 +42,18 @@ it('a text that is neither a pattern nor a name is a usage error of tocsin log',
   const { code, talk } = await ask(logCommand, await history(), '--series', 'k.[a');
   expect(talk).toContain("is no pattern: '[' is never closed");
   expect(code).toBe(2);
+});
+
+it.each(['High {host="a"}', 'High, host=a', 'High Cpu{host=~"a|b"}', 'High host="a"'])(
+  'the mistyped matchers %s are an error, and not a name that selects nothing',
+  (text) => {
+    expect(parseAlertOrSeries(text)).toMatchObject({
+      ok: false,
+      message: expect.stringContaining('at character'),
+    });
+  },
+);
+
+it.each(['Load >= 4', 'Disk full, web-1', 'k.cpu;query=a,b=c'])('%s is a name', (text) => {
+  expect(parseAlertOrSeries(text)).toMatchObject({ value: { series: text } });
 });

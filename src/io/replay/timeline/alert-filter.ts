@@ -62,10 +62,13 @@ export function isSelector(text: string): boolean {
   );
 }
 
+/** Matches a matcher within other words, as in `HighCpu {host="a"}`. Read as a name, such a slip would select nothing. */
+const HAS_MATCHER = /^[^;]*(?:[=~]\s*"|[{,]\s*\w+\s*(?:=|![=~]))/;
+
 /** Like {@link parseAlertQuery}, but also takes any name of an alert or of a series, whatever characters it has. */
 export function parseAlertOrSeries(text: string): Parsed<AlertQuery> {
   const parsed =
-    isSelector(text) || !/[\p{L}\d]/u.test(text)
+    isSelector(text) || HAS_MATCHER.test(text) || !/[\p{L}\d]/u.test(text)
       ? parseAlertQuery(text)
       : good<AlertQuery>({
           kind: 'matchers',
