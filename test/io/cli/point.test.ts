@@ -67,6 +67,8 @@ describe('a point of the log', () => {
     ['2026-02-30', 'there is no such day'],
     ['2026-01-05T24:00', 'there is no such day or time'],
     ['2026-01-05 03:00:00 CST', 'write an offset such as +0100'],
+    ['09:00 yesterday', 'write the day first, such as "yesterday 09:00"'],
+    ['9am Monday', 'write the day first, such as "monday 9am"'],
     ['30/Feb/2026:03:00:00 +0100', 'there is no such day'],
     ['2026-01-05 03:00:00 +2500', 'there is no such offset'],
     ['0', 'the first entry is 1'],

@@ -35,6 +35,8 @@ const NAMED_DAYS = ['yesterday', 'today', 'tomorrow'];
 const UNIT_WORD = /(?<=\d) ?(sec(?:ond)?|min(?:ute)?|hour|day|week)s?$/;
 const CALENDAR =
   /^(?:(\d{4}-\d\d-\d\d|[a-z]+day|tomorrow)(?:[t ]|$))?(?:(\d?\d:\d\d)(:\d\d(?:\.\d+)?)?)?$/;
+/** Matches a time of day that is followed by a day, such as `09:00 yesterday`. */
+const DAY_LAST = /^(\d[\d:]*(?: ?[ap]m)?) ([a-z]+day|tomorrow)$/;
 /** Matches a time of day that is followed by the name of a zone, such as `CET` or `Europe/Berlin`. */
 const NAMED_ZONE = /:\d\d(?:\.\d+)? ([a-z][\w/]{2,})$/;
 
@@ -55,6 +57,8 @@ export function parseTime(text: string, now: number, expected = 'a time'): Parse
   if (duration.ok && !/\d{9}|^0$/.test(text)) return good({ kind: 'distance', ms: duration.value });
   const [local, zone] = splitLoggedTime(text, now);
   const [, day, minutes, seconds = ''] = CALENDAR.exec(in24Hours(local)) ?? [];
+  if (DAY_LAST.test(local))
+    return bad(problem, `write the day first, such as "${local.replace(DAY_LAST, '$2 $1')}"`);
   // An abbreviation is not guessed, because several zones share names such as CST and IST.
   if (NAMED_ZONE.test(local))
     return bad(
