@@ -6,7 +6,7 @@ import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { parseSettings } from '../../../src/io/cli/what-if/what-if-edits.ts';
-import { whatIfOver } from '../../../src/io/cli/what-if/what-if-run.ts';
+import { whatIfOver, whatIfsOver } from '../../../src/io/cli/what-if/what-if-run.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import type { RequestedChange } from '../../../src/io/replay/what-if/changes.ts';
 import { QuietSeriesFinder } from '../../../src/io/replay/what-if/quiet-series/quiet-series.ts';
@@ -201,6 +201,44 @@ test(
     expect(Object.entries(seen).filter(([, count]) => count === 0)).toEqual([]);
   },
 );
+
+test('what-ifs that share the fold of the record give the same answers as each alone, whatever their warm-ups', async () => {
+  freezeStates(false);
+  onTestFinished(() => freezeStates(true));
+  const seen = { lateStarts: 0, otherQuietSeries: 0 };
+  for (let seed = SEED; seed < SEED + thorough(60, 12); seed++) {
+    if (thorough(false, !Object.values(seen).includes(0))) break;
+    const { folder, start, wanted } = await randomCase(new SeededRandom(seed));
+    const opened = await openRecording(folder);
+    if (!opened.ok) throw new Error(opened.message);
+    const { recording } = opened;
+    const finder = new QuietSeriesFinder(recording, 0);
+    // The warm-up without a change is two minutes, so that side starts at the snapshot, and a changed check earlier.
+    const range = { start: start + 130_000, end: Infinity };
+    const options = { ...range, toleranceMs: 0, finder, onProgress: () => undefined };
+    const variants = () =>
+      [[], wanted].map((changes) => {
+        const transitions = [];
+        const onTransitions = (at, all) => transitions.push([at, all]);
+        return { wanted: changes, transitions, onTransitions };
+      });
+    const [alone, together] = [variants(), variants()];
+    const [ofAlone, ofTogether] = [[], []];
+    const answer = ({ differences, run }) => [differences, run.messages, run.deferred, run.fault];
+
+    for (const each of alone) ofAlone.push(await whatIfOver(recording, { ...options, ...each }));
+    for await (const each of whatIfsOver(recording, options, together)) ofTogether.push(each);
+
+    await recording.close();
+    expect(ofTogether.map(answer), `seed ${seed}`).toEqual(ofAlone.map(answer));
+    for (const i of [0, 1]) expect(together[i].transitions).toEqual(alone[i].transitions);
+    const [first, second] = ofTogether.map(({ run }) => run);
+    expect(first.replay).toBe(second.replay);
+    if (ofAlone[0].run.replay.beganAt > first.replay.beganAt) seen.lateStarts++;
+    if (first.seriesLeftOut !== second.seriesLeftOut) seen.otherQuietSeries++;
+  }
+  expect(Object.entries(seen).filter(([, count]) => count === 0)).toEqual([]);
+}, 600_000);
 
 test('over a million readings, the commands say what they left out, unless a flag asks for the proof', async () => {
   const scenario = scenarioWith().readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 95 });

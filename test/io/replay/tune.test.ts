@@ -40,10 +40,20 @@ describe('tocsin tune', () => {
     expect(code).toBe(0);
   });
 
+  test('gives each value the same row, also if there are too many values for one fold', async () => {
+    const tune = (values: string) =>
+      ask(tuneCommand, folder, '--check', 'HighCpu', '--for', values);
+
+    const [many, few] = [await tune('1s,2s,3s,4s,5s,15s,5m'), await tune('5s,15s,5m')];
+
+    expect(many.lines.toSpliced(2, 4)).toEqual(few.lines);
+  });
+
   test.for([
     [['--check', 'HighCpu'], 'name one thing to try'],
     [['--check', 'HighCpu', '--for', ','], '--for names no value'],
     [['--check', 'Nobody', '--for', '5s'], 'there is no check Nobody'],
+    [['--check', 'HighCpu', '--for', '5s,soon,later'], '"soon" is not a duration'],
     [['--check', 'HighCpu', '--for', 'soon'], '"soon" is not a duration'],
   ] as const)('refuses %s', async ([flags, message]) => {
     const { code, talk } = await ask(tuneCommand, folder, ...flags).catch((error: Error) => {

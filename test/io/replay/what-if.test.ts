@@ -394,7 +394,7 @@ test('the table has the times of --tz', async () => {
   const { lines, talk } = await ask(replayCommand, folder, ...flags);
 
   expect(lines[4]).toMatch(/^2026-01-05T01:01:15.000\+01:00 .* at 2026-01-05T01:01:20.000\+01:00$/);
-  expect(talk).toMatch(/first difference at entry \d+, \S+\+01:00/);
+  expect(talk).toMatch(/^with the change: first difference at entry \d+, \S+\+01:00/m);
 });
 
 test.for([

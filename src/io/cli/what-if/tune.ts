@@ -17,8 +17,9 @@ import { durationText } from '../../base/lib/time/durations.ts';
 import { spanText } from '../../base/lib/time/time-text.ts';
 import { missingMsOf } from '../../replay/checks/breach-words.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
+import { snapshotTables } from '../../replay/recording/state-at.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { ChangeRefused } from '../../replay/what-if/changes.ts';
+import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { rulesNamed } from '../../replay/what-if/rule-edits.ts';
 import { tryValues, type Knob, type TuneCallbacks } from '../../replay/what-if/tune.ts';
@@ -42,7 +43,7 @@ import {
   PARTLY_UNKNOWN,
   spanOf,
   STILL_WAITS,
-  whatIfOver,
+  whatIfsOver,
   inWhatIf,
   type Span,
 } from './what-if-run.ts';
@@ -128,7 +129,7 @@ const KNOBS: readonly Knob[] = [
   }),
 ];
 
-/** The maximum number of values in one run, because each value costs a full what-if. */
+/** The maximum number of values in one run, because each value costs a fold of the range. */
 const VALUES_MAX = 20;
 
 interface Flags extends RangeFlags {
@@ -230,8 +231,10 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
   return inWhatIf(args.directory, terminals, async (recording) => {
     const span = await spanOf(recording, args, stderr);
+    const manifest = recording.manifests.findLast(({ at }) => at <= span.end) ?? null;
+    const likely = await snapshotTables(recording, manifest, ['config']);
     const { lastRun, rows, seriesLeftOut, waiting } = await tryValues(
-      { ...args, ...span },
+      { ...args, ...span, likelyConfig: likely?.config?.command.config },
       callbacksOf(recording, args, span, terminals),
     );
     if (lastRun.fault !== null) {
@@ -252,31 +255,30 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
 
 function callbacksOf(
   recording: Recording,
-  { allSeries, values }: TuneArgs,
+  { allSeries }: TuneArgs,
   span: Span,
   { stderr }: Terminals,
 ): TuneCallbacks {
   const finder = allSeries ? undefined : new QuietSeriesFinder(recording);
-  let runs = 0;
   return {
-    runWhatIf: async (setting, hooks) => {
-      const edits = parseSettings(setting === null ? [] : [setting]);
-      if (!edits.ok) throw new ChangeRefused(sentenceOf(edits));
+    runWhatIfs: async function* (trials) {
       const progress = new Progress(stderr, recording, { kind: 'time', at: span.end });
-      const row = `row ${++runs} of ${values.length + 1}`;
-      const result = await whatIfOver(recording, {
-        ...span,
-        ...hooks,
-        wanted: edits.value.map((each) => each.wanted),
-        toleranceMs: 0,
-        finder,
-        onProgress: (index, pass = row) => progress.at(index, pass),
-      });
-      progress.clear();
-      return result;
+      const onProgress = (index: number, pass?: string): void => progress.at(index, pass);
+      const variants = trials.map((trial) => ({ ...trial, wanted: changesOf(trial.setting) }));
+      const options = { ...span, toleranceMs: 0, finder, onProgress };
+      for await (const result of whatIfsOver(recording, options, variants)) {
+        progress.clear();
+        yield result;
+      }
     },
     onNotes: (notes) => new Output(stderr).lines(notes.map((note) => `note: ${note}`)),
   };
+}
+
+function changesOf(setting: string | null): readonly RequestedChange[] {
+  const edits = parseSettings(setting === null ? [] : [setting]);
+  if (!edits.ok) throw new ChangeRefused(sentenceOf(edits));
+  return edits.value.map((each) => each.wanted);
 }
 
 function columnsOf({ flag }: Knob, format: Format): readonly Column<Row>[] {

@@ -28,7 +28,7 @@ import type { Span } from './what-if-run.ts';
 type Row = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];
 
-/** Returns two lines: what B changes, and the result of the proof with the first differing decision. */
+/** Returns three lines: what B changes, the result of the proof, and the first decision that the change alters. */
 export function proofLines({ change, proof }: WhatIfDocument): readonly string[] {
   const { firstDifference: first, nullRoots, seriesLeftOut } = proof;
   const changed = change.map(({ text }) => text).join(', ');
@@ -42,7 +42,8 @@ export function proofLines({ change, proof }: WhatIfDocument): readonly string[]
       : `first difference at entry ${first.index}, ${first.at}${first.group === '' ? '' : `, group ${first.group}`}`;
   return [
     `A is what happened; B is A ${changed === '' ? 'replayed without a change' : changed}`,
-    `proof: ${seriesLeftOut === undefined ? roots : leftOutText(seriesLeftOut)}; ${difference}`,
+    `proof: ${seriesLeftOut === undefined ? roots : leftOutText(seriesLeftOut)}`,
+    changed === '' ? difference : `with the change: ${difference}`,
   ];
 }
 

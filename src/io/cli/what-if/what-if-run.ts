@@ -9,12 +9,21 @@ import { touches } from '../../replay/recording/unknown.ts';
 import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
 import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
 import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
-import type { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
+import type {
+  QuietSeries,
+  QuietSeriesFinder,
+} from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
 import type { Differences } from '../../replay/what-if/results/differences.ts';
 import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
+import { SharedReplay } from '../../replay/what-if/shared-replay.ts';
 import { warmUpOf } from '../../replay/what-if/warm-up.ts';
-import { AFTER_MS, WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';
+import {
+  AFTER_MS,
+  WhatIf,
+  type WhatIfModules,
+  type WhatIfOptions,
+} from '../../replay/what-if/what-if.ts';
 import { sentenceOf } from '../history/range-options.ts';
 import { inRecording } from '../history/recorded-range.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
@@ -55,32 +64,74 @@ export interface WhatIfResult {
 }
 
 export async function whatIfOver(recording: Recording, options: WhatIfRun): Promise<WhatIfResult> {
-  const { end, onBegin, onTransitions, onProgress, outcomes, start, toleranceMs, wanted } = options;
-  const receivers =
-    outcomes?.model === 'ideal' ? new IdealReceivers() : new RecordedReceivers(outcomes?.outages);
+  const { end, finder, onProgress, start, wanted } = options;
   const warmUpMs = options.warmUpMs ?? (await warmUpOf(recording, start, wanted));
   const folded = { from: start - warmUpMs, to: end + AFTER_MS };
-  const quiet = await options.finder?.find(folded, wanted, (index) =>
-    onProgress(index, 'scanning'),
+  const quiet = await finder?.find(folded, wanted, (index) => onProgress(index, 'scanning'));
+  return prepareWhatIf(recording, { ...options, warmUpMs, quiet })();
+}
+
+/** What differs between what-ifs that share the fold of the record. */
+type Variant = Pick<WhatIfRun, 'wanted' | 'onBegin' | 'onTransitions'>;
+
+/**
+ * Yields the result of a what-if for each variant, in order, and folds the record only once. If a variant is refused, the
+ * results of the earlier variants are yielded before the error is thrown.
+ */
+export async function* whatIfsOver(
+  recording: Recording,
+  options: Omit<WhatIfRun, keyof Variant | 'warmUpMs'>,
+  variants: readonly Variant[],
+): AsyncGenerator<WhatIfResult, void, undefined> {
+  const { end, finder, onProgress, start } = options;
+  const accepted: (Variant & { readonly warmUpMs: number })[] = [];
+  let refusal: ChangeRefused | undefined;
+  try {
+    for (const each of variants)
+      accepted.push({ ...each, warmUpMs: await warmUpOf(recording, start, each.wanted) });
+  } catch (error) {
+    if (!(error instanceof ChangeRefused)) throw error;
+    refusal = error;
+  }
+  const longestMs = Math.max(0, ...accepted.map(({ warmUpMs }) => warmUpMs));
+  const folded = { from: start - longestMs, to: end + AFTER_MS };
+  const quiet: (QuietSeries | null | undefined)[] = [];
+  for (const { wanted } of accepted)
+    quiet.push(await finder?.find(folded, wanted, (index) => onProgress(index, 'scanning')));
+  const shared = new SharedReplay(recording, { ...folded, quiet, onProgress });
+  const runs = accepted.map((each, i) =>
+    prepareWhatIf(recording, { ...options, ...each, quiet: quiet[i], shared }),
   );
+  for (const run of runs) yield await run();
+  if (refusal !== undefined) throw refusal;
+}
+
+/** Constructs a what-if, and returns the function that runs it. */
+function prepareWhatIf(
+  recording: Recording,
+  options: WhatIfRun & Pick<WhatIfOptions, 'quiet' | 'warmUpMs'> & Pick<WhatIfModules, 'shared'>,
+): () => Promise<WhatIfResult> {
+  const { onBegin, onTransitions, outcomes, shared } = options;
+  const receivers =
+    outcomes?.model === 'ideal' ? new IdealReceivers() : new RecordedReceivers(outcomes?.outages);
   const run = new WhatIf(
     recording,
     {
-      wanted,
-      from: start,
-      to: end,
-      warmUpMs,
-      quiet,
-      toleranceMs,
+      ...options,
+      from: options.start,
+      to: options.end,
       integrationTypes:
         options.includesAllTypes === true ? new AllIntegrationTypes() : INTEGRATION_TYPES,
-      receiver: options.receiver,
-      alertFilter: options.alertFilter,
-      onProgress,
     },
-    { localTimeIn: recording.clock.calendar(localTimeIn), receivers, onBegin, onTransitions },
+    {
+      localTimeIn: recording.clock.calendar(localTimeIn),
+      receivers,
+      onBegin,
+      onTransitions,
+      shared,
+    },
   );
-  return { run, differences: await run.run(), receivers };
+  return async () => ({ run, differences: await run.run(), receivers });
 }
 
 export const PARTLY_UNKNOWN =

@@ -1,4 +1,7 @@
-/** The analysis of `tocsin tune`: runs one what-if for each value of a setting, and counts what one check did in each. */
+/**
+ * The analysis of `tocsin tune`: runs one what-if for each value of a setting, and counts what one check did in each. The
+ * what-ifs share the fold of the record.
+ */
 
 import type { Config } from '../../../commands/config/config.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
@@ -40,14 +43,27 @@ export interface TuneQuery {
   /** The range in epoch milliseconds. A bound is infinite where the range is open. */
   readonly start: number;
   readonly end: number;
+  /** A configuration near the end of the range, if one is at hand. It suggests whether `check` is a Prometheus rule. */
+  readonly likelyConfig: Config | undefined;
 }
 
+/** One what-if of `tocsin tune`. */
+export interface Trial extends Pick<WhatIfModules, 'onBegin' | 'onTransitions'> {
+  /** The change, such as `checks.Latency.for=5s`, or null for no change. */
+  readonly setting: string | null;
+}
+
+interface TrialResult {
+  readonly run: WhatIf;
+  readonly differences: Differences;
+}
+
+/** The most what-ifs that share one fold of the record, because each holds a state. Further values need a further fold. */
+const TRIALS_AT_ONCE_MAX = 6;
+
 export interface TuneCallbacks {
-  /** Runs a what-if with one setting, such as `checks.Latency.for=5s`, or with no change if `setting` is null. */
-  readonly runWhatIf: (
-    setting: string | null,
-    hooks: Pick<WhatIfModules, 'onBegin' | 'onTransitions'>,
-  ) => Promise<{ readonly run: WhatIf; readonly differences: Differences }>;
+  /** Runs the what-ifs with one fold of the record, and yields their results in order. */
+  readonly runWhatIfs: (trials: readonly Trial[]) => AsyncIterable<TrialResult>;
   /** Receives remarks for the user that do not belong in a row. */
   readonly onNotes: (notes: readonly string[]) => Promise<void>;
 }
@@ -81,10 +97,10 @@ export interface TuneResult {
  */
 export async function tryValues(
   query: TuneQuery,
-  { runWhatIf, onNotes }: TuneCallbacks,
+  { runWhatIfs, onNotes }: TuneCallbacks,
 ): Promise<TuneResult> {
   const { check, end, knob, level, start, values } = query;
-  let path = knob.pathOf(check) + (level === undefined ? '' : `.${level}`);
+  let path = pathIn(query.likelyConfig, query);
   const rows: TuneRow[] = [];
   const waiting: string[] = [];
   let seriesLeftOut = 0;
@@ -100,10 +116,12 @@ export async function tryValues(
     }
   };
 
-  /** Runs the what-if for `value`, and adds its row unless the run gives no answer. Null means no change. */
-  const tryValue = async (value: string | null): Promise<WhatIf> => {
+  /** Returns the what-if for `value`. Null means no change. */
+  const trialOf = (value: string | null): Trial & { readonly counts: CheckCounts } => {
     const counts = new CheckCounts(check, start);
-    const { differences, run } = await runWhatIf(value === null ? null : `${path}=${value}`, {
+    return {
+      counts,
+      setting: value === null ? null : `${path}=${value}`,
       onBegin: (state) => {
         counts.begin(state);
         if (value !== null) return;
@@ -121,18 +139,24 @@ export async function tryValues(
         if (at < start) recordedValues.clear();
         recordedValues.add(knob.valueOf(after.config.command.config, check, level));
       },
-    });
+    };
+  };
+
+  /** Adds the row for a what-if that has an answer. */
+  const addRow = async (
+    value: string | null,
+    counts: CheckCounts,
+    { differences, run }: TrialResult,
+  ): Promise<void> => {
     seriesLeftOut = Math.max(seriesLeftOut, run.seriesLeftOut);
-    if (!hasAnswer(run)) return run;
     const atEnd = run.stateOfB?.config?.command.config;
     const config = countChecksNamed(atEnd, check) > 0 ? atEnd : (lastWithDefinition ?? atEnd);
     const named = countChecksNamed(config, check);
-    const isRule = config !== undefined && named === 0 && rulesNamed(config, check).length > 0;
-    if (config === undefined || (named === 0 && !isRule)) {
+    if (config === undefined || (named === 0 && rulesNamed(config, check).length === 0)) {
       throw new ChangeRefused(`there is no check ${check} at the end of the range`);
     }
     // The first run needs no path, and reveals whether the name belongs to a Prometheus rule.
-    if (isRule && knob.isOfCheck) path = `rules.${check}.${knob.flag.replaceAll('-', '_')}`;
+    if (value === null) path = pathIn(config, query);
     if (value === null && knob.isOfLevel === true) requireLevel(config, query);
     if (value === null && named > 1) await onNotes([sharedNameNote(named, query)]);
     const messages = run.messages.b.filter((message) => isCounted(message, query));
@@ -150,19 +174,42 @@ export async function tryValues(
       endedDeferred: counts.endedDeferred,
       delayMs: medianDelayMs(messages),
     });
-    return run;
   };
 
-  let lastRun = await tryValue(null);
-  for (const value of values) if (hasAnswer(lastRun)) lastRun = await tryValue(value);
-  if (!hasAnswer(lastRun)) return { lastRun, rows: [], waiting, seriesLeftOut };
+  const all = [null, ...values];
+  let lastRun: WhatIf | undefined;
+  while (lastRun === undefined || rows.length < all.length) {
+    const [first, pathOfTrials] = [rows.length, path];
+    const trials = all.slice(first, first + TRIALS_AT_ONCE_MAX).map(trialOf);
+    for await (const result of runWhatIfs(trials)) {
+      lastRun = result.run;
+      if (!hasAnswer(lastRun)) {
+        seriesLeftOut = Math.max(seriesLeftOut, lastRun.seriesLeftOut);
+        return { lastRun, rows: [], waiting, seriesLeftOut };
+      }
+      const { counts } = trials[rows.length - first] as (typeof trials)[number];
+      await addRow(all[rows.length] ?? null, counts, result);
+      // If `likelyConfig` has misled, the values are tried again with the right path.
+      if (path !== pathOfTrials) break;
+    }
+  }
   // A check has no value while it does not exist.
   recordedValues.delete('');
   if (recordedValues.size > 1) {
-    const all = [...recordedValues].join(' and ');
-    await onNotes([`the value changed in the range: the first row is what happened with ${all}`]);
+    const texts = [...recordedValues].join(' and ');
+    await onNotes([`the value changed in the range: the first row is what happened with ${texts}`]);
   }
   return { lastRun, rows, waiting, seriesLeftOut };
+}
+
+/** Returns the path of the setting, which depends on whether the name belongs to a Prometheus rule in `config`. */
+function pathIn(config: Config | undefined, { check, knob, level }: TuneQuery): string {
+  const isRule =
+    config !== undefined &&
+    countChecksNamed(config, check) === 0 &&
+    rulesNamed(config, check).length > 0;
+  if (isRule && knob.isOfCheck) return `rules.${check}.${knob.flag.replaceAll('-', '_')}`;
+  return knob.pathOf(check) + (level === undefined ? '' : `.${level}`);
 }
 
 function hasAnswer(run: WhatIf): boolean {

@@ -19,7 +19,7 @@ import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
 import type { Span } from '../messages/message.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
-import { Replay, type Follower } from '../recording/run.ts';
+import type { Replay } from '../recording/run.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { NO_CHANGE, type LogPosition } from './change.ts';
 import { changeOf, type RequestedChange } from './changes.ts';
@@ -39,6 +39,7 @@ import {
 import { unrecordedRules } from './second-fold/evaluations.ts';
 import { ineffectiveSettings } from './second-fold/intakes.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';
+import { SharedReplay } from './shared-replay.ts';
 
 export interface WhatIfOptions {
   readonly wanted: readonly RequestedChange[];
@@ -62,6 +63,8 @@ export interface WhatIfOptions {
 export interface WhatIfModules {
   readonly localTimeIn: LocalTimeIn;
   readonly receivers: RecordedReceivers;
+  /** The fold of A, if several what-ifs share it. All of them must be constructed before the first runs. */
+  readonly shared?: SharedReplay | undefined;
   /** Called with the state from which B starts, and again after each unknown part of the log. */
   readonly onBegin?: ((state: State) => void) | undefined;
   /** Called with the transitions of each entry in B, and B's state after the entry. */
@@ -131,6 +134,9 @@ export class WhatIf {
   readonly #recording: Recording;
   readonly #options: WhatIfOptions;
   readonly #modules: WhatIfModules;
+  readonly #shared: SharedReplay;
+  /** The position of this what-if among the what-ifs that share the fold of A. Only the first runs the extra proof. */
+  readonly #position: number;
   readonly #hashes = new PageHashes();
   readonly #a: Side;
   readonly #b: Side;
@@ -157,22 +163,17 @@ export class WhatIf {
     this.#modules = modules;
     this.#a = new Side(options);
     this.#b = new Side(options, (integration) => modules.receivers.failingUntil(integration));
-    const { from, onProgress, to, warmUpMs } = options;
-    const follower: Follower = {
-      begin: (from) => void this.#begin(from),
+    const { onProgress, quiet } = options;
+    const [from, to] = [options.from - options.warmUpMs, options.to + AFTER_MS];
+    this.#shared =
+      modules.shared ?? new SharedReplay(recording, { from, to, quiet: [quiet], onProgress });
+    this.replay = this.#shared.replay;
+    this.#position = this.#shared.join({
+      from,
+      quiet,
+      begin: (start) => void this.#begin(start),
       entry: (folded) => this.#entry(folded),
-    };
-    const range = {
-      from: from === -Infinity ? null : ({ kind: 'time', at: from - warmUpMs } as const),
-      to: to === Infinity ? null : ({ kind: 'time', at: to + AFTER_MS } as const),
-    };
-    this.replay = new Replay(recording, {
-      range,
-      follower,
-      filter: options.quiet?.filter,
-      hasEvents: false,
-      alertFilter: null,
-      onProgress,
+      hasFault: () => this.fault !== null,
     });
   }
 
@@ -236,7 +237,7 @@ export class WhatIf {
 
   /** Folds both sides to the end of the range, and compares them. Call it only once. */
   async run(): Promise<Differences> {
-    for await (const _ of this.replay.events()) if (this.fault !== null) break;
+    await this.#shared.fold(this.#position);
     this.#prove(Infinity);
     this.#second?.finish(Math.min(this.#options.to, this.#last.at));
     this.#explainB();
@@ -275,7 +276,8 @@ export class WhatIf {
       },
     );
     this.#second = second;
-    const isProvable = this.#recording.manifests.some((manifest) => manifest.index > index);
+    const isProvable =
+      this.#position === 0 && this.#recording.manifests.some((manifest) => manifest.index > index);
     if (isProvable && this.proof.compared === 0 && (wanted.length > 0 || receivers.isChanged)) {
       this.#unchanged = this.#unchangedFrom({ at, index, state });
     }

@@ -95,34 +95,11 @@ export class QuietSeries {
     });
   }
 
-  /**
-   * Returns the batch without the readings of quiet series, or the same batch if it has none. `state` is the recorded
-   * state before the batch. A reading that creates its series always stays, so that all series keep their ids.
-   */
-  readonly filter = (batch: Batch, state: State): Batch => {
-    const commands = batch.commands.map((each) =>
-      each.kind === 'observe' ? this.#filterReadings(each, state) : each,
-    );
-    return commands.every((each, i) => each === batch.commands[i])
-      ? batch
-      : { at: batch.at, commands };
-  };
+  readonly filter: ReadingsFilter = filterWithout((id, state) => this.has(id, state));
 
-  #filterReadings(command: Observe, state: State): Observe {
-    const kept: number[] = [];
-    for (let i = 0; i < command.ids.length; i++) {
-      const id = command.ids[i] as number;
-      if (id < 0 || !(this.#verdicts[id] ?? this.#decide(id, state))) kept.push(i);
-    }
-    if (kept.length === command.ids.length) return command;
-    const ids = new Int32Array(kept.map((i) => command.ids[i] as number));
-    const values = new Float64Array(kept.map((i) => command.values[i] as number));
-    return {
-      ...command,
-      ids,
-      values,
-      ...(kept.length === 0 ? { times: undefined } : timesAt(command, kept)),
-    };
+  /** Whether the series with this recorded id is quiet. `state` is the recorded state before its reading. */
+  has(id: number, state: State): boolean {
+    return this.#verdicts[id] ?? this.#decide(id, state);
   }
 
   #decide(id: number, state: State): boolean {
@@ -149,6 +126,47 @@ export class QuietSeries {
       (extent) => extent !== null && bounds.every(({ isQuietIn }) => isQuietIn(extent)),
     );
   }
+}
+
+/**
+ * Returns the batch without the readings of quiet series, or the same batch if it has none. `state` is the recorded
+ * state before the batch. A reading that creates its series always stays, so that all series keep their ids.
+ */
+type ReadingsFilter = (batch: Batch, state: State) => Batch;
+
+/** Returns the filter for the series that are quiet in all what-ifs. Undefined if one of them folds all series. */
+export function filterOfAll(
+  all: readonly (QuietSeries | null | undefined)[],
+): ReadingsFilter | undefined {
+  if (!all.every((each) => each instanceof QuietSeries)) return undefined;
+  return filterWithout((id, state) => all.every((each) => each.has(id, state)));
+}
+
+function filterWithout(isQuiet: (id: number, state: State) => boolean): ReadingsFilter {
+  const filterReadings = (command: Observe, state: State): Observe => {
+    const kept: number[] = [];
+    for (let i = 0; i < command.ids.length; i++) {
+      const id = command.ids[i] as number;
+      if (id < 0 || !isQuiet(id, state)) kept.push(i);
+    }
+    if (kept.length === command.ids.length) return command;
+    const ids = new Int32Array(kept.map((i) => command.ids[i] as number));
+    const values = new Float64Array(kept.map((i) => command.values[i] as number));
+    return {
+      ...command,
+      ids,
+      values,
+      ...(kept.length === 0 ? { times: undefined } : timesAt(command, kept)),
+    };
+  };
+  return (batch, state) => {
+    const commands = batch.commands.map((each) =>
+      each.kind === 'observe' ? filterReadings(each, state) : each,
+    );
+    return commands.every((each, i) => each === batch.commands[i])
+      ? batch
+      : { at: batch.at, commands };
+  };
 }
 
 /** Widens an extent by the points that a track has at the start. Returns null if the track needs all readings. */

@@ -1,0 +1,130 @@
+/**
+ * Folds the record (A) once for one or several what-ifs of the same range.
+ *
+ * Each what-if gets the entries that a replay of its own would give it: it starts at the snapshot before its own warm-up,
+ * and sees no readings of its own quiet series. The replay leaves out only the series that are quiet for all what-ifs.
+ */
+
+import type { KeptState } from '../../../projections/fold/state/state.ts';
+import type { Folded } from '../recording/fold.ts';
+import type { ManifestHead, Recording } from '../recording/recording.ts';
+import { Replay, type Follower } from '../recording/run.ts';
+import type { LogPosition } from './change.ts';
+import { filterOfAll, type QuietSeries } from './quiet-series/quiet-series.ts';
+
+export interface SharedReplayOptions {
+  /** The times between which the log is folded, in epoch milliseconds. A bound is infinite where the range is open. */
+  readonly from: number;
+  readonly to: number;
+  /** The quiet series of each what-if. Null or undefined stands for a what-if that folds all series. */
+  readonly quiet: readonly (QuietSeries | null | undefined)[];
+  readonly onProgress: (index: number) => void;
+}
+
+export interface SharedFollower extends Follower {
+  /** The time at which the warm-up of the what-if begins. */
+  readonly from: number;
+  readonly quiet: QuietSeries | null | undefined;
+  readonly hasFault: () => boolean;
+}
+
+interface Joined {
+  readonly follower: SharedFollower;
+  /** The snapshot at which the follower starts. Undefined once it has started, or if it starts with the log. */
+  waitsFor: ManifestHead | undefined;
+}
+
+export class SharedReplay {
+  readonly replay: Replay;
+  readonly #recording: Recording;
+  readonly #isShared: boolean;
+  /** The followers that are still being folded. */
+  readonly #joined: Joined[] = [];
+  /** What the follower after the last item of `#joined` has thrown. */
+  #error: unknown;
+  /** The state before the current entry, if a follower starts with that state. */
+  #start: KeptState | null = null;
+  #folded: Promise<void> | undefined;
+
+  constructor(recording: Recording, { from, onProgress, quiet, to }: SharedReplayOptions) {
+    this.#recording = recording;
+    this.#isShared = quiet.length > 1;
+    this.replay = new Replay(recording, {
+      range: {
+        from: from === -Infinity ? null : { kind: 'time', at: from },
+        to: to === Infinity ? null : { kind: 'time', at: to },
+      },
+      follower: {
+        begin: (start) => this.#forEach((joined) => begin(joined, start)),
+        entry: (folded) => this.#forEach((joined) => this.#entry(joined, folded)),
+      },
+      beforeEntry: (index, _, keep) => {
+        const isDue = this.#joined.some(({ waitsFor }) => (waitsFor?.index ?? Infinity) < index);
+        this.#start = isDue ? keep() : null;
+      },
+      filter: filterOfAll(quiet),
+      hasEvents: false,
+      alertFilter: null,
+      onProgress,
+    });
+  }
+
+  /** Adds a follower before the fold, and returns its position among the followers. */
+  join(follower: SharedFollower): number {
+    const waitsFor = this.#isShared
+      ? this.#recording.manifests.findLast(({ at }) => at < follower.from)
+      : undefined;
+    return this.#joined.push({ follower, waitsFor }) - 1;
+  }
+
+  /**
+   * Folds the range, unless an earlier call has done so. If a follower has thrown, this rejects with its error for that
+   * follower and for all later followers. The earlier followers are still folded to the end.
+   */
+  async fold(position: number): Promise<void> {
+    await (this.#folded ??= this.#foldAll());
+    if (position >= this.#joined.length) throw this.#error;
+  }
+
+  async #foldAll(): Promise<void> {
+    const { replay } = this;
+    for await (const _ of replay.events()) if (this.#joined[0]?.follower.hasFault()) break;
+    // The log may end at the snapshot that a follower waits for.
+    this.#forEach((joined) => beginAfter(joined, replay.tally.lastIndex, replay.keep()));
+  }
+
+  #entry(joined: Joined, folded: Folded): void {
+    const { batch, before, index } = folded;
+    beginAfter(joined, index - 1, this.#start);
+    if (joined.waitsFor !== undefined) return;
+    const { entry, quiet } = joined.follower;
+    const kept = this.#isShared && quiet && before !== null ? quiet.filter(batch, before) : batch;
+    entry(kept === batch ? folded : { ...folded, batch: kept });
+  }
+
+  #forEach(call: (joined: Joined) => void): void {
+    for (const [position, joined] of this.#joined.entries()) {
+      try {
+        call(joined);
+      } catch (error) {
+        if (position === 0) throw error;
+        this.#error = error;
+        this.#joined.length = position;
+      }
+    }
+  }
+}
+
+/** Gives the state of a snapshot to a follower, unless the follower starts at a later snapshot. */
+function begin(joined: Joined, start: LogPosition & { readonly state: KeptState }): void {
+  if (start.index < (joined.waitsFor?.index ?? 0)) return;
+  joined.waitsFor = undefined;
+  joined.follower.begin(start);
+}
+
+/** Starts a waiting follower if the fold has reached its snapshot. `state` is the state after the entry at `index`. */
+function beginAfter(joined: Joined, index: number, state: KeptState | null): void {
+  const { waitsFor } = joined;
+  if (waitsFor !== undefined && waitsFor.index <= index && state !== null)
+    begin(joined, { at: waitsFor.at, index: waitsFor.index, state });
+}
