@@ -17,7 +17,7 @@ import {
   time,
   type WithOptional,
 } from '../schema.ts';
-import { ROLES, SCOPES } from './roles.ts';
+import { ROLES, STORED_SCOPES } from './roles.ts';
 
 /** The most accounts. Every member holds them in memory. */
 export const ACCOUNTS_MAX = 4_096;
@@ -86,7 +86,7 @@ export type SetRole = { readonly kind: 'role' } & WithOptional<typeof setRoleSch
 export const createTokenSchema = record({
   name,
   hash: sha256,
-  scopes: list(oneOf(SCOPES), SCOPES.length),
+  scopes: list(oneOf(STORED_SCOPES), STORED_SCOPES.length),
   teams: list(text(LIMITS.name), TOKEN_TEAMS_MAX),
   /** A time on the believed clock, or null if the token never expires. */
   expiresAt: optional(time),

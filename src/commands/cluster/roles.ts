@@ -1,9 +1,35 @@
 /** The scopes of clients, and the roles of accounts. The log stores both by name. */
 
-/** The permissions that a client can have. No scope implies another, except that `admin` implies all others. */
-export const SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
+/** The permissions that a client can have. `admin` includes all other scopes, and `what-if` includes `read`. */
+export const SCOPES = ['read', 'push', 'silence', 'define', 'what-if', 'admin'] as const;
 
 export type Scope = (typeof SCOPES)[number];
+
+/** The names of scopes in the log. A member of release 0.6.0 stops at an entry with any other name. */
+export const STORED_SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
+
+type StoredScope = (typeof STORED_SCOPES)[number];
+
+/**
+ * Returns the scopes of a token as the log stores them. `what-if` is stored as `read` twice, which release 0.6.0 never
+ * writes, and takes as `read`. So such a token needs no reducer version, and survives a downgrade.
+ */
+export function storedScopes(scopes: readonly Scope[]): readonly StoredScope[] {
+  const named = STORED_SCOPES.filter((scope) => scopes.includes(scope));
+  if (!scopes.includes('what-if') || scopes.includes('admin')) return named;
+  return ['read', 'read', ...named.filter((scope) => scope !== 'read')];
+}
+
+/** The reverse of {@link storedScopes}. */
+export function scopesOfStored(stored: readonly StoredScope[]): readonly Scope[] {
+  return stored[0] === 'read' && stored[1] === 'read' ? ['what-if', ...stored.slice(2)] : stored;
+}
+
+/** Returns the `detail` of an audit event for people. The event of a new token lists the stored scopes. */
+export function shownDetail(event: { readonly action: string; readonly detail: string }): string {
+  const { action, detail } = event;
+  return action === 'createToken' ? detail.replace(/^read, read/, 'what-if') : detail;
+}
 
 /** Each role has all scopes of the role before it. */
 export const ROLES = ['viewer', 'responder', 'editor', 'admin'] as const;

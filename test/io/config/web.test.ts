@@ -57,7 +57,7 @@ rate_limit: {interval: 1s, burst: 20}
       'X-Content-Type-Options': 'nosniff',
     });
     expect(value.rateLimit).toEqual({ intervalMs: 1_000, burst: 20 });
-    const all = ['read', 'push', 'silence', 'define', 'admin'];
+    const all = ['read', 'push', 'silence', 'define', 'what-if', 'admin'];
     expect(value.users.get('ann')).toMatchObject({ hash: HASH, scopes: all });
   });
 

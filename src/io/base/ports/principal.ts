@@ -23,5 +23,6 @@ export interface Principal {
 }
 
 export function hasScope(scopes: readonly Scope[], needed: Scope): boolean {
+  if (needed === 'read' && scopes.includes('what-if')) return true;
   return scopes.includes(needed) || scopes.includes('admin');
 }

@@ -5,6 +5,7 @@
  * so a new table is shown until somebody decides otherwise.
  */
 
+import { scopesOfStored } from '../../../commands/cluster/roles.ts';
 import { actorText } from '../../../commands/actor.ts';
 import { singular } from '../../../commands/config/definitions.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
@@ -208,7 +209,7 @@ const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> 
     if (after === undefined) return [`token ${key}: revoked`];
     if (before?.at === after.at) return null;
     const verb = before === undefined ? 'made' : 'revoked and made again';
-    return [`token ${key}: ${verb}, with the scopes ${after.scopes.join(', ')}`];
+    return [`token ${key}: ${verb}, with the scopes ${scopesOfStored(after.scopes).join(', ')}`];
   },
   channelCodes: ({ after, key }) =>
     after === undefined ? [] : [`${key}: is verifying a new channel`],

@@ -1,7 +1,7 @@
 /** The API schemas for pushing readings, and for the configuration, the members and the audit log. */
 
 import { z } from 'zod';
-import { ROLES } from '../../../commands/cluster/roles.ts';
+import { ROLES, SCOPES } from '../../../commands/cluster/roles.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
 import { actorSchema, optionalTime, trueOrAbsent } from './common-schemas.ts';
 import {
@@ -25,9 +25,9 @@ const readingSchema = z.object({
 });
 
 const scopes = z
-  .array(z.enum(['read', 'push', 'silence', 'define', 'admin']))
+  .array(z.enum(SCOPES))
   .readonly()
-  .describe('The scopes of the client.');
+  .describe('The scopes of the client. `admin` includes `what-if`, which is then not listed.');
 
 const person = z
   .string()

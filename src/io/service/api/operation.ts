@@ -56,7 +56,7 @@ export interface Operation extends RouteTraits {
   /** The path below {@link TOCSIN_API}, with parameters written as `{name}`. */
   readonly path: string;
   /** The scope that the client's credential must have. With `any`, each scope is enough. `public` needs no credential. */
-  readonly scope: 'read' | 'push' | 'silence' | 'define' | 'admin' | 'any' | 'public';
+  readonly scope: 'read' | 'push' | 'silence' | 'define' | 'what-if' | 'admin' | 'any' | 'public';
   readonly summary: string;
   /** Whether the operation accepts `at=POINT`, to show the state at an earlier point in the log. */
   readonly hasPast?: boolean;

@@ -1,5 +1,6 @@
 /** Looks up accounts and tokens, and lists them without their hashes. */
 
+import { scopesOfStored } from '../../../commands/cluster/roles.ts';
 import { hasPerson } from '../../../projections/fold/alerting/on-call/directory.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
 import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
@@ -134,7 +135,7 @@ export function tokenRow(name: string, token: Token, now: number, lastUse?: numb
   const { actor, at, expiresAt, scopes, teams } = token;
   return {
     name,
-    scopes,
+    scopes: scopesOfStored(scopes),
     teams,
     expiresAt: expiresAt === null ? null : timeText(expiresAt),
     isExpired: hasExpired(token, now),

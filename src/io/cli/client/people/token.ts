@@ -74,6 +74,7 @@ ${CLIENT_EXIT_CODES}
 Examples:
   tocsin token add prometheus --scope push,read
   tocsin token add deploy --scope read,silence --expires 90d
+  tocsin token add ci --scope what-if
   tocsin token revoke deploy`;
 
 function addScopes(text: string, earlier: readonly string[] = []): readonly string[] {

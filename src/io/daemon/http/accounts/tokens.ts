@@ -2,7 +2,7 @@
 
 import type { Context } from 'hono';
 import { TOKENS_MAX } from '../../../../commands/cluster/accounts.ts';
-import { SCOPES } from '../../../../commands/cluster/roles.ts';
+import { storedScopes } from '../../../../commands/cluster/roles.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import { good } from '../../../base/lib/parsed.ts';
@@ -44,7 +44,7 @@ export async function postToken(c: Context<HttpEnv>, modules: AccountModules): P
   if (conflict !== null) return problem(c, 409, conflict);
   const token = TOKEN_PREFIX + newSecret();
   const hash = keyHashOf(token);
-  const scopes = SCOPES.filter((scope) => posted.scopes.includes(scope));
+  const scopes = storedScopes(posted.scopes);
   const { actor, person: maker } = principalOf(c, modules);
   const proposed = await node.propose([
     { kind: 'token', name, hash, scopes, teams, expiresAt: expiry.value, maker, actor },

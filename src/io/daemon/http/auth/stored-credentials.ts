@@ -2,7 +2,7 @@
 
 import { createHmac } from 'node:crypto';
 import { actorOf } from '../../../../commands/actor.ts';
-import { SCOPES_OF_ROLE } from '../../../../commands/cluster/roles.ts';
+import { SCOPES_OF_ROLE, scopesOfStored } from '../../../../commands/cluster/roles.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import {
   issuerOf,
@@ -47,7 +47,7 @@ export class StoredCredentials {
     this.lastUses.set(row, clientTime(node));
     const scopes = (): readonly Scope[] | null => {
       const token = get(node.view().state.tokens, name);
-      return token?.hash === hash && !hasExpired(token, clientTime(node)) ? token.scopes : null;
+      return token?.hash === hash && !hasExpired(token, clientTime(node)) ? scopesOfStored(token.scopes) : null;
     };
     return {
       actor: actorOf('token', name),

@@ -1,5 +1,6 @@
 /** Serves `GET /audit`, which lists the recorded actions and their actors, newest first. */
 
+import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import type { Context } from 'hono';
 import { auditEvents, oldestAudited } from '../../../../projections/fold/state/audit.ts';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
@@ -39,5 +40,5 @@ function eventJson({
   at,
   ...event
 }: AuditEvent & { readonly number: number }): AuditAnswer['events'][number] {
-  return { id: number, at: timeOrNull(at), ...event };
+  return { id: number, at: timeOrNull(at), ...event, detail: shownDetail(event) };
 }

@@ -4,6 +4,7 @@ import type { Context } from 'hono';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
+import { STORED_SCOPES } from '../../../../commands/cluster/roles.ts';
 import { hasScope, type Principal } from '../../../base/ports/principal.ts';
 import { SCOPES, type Scope } from '../../../base/ports/sign-in.ts';
 import { mayAct, type Action, type Target } from '../../../service/actions/may-act.ts';
@@ -107,7 +108,11 @@ function teamsOf(c: Context<HttpEnv>, modules: Modules): readonly string[] | und
   return teamsOfPrincipal(state, principalOf(c, modules));
 }
 
-/** Returns the client's scopes, including the scopes that `admin` implies. */
+/**
+ * Returns the client's scopes, including the scopes that they imply. An admin's list has no `what-if`, because a program
+ * that was written for an earlier release may reject a name that it does not know.
+ */
 function scopesOf(c: Context<HttpEnv>): readonly Scope[] {
-  return SCOPES.filter((scope) => hasScope(c.get('scopes'), scope));
+  const scopes = c.get('scopes');
+  return scopes.includes('admin') ? STORED_SCOPES : SCOPES.filter((each) => hasScope(scopes, each));
 }

@@ -1,5 +1,6 @@
 /** The timeline events of the cluster itself: new leaders, gaps, lost readings, administration and ignored commands. */
 
+import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { z } from 'zod';
 import { actorText } from '../../../../commands/actor.ts';
 import { leaderBegan, longGapBefore } from '../../../../projections/fold/state/time/gaps.ts';
@@ -185,7 +186,7 @@ export const admin = defineEvent(
     concerns: () => false,
     fromTransition: {
       admin: ({ action, actor = null, detail, subject }, position) => [
-        { ...position, what: 'admin', action, subject, detail, actor },
+        { ...position, what: 'admin', action, subject, detail: shownDetail({ action, detail }), actor },
       ],
     },
     alwaysEmittedBy: { admin: (command) => [command] },

@@ -2,7 +2,7 @@
 
 import { actorText, type Actor } from '../../../../commands/actor.ts';
 import type { CreateToken } from '../../../../commands/cluster/accounts.ts';
-import type { Role } from '../../../../commands/cluster/roles.ts';
+import { scopesOfStored, type Role } from '../../../../commands/cluster/roles.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
@@ -58,7 +58,7 @@ export const TOKENS = {
   counted: 'with rows',
   section: section('TOKENS', allTokens, [
     { title: 'NAME', cell: ([name]) => name },
-    { title: 'SCOPES', cell: ([, { scopes }]) => scopes.join(', ') },
+    { title: 'SCOPES', cell: ([, { scopes }]) => scopesOfStored(scopes).join(', ') },
     { title: 'TEAMS', cell: ([, { teams }]) => teams.join(', ') },
     {
       title: 'EXPIRES',

@@ -1,5 +1,6 @@
 /** The audit table: the most recent actions of users and who performed them, keyed by sequence number. */
 
+import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { actorText, type Actor } from '../../../../commands/actor.ts';
 import type { CredentialAction } from '../../../../commands/cluster/accounts.ts';
 import type { AdminAction } from '../../../../commands/cluster/admin.ts';
@@ -65,7 +66,7 @@ export const AUDIT = {
     { title: 'ACTION', cell: ({ action }) => action },
     { title: 'ACTOR', cell: ({ actor }) => actorText(actor) },
     { title: 'SUBJECT', cell: ({ subject }, _, names) => names.silence(names.member(subject)) },
-    { title: 'DETAIL', cell: ({ detail }) => detail },
+    { title: 'DETAIL', cell: shownDetail },
     // Only some actions, such as creating a silence, have an author.
     { title: 'CREATED-BY', cell: ({ createdBy }) => createdBy ?? '' },
   ]),

@@ -24,8 +24,9 @@ const CLIENTS: Record<
   viewer: [READ, ({ join }) => join('ana', 'viewer')],
   responder: [[...READ, 'silence'], ({ join }) => join('ana')],
   editor: [[...READ, 'silence', 'define'], ({ join }) => join('ana', 'editor')],
-  admin: [[...READ, 'silence', 'define', 'push', 'admin'], ({ join }) => join('ana', 'admin')],
+  admin: [[...READ, 'silence', 'define', 'push', 'what-if', 'admin'], ({ join }) => join('ana', 'admin')],
   'a token for pushes': [['any', 'push'], ({ token }) => token({ name: 'a', scopes: ['push'] })],
+  'a token for what-ifs': [[...READ, 'what-if'], ({ token }) => token({ name: 'a', scopes: ['what-if'] })],
   'a revoked token': [
     null,
     async ({ ok, token }) => {

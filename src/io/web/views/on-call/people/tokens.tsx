@@ -28,6 +28,7 @@ const SCOPES = [
   ['read', 'read: read alerts and /metrics'],
   ['silence', 'silence: answer and silence'],
   ['define', 'define: edit checks and schedules'],
+  ['what-if', 'what-if: read, and try changes on past data'],
   ['admin', 'admin: do everything but make credentials'],
 ] as const;
 
