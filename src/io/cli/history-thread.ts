@@ -65,7 +65,7 @@ function say(message: FromThread): void {
 }
 
 async function responseTo(
-  { isAdmin, isBackground, preview, url }: Ask['query'],
+  { body, isAdmin, isBackground, preview, url }: Ask['query'],
   asked: QueryContext,
 ): Promise<Response> {
   if (preview !== undefined) return queries.preview(preview, asked);
@@ -83,12 +83,12 @@ async function responseTo(
     const order = JSON.parse(target.searchParams.get('order') ?? '') as SegmentOrder;
     return Response.json(await storeSegment(order, asked.checkpoint));
   }
-  if (target.pathname === HISTORY_PATHS.output) {
-    const { runTool } = await import('./node-tools.ts');
+  if (target.pathname === HISTORY_PATHS.output || body !== undefined) {
+    const { runTool, runWhatIf } = await import('./node-tools.ts');
     const whyBehind = target.searchParams.get('behind') || undefined;
     const behind = behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) });
     const columns = target.searchParams.get('columns');
-    return runTool(target.searchParams.getAll('arg'), {
+    const node = {
       directory: settings.dataDirectory,
       lastIndex: asked.present.appliedIndex,
       checkpoint: asked.checkpoint,
@@ -100,7 +100,10 @@ async function responseTo(
       // A terminal that does not know its width has 0 columns.
       columns: columns === null ? undefined : Math.trunc(Number(columns)) || 0,
       closedTables: target.searchParams.get('closed')?.split(',').filter(Boolean),
-    });
+    };
+    return body === undefined
+      ? runTool(target.searchParams.getAll('arg'), node)
+      : runWhatIf(body, node);
   }
   const answered = await queries.answer(target.pathname, target.searchParams, asked);
   return answered ?? past.answer(target, asked);

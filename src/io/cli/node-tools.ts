@@ -8,9 +8,10 @@ import { CommanderError } from 'commander';
 import { tableOf } from '../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../base/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';
-import type { ToolLine, ToolProgress } from '../service/api/history.ts';
+import { HISTORY_PATHS, type ToolLine, type ToolProgress } from '../service/api/history.ts';
+import { whatIfRequestSchema } from '../service/api/what-if-request.ts';
 import { COMMANDS, type ListedCommand } from './command-list.ts';
-import { NODE_FLAGS } from './history/node-flags.ts';
+import { isWhatIfCall, NODE_FLAGS } from './history/node-flags.ts';
 import { withAges } from './shared/ages.ts';
 import { withListAliases } from './shared/aliases.ts';
 import type { Terminals } from './shared/command-io.ts';
@@ -33,10 +34,29 @@ export interface ToolNode {
   readonly behind?: Terminals['behind'];
   readonly quietUntil?: Terminals['quietUntil'];
   readonly closedTables?: Terminals['closedTables'];
+  /** The files that the client has sent. Only the route for what-ifs sets this, after it has checked the scope. */
+  readonly files?: Terminals['files'];
   /** Whether the client has the scope `admin`, which `log` needs. */
   readonly isAdmin?: boolean | undefined;
   /** Why the node has failed to catch up with the leader. Undefined if it has caught up, or was not asked to. */
   readonly whyBehind?: string | undefined;
+}
+
+/** Like {@link runTool}, for the body of a request for a what-if. */
+export async function runWhatIf(body: Uint8Array, node: ToolNode): Promise<Response> {
+  const refuse = (message: string): Response => Response.json(message, { status: 400 });
+  const json: unknown = await new Response(body).json().catch(() => undefined);
+  if (json === undefined) return refuse('the body is not JSON');
+  const parsed = whatIfRequestSchema.safeParse(json);
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    return refuse(`${issue?.path.join('.') || 'the body'}: ${issue?.message}`);
+  }
+  const { args, config = { files: [], patterns: [], keyHashes: {} } } = parsed.data;
+  if (!isWhatIfCall(args))
+    return refuse('args: begin with what-if or tune, or with replay and the flag of a change');
+  const { filesOf } = await import('../config/files/sent-files.ts');
+  return runTool(args, { ...node, files: filesOf(config) });
 }
 
 /**
@@ -53,6 +73,10 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
   }
   if (name === 'log' && node.isAdmin !== true)
     return Response.json('not authorized: tocsin log needs the scope admin', { status: 403 });
+  if (node.files === undefined && isWhatIfCall([name, ...args])) {
+    const message = `a what-if must be sent to POST ${HISTORY_PATHS.whatIf} (hint: upgrade this command to the release of the member)`;
+    return Response.json(message, { status: 400 });
+  }
   const flags = NODE_FLAGS[name] ?? [];
   const refused = args.find((arg) => isFlag(arg) && !isAllowed(arg, flags));
   if (refused !== undefined) {
@@ -88,6 +112,7 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
     quietUntil,
     checkpoint,
     closedTables,
+    files: node.files,
     stdout: Object.assign(
       stream((out) => ({ out })),
       { columns: node.columns },

@@ -14,7 +14,8 @@ import { historyNodeOptions } from '../shared/node-address.ts';
 import { barOn, type Bar } from '../shared/progress-bar.ts';
 import { Output, OutputFailed } from '../shared/render-output.ts';
 import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
-import { FILE_FLAG, NODE_FLAGS } from './node-flags.ts';
+import { FILE_FLAG, isWhatIfCall, NODE_FLAGS } from './node-flags.ts';
+import { sentenceOf } from './range-options.ts';
 import { formatOf, problemOfReport, writeReport } from './report-file.ts';
 
 const NO_NODE_HINT =
@@ -45,6 +46,8 @@ type Outcome =
       readonly canTryNext?: boolean;
       /** True if the member was left only because it is busy with other queries. */
       readonly isBusy?: boolean;
+      /** True if the member was left only because it is the leader. */
+      readonly isLeader?: boolean;
     };
 
 /** Where the output of a tool goes. If `file` is given, the tool's result goes into that file, and not to `out`. */
@@ -80,21 +83,30 @@ export async function askTool(
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
   const query = new URLSearchParams({ catch_up: 'true', progress: 'true' });
   if (stdout.columns !== undefined) query.set('columns', String(stdout.columns));
-  for (const arg of [name, ...format, ...flags, ...zoneFlag(name, flags)]) query.append('arg', arg);
+  const line = [name, ...format, ...flags, ...zoneFlag(name, flags)];
+  let body: object | undefined;
+  if (isWhatIfCall(line)) {
+    const { whatIfRequest } = await import('../what-if/remote-request.ts');
+    const request = await whatIfRequest(line);
+    if (!request.ok) return diagnostics.fail(EXIT.usage, sentenceOf(request));
+    body = request.value;
+  } else for (const arg of line) query.append('arg', arg);
   const hint = own.has('--url') || typeof node.url !== 'string' ? '' : `\n${NO_NODE_HINT}`;
   const targets = { out, diagnostics, file, bar: barOn(stderr) };
   const { url: list } = node;
-  let busy: string | undefined;
+  let [busy, leader]: (string | undefined)[] = [];
   let outcome: Outcome = await askInTurn(node, async (url) => {
-    const waitMsMax = typeof list === 'string' ? Infinity : BUSY_MS;
-    const answered = await printAnswer({ url, query, hint, waitMsMax }, node, targets);
+    const hasChoice = typeof list !== 'string';
+    const answered = await printAnswer({ url, query, body, hint, hasChoice }, node, targets);
     if (!answered.ok && answered.isBusy === true) busy ??= url;
+    if (!answered.ok && answered.isLeader === true) leader = url;
     return answered;
   });
-  // No member had time, so wait for the first member that was only busy.
-  if (busy !== undefined && typeof list !== 'string' && list.chosen === undefined) {
-    list.chosen = busy;
-    outcome = await printAnswer({ url: busy, query, hint, waitMsMax: Infinity }, node, targets);
+  // No member had time, so wait for the first member that was only busy. The leader runs a what-if only if no follower can.
+  const url = busy ?? leader;
+  if (url !== undefined && typeof list !== 'string' && list.chosen === undefined) {
+    list.chosen = url;
+    outcome = await printAnswer({ url, query, body, hint, hasChoice: false }, node, targets);
   }
   targets.bar.clear();
   if (!outcome.ok) return diagnostics.fail(outcome.exit, outcome.message);
@@ -105,33 +117,41 @@ export async function askTool(
 }
 
 /**
- * Prints the answer of one member. `hint` is appended to the error if the member does not respond. `waitMsMax` is how
- * long the query may wait for other queries of the member.
+ * Prints the answer of one member. `hint` is appended to the error if the member does not respond. With `hasChoice`,
+ * another member can be asked instead, so this member is left if it stays busy, or if it would run a what-if as the leader.
  */
 async function printAnswer(
   asked: {
     readonly url: string;
     readonly query: URLSearchParams;
+    /** The body of the request for a what-if. Undefined for any other tool. */
+    readonly body: object | undefined;
     readonly hint: string;
-    readonly waitMsMax: number;
+    readonly hasChoice: boolean;
   },
   { timeout: silenceMsMax, webClientConfig: web }: NodeFlags,
   { bar, diagnostics, file, out }: Targets,
 ): Promise<Outcome> {
-  const url = `${asked.url}${HISTORY_PATHS.output}`;
+  const isWhatIf = asked.body !== undefined;
+  const url = `${asked.url}${isWhatIf ? HISTORY_PATHS.whatIf : HISTORY_PATHS.output}`;
+  const query = `${asked.query.toString()}${isWhatIf && asked.hasChoice ? '&not_leader=true' : ''}`;
   // Once a part of the answer is printed, no other member is asked, because it would print that part again.
   let hasPrinted = false;
   const failure = (message: string, exit: ExitCode = EXIT.unavailable): Outcome => {
     return { ok: false, exit, message, canTryNext: exit === EXIT.unavailable && !hasPrinted };
   };
-  const refusal = (status: number, json: unknown, hint = ''): Outcome =>
-    failure(
-      `${errorText(url, { status, json })}${hint}`,
-      status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
-    );
+  const refusal = (status: number, json: unknown, hint = ''): Outcome => {
+    const message = `${errorText(url, { status, json })}${hint}`;
+    if (status === 429 || status >= 500) return failure(message);
+    // The exit code 1 of a what-if usually means a difference, so an invalid request must not look like that.
+    const exit = isWhatIf && (status === 400 || status === 413) ? EXIT.usage : EXIT.refused;
+    // During an upgrade, a member of an earlier release lacks the route of what-ifs.
+    const canTryNext = isWhatIf && (status === 404 || status === 421);
+    return { ok: false, exit, message, canTryNext, isLeader: status === 421 };
+  };
   const began = performance.now();
   try {
-    const answer = await send(`${url}?${asked.query.toString()}`, { web, silenceMsMax });
+    const answer = await send(`${url}?${query}`, { web, silenceMsMax, ...(isWhatIf && { method: 'POST', body: asked.body }) });
     const { body, status } = answer;
     if (status !== 200) {
       const json = jsonOf(await textOf(answer), status);
@@ -148,7 +168,7 @@ async function printAnswer(
       }
       if ('err' in line) {
         if (line.refused !== undefined) return refusal(line.refused.status, line.refused.message);
-        if (line.waits === true && performance.now() - began > asked.waitMsMax) {
+        if (line.waits === true && asked.hasChoice && performance.now() - began > BUSY_MS) {
           const message = `${url} is busy with other queries`;
           return { ok: false, exit: EXIT.unavailable, message, canTryNext: true, isBusy: true };
         }

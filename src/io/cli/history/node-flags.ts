@@ -1,6 +1,6 @@
 /**
- * The history tools that a node runs for a client, and the flags that the node accepts for each tool. None of these
- * flags names a file, so a client cannot read files on the node's machine.
+ * The history tools that a node runs for a client, and the flags that the node accepts for each tool. Only the
+ * configuration of a what-if is a file, and the client sends that file. So a client cannot read files on the node's machine.
  */
 
 const PERIOD = ['--from', '--since', '--to', '--until', '--tz'];
@@ -11,17 +11,45 @@ const PROOF = ['--prove', '--no-prove'];
 const SEARCH_TERMS = ['--text', '--alert', '--person', '--policy', '--urgency', '--answer'];
 const PAGE_TIMES = ['--hour', '--weekday'];
 
+/** The flags that make `replay` a what-if. */
+const CHANGES = ['--what-if', '--set', '--without', '--with-silence', '--outcomes'];
+const WHAT_IF = [
+  ...CHANGES,
+  '--warm-up',
+  '--senders',
+  '--fail-if-lost',
+  '--all-series',
+  '--tolerance',
+];
+const KNOBS = [
+  ['--for', '--above', '--below', '--recover', '--missing', '--keep-firing-for', '--cooldown'],
+  ['--stale-after', '--grace', '--interval', '--close-after'],
+  ['--group-wait', '--group-interval', '--repeat-interval'],
+].flat();
+
 export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   replay: [
     ...RANGE,
     ...OUTPUT,
     ...FILTERS,
+    ...WHAT_IF,
     '--alert',
     '--full',
     '--no-color',
     '--verbose',
     ...PROOF,
   ],
+  'what-if': [
+    ...RANGE,
+    ...OUTPUT,
+    ...WHAT_IF,
+    '--config',
+    '--alert',
+    '--receiver',
+    '--text',
+    '--verbose',
+  ],
+  tune: [...RANGE, ...OUTPUT, ...KNOBS, '--check', '--level', '--all-series'],
   explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full', '--verbose'],
   incidents: [
     ...RANGE,
@@ -50,6 +78,12 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
     '--verbose',
   ],
 };
+
+/** Whether a command line, which begins with the name of a tool, runs a what-if. A node needs the scope `what-if` for it. */
+export function isWhatIfCall([tool, ...args]: readonly string[]): boolean {
+  if (tool !== 'replay') return tool === 'what-if' || tool === 'tune';
+  return args.some((arg) => CHANGES.includes(arg.split('=')[0] ?? ''));
+}
 
 /**
  * The flag that names the output file of `tocsin report`. It is not sent to the node, because the file is written on

@@ -2,6 +2,7 @@
 
 import type { Writable } from 'node:stream';
 import type { ExitCode } from '../../base/exit.ts';
+import type { ConfigFiles } from '../../config/files/file.ts';
 import type { Checkpoint } from '../../replay/recording/checkpoints.ts';
 
 /** A stream that may be a terminal. */
@@ -27,6 +28,8 @@ export interface Terminals {
   readonly quietUntil?: number | undefined;
   /** Set by a node that runs a tool for a client, to pause and cancel the tool. */
   readonly checkpoint?: Checkpoint | undefined;
+  /** The files that the client of that node has sent. The tool reads these files in place of the disk. */
+  readonly files?: ConfigFiles | undefined;
   /** The tables of the state that the client of that node may not read. */
   readonly closedTables?: readonly string[] | undefined;
 }

@@ -5,8 +5,8 @@
  * so a new table is shown until somebody decides otherwise.
  */
 
-import { scopesOfStored } from '../../../commands/cluster/roles.ts';
 import { actorText } from '../../../commands/actor.ts';
+import { scopesOfStored } from '../../../commands/cluster/roles.ts';
 import { singular } from '../../../commands/config/definitions.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';

@@ -11,13 +11,21 @@ import { targetsOf, usesOf } from '../../../projections/fold/admin/definitions/r
 import type { AppliedConfig } from '../../../projections/fold/state/state.ts';
 import { isSameData } from '../../../projections/fold/state/store/collections.ts';
 import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
-import { comingOf, readDefinition } from '../../config/definitions/read.ts';
+import {
+  comingOf,
+  readDefinition,
+  refusedDefinition,
+  type DefinitionContext,
+} from '../../config/definitions/read.ts';
+import { shownDefinition } from '../../config/definitions/written.ts';
 import { withEdit, type Edit } from '../../config/edits.ts';
 import { parseYaml } from '../../config/files/yaml.ts';
 import { readConfig } from '../../config/read.ts';
+import { redactSecrets } from '../../config/redact.ts';
 import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
 import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
+import { withoutSecrets } from './edit-problems.ts';
 
 /**
  * Returns the definition with those `edits` applied whose paths name it, and adds them to `used`. A path with a numeric
@@ -32,33 +40,48 @@ export function withEditsInDefinition(
   const { definition, kind, name } = put;
   const own = edits.filter(({ path }) => `${path.join('.')}.`.startsWith(`${kind}.${name}.`));
   if (own.length === 0) return put;
+  const { found, text } = editedText(put, own);
+  if (found.length === 0) return put;
+  // Treat whatever the definition already names as existing. The same command may define it, so `applied` may not have
+  // it yet.
+  const coming = comingOf(usesOf(definition).flatMap(targetsOf));
+  const contextOf = (source: string): DefinitionContext => {
+    const file = hasIntegrations(kind)
+      ? readConfig(source, { file: applied.origin, isRecorded: true })
+      : null;
+    return { applied, classicNames: false, coming, ...(file?.ok && { global: file.global }) };
+  };
+  const read = readDefinition(kind, name, text, contextOf(applied.source));
+  if (!read.ok) {
+    const shown = withParts(put, { text: shownDefinition(kind, definition.text) });
+    const masked = readDefinition(
+      kind,
+      name,
+      editedText(shown, own).text,
+      contextOf(redactSecrets(applied.source)),
+    );
+    const problems = withoutSecrets(read.problems, masked.ok ? [] : masked.problems);
+    const { message } = refusedDefinition(kind, problems);
+    throw new ChangeRefused(`with ${found.map((edit) => edit.text).join(', ')}: ${message}`);
+  }
+  for (const edit of found) used.add(edit);
+  return { ...put, definition: { ...read.definition, attachment: definition.attachment } };
+}
+
+/** Returns the JSON of a definition with the edits applied, and the edits whose paths exist in it. */
+function editedText(
+  put: Put,
+  edits: readonly Edit[],
+): { readonly text: string; readonly found: readonly Edit[] } {
   let sections = parseYaml(JSON.stringify(sectionsOf([put]))).root;
   const found: Edit[] = [];
-  for (const edit of own) {
+  for (const edit of edits) {
     const edited = isFields(sections) ? withEdit(sections, edit) : null;
     if (edited !== null) found.push(edit);
     sections = edited ?? sections;
   }
-  if (found.length === 0) return put;
-  const [item] = (jsonOf(sections) as Record<string, unknown[]>)[kind] ?? [];
-  // Treat whatever the definition already names as existing. The same command may define it, so `applied` may not have
-  // it yet.
-  const coming = comingOf(usesOf(definition).flatMap(targetsOf));
-  const file = hasIntegrations(kind)
-    ? readConfig(applied.source, { file: applied.origin, isRecorded: true })
-    : null;
-  const context = {
-    applied,
-    classicNames: false,
-    coming,
-    ...(file?.ok && { global: file.global }),
-  };
-  const read = readDefinition(kind, name, JSON.stringify(item), context);
-  if (!read.ok) {
-    throw new ChangeRefused(`with ${found.map(({ text }) => text).join(', ')}: ${read.message}`);
-  }
-  for (const edit of found) used.add(edit);
-  return { ...put, definition: { ...read.definition, attachment: definition.attachment } };
+  const [item] = (jsonOf(sections) as Record<string, unknown[]>)[put.kind] ?? [];
+  return { text: JSON.stringify(item), found };
 }
 
 function jsonOf(value: Value): unknown {

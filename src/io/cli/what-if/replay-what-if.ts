@@ -52,7 +52,9 @@ const TOLERANCE_MS = 1_000;
 export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
   return inWhatIf(args.directory, terminals, async (recording) => {
-    const query = orUsageError(await queryOf(recording, args.flags, clockOf(args.flags)));
+    const query = orUsageError(
+      await queryOf(recording, args.flags, clockOf(args.flags), terminals.files),
+    );
     const span = await spanOf(recording, args, stderr);
     return runAndPrint(recording, { ...args, query, ...span }, terminals);
   });
@@ -151,7 +153,7 @@ async function runAndPrint(
   if (flags.verbose ?? !isKnown) await stderr.lines(recording.remarks);
   await stderr.lines(proofLines(document).map((line) => inZone(line, zone)));
   await new Output(terminals.stdout).lines(
-    reportLines(document, { format, zone, overdue, isKnown }),
+    reportLines(document, { format, zone, width: terminals.stdout.columns, overdue, isKnown }),
   );
   await stderr.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
   await stderr.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));

@@ -36,7 +36,7 @@ import type { ListRow } from '../shared/documents.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { parseSettings } from './what-if-edits.ts';
-import { allSeriesOption } from './what-if-options.ts';
+import { allSeriesOption, ON_A_NODE_HELP } from './what-if-options.ts';
 import { leftOutText } from './what-if-print.ts';
 import {
   coverageExitOf,
@@ -201,16 +201,20 @@ Some of the columns:
 A breach that lasted long enough can still end without firing, if its alert was deferred for lack of
 capacity. A note counts such breaches; in JSON they are in endedDeferred.
 
+${ON_A_NODE_HELP}
+
 Exit codes:
   0  success
-  1  the data directory cannot be used
+  1  the data directory cannot be used, or the node has refused the request
   2  invalid command line
   3  part of the range is not known, or a notification is still unsent when the range ends
+  4  the node cannot be reached
   5  stored data is damaged
   70 internal error: the simulation could not reproduce the recorded history
 
 Examples:
   tocsin tune /var/lib/tocsin --check Latency --for 5s,10s,15s,30s --from -1d
+  tocsin tune --url http://tocsin-1:9093,http://tocsin-2:9093 --check Latency --for 5s,30s --from -1d
   tocsin tune /var/lib/tocsin --check HighLoad --level warning --above 6,8,10
   tocsin tune /var/lib/tocsin --check HighLoad --for '2 of 3,3 of 5'
   tocsin tune /var/lib/tocsin --check Latency --group-wait 5s,30s,1m`;
@@ -245,7 +249,13 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
     if (known !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
     if (rows.length === 0) return known;
     await new Output(terminals.stdout).lines(
-      listLines('values', columnsOf(args.knob, args.format), rows, args.format),
+      listLines(
+        'values',
+        columnsOf(args.knob, args.format),
+        rows,
+        args.format,
+        terminals.stdout.columns,
+      ),
     );
     if (waiting.length === 0) return known;
     await stderr.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);

@@ -9,7 +9,7 @@ import { durationFlag, valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
 import { outputOption } from '../shared/render-table.ts';
 import { replayWhatIf } from './replay-what-if.ts';
-import { hasChange, whatIfOptions, type WhatIfFlags } from './what-if-options.ts';
+import { hasChange, ON_A_NODE_HELP, whatIfOptions, type WhatIfFlags } from './what-if-options.ts';
 
 export function whatIfCommand(io: CommandIo): Command {
   const command: Command = new Command('what-if').argument(
@@ -47,8 +47,13 @@ const HELP = `${POINT_HELP}
 The command compares what happened (A) with a simulation of what would have happened (B), and prints
 each notification that would differ, with the reason. Nothing is sent.
 
+${ON_A_NODE_HELP}
+The file of --config is sent with its templates and rule files. Its files of secrets need not exist.
+
 Exit codes (the first that applies):
   2  invalid command line
+  4  the node cannot be reached
+  1  the node has refused the request
   70 internal error: the simulation could not reproduce the recorded history
   5  stored data is damaged
   1  the replayed state differs from a snapshot
@@ -60,4 +65,5 @@ Exit codes (the first that applies):
 Examples:
   tocsin what-if /var/lib/tocsin --from -2h --set checks.HighCpu.for=30s
   tocsin what-if /var/lib/tocsin --from -2h --without silence:4f1c
-  tocsin what-if /var/lib/tocsin --from -7d --config new.yml --fail-if-lost`;
+  tocsin what-if /var/lib/tocsin --from -7d --config new.yml --fail-if-lost
+  tocsin what-if --url http://tocsin-1:9093,http://tocsin-2:9093 --from -7d --config new.yml`;

@@ -11,7 +11,8 @@ import { allChecks } from '../../../projections/views/conditions/check-of-alert.
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
 import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
 import { problemText } from '../../config/problems.ts';
-import { readConfig } from '../../config/read.ts';
+import { readConfig, type ReadConfig } from '../../config/read.ts';
+import { redactSecrets } from '../../config/redact.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
 import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
@@ -22,6 +23,7 @@ import {
   withoutInDefinitions,
   withoutInterval,
 } from './definition-edits.ts';
+import { withoutSecrets } from './edit-problems.ts';
 
 export interface WantedEdit {
   readonly wanted: RequestedChange;
@@ -61,23 +63,27 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
     const message = 'a configuration of this log has no text, so --set has nothing to change';
     throw new ChangeRefused(`${message} (hint: --what-if FILE takes a whole one)`);
   }
-  const found: Edit[] = [];
+  const found = new Set<Edit>();
   const { externalUrl, origin, source } = command;
-  const read = readConfig(source, {
-    file: origin,
-    externalUrl,
-    isRecorded: true,
-    prepare: (given) =>
-      edits.reduce((sections, edit) => {
-        const edited = withEdit(sections, edit);
-        if (edited !== null) found.push(edit);
-        return edited ?? sections;
-      }, given),
-  });
-  if (found.length === 0) return command;
+  const readEdited = (text: string): ReadConfig =>
+    readConfig(text, {
+      file: origin,
+      externalUrl,
+      isRecorded: true,
+      prepare: (given) =>
+        edits.reduce((sections, edit) => {
+          const edited = withEdit(sections, edit);
+          if (edited !== null) found.add(edit);
+          return edited ?? sections;
+        }, given),
+    });
+  const read = readEdited(source);
+  if (found.size === 0) return command;
   if (!read.ok) {
-    const texts = found.map(({ text }) => text).join(', ');
-    throw new ChangeRefused(`with ${texts}: ${read.problems.map(problemText).join('; ')}`);
+    const texts = Array.from(found, ({ text }) => text).join(', ');
+    const masked = readEdited(redactSecrets(source));
+    const problems = withoutSecrets(read.problems, masked.ok ? [] : masked.problems);
+    throw new ChangeRefused(`with ${texts}: ${problems.map(problemText).join('; ')}`);
   }
   for (const edit of found) applied.add(edit);
   return withFilesOf(read.command, command);

@@ -1,11 +1,11 @@
 /** Defines the what-if flags of `tocsin what-if` and `tocsin replay`, and resolves their values against a recording. */
 
-import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
 import { entries } from '../../../projections/fold/state/store/table.ts';
 import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import type { ConfigFiles } from '../../config/files/file.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
 import { problemText } from '../../config/problems.ts';
 import { originalOf, revisionsOf } from '../../replay/reader/revisions.ts';
@@ -98,6 +98,9 @@ export function allSeriesOption(): Option {
   );
 }
 
+export const ON_A_NODE_HELP = `On a running node, the command needs the scope what-if, and waits for other what-ifs. List all
+members in --url, so that a follower does the work.`;
+
 const PARTS = ['whatIf', 'set', 'without', 'withSilence', 'outcomes'] as const;
 
 export function hasChange(flags: WhatIfFlags): boolean {
@@ -127,11 +130,15 @@ export interface WhatIfQuery {
   readonly outages: readonly Outage[];
 }
 
-/** Resolves the flags against the recording. For example, points become times, and `config:N` becomes an entry. */
+/**
+ * Resolves the flags against the recording. For example, points become times, and `config:N` becomes an entry. `files`
+ * replaces the disk.
+ */
 export async function queryOf(
   recording: Recording,
   flags: WhatIfFlags,
   clock: Clock,
+  files?: ConfigFiles,
 ): Promise<Parsed<WhatIfQuery>> {
   // Import the configuration reader only now. Every `tocsin replay` loads this file for its flags, and most run no
   // what-if.
@@ -141,7 +148,7 @@ export async function queryOf(
   if (!settings.ok) return settings;
   const edits = [...settings.value];
   if (flags.whatIf !== undefined) {
-    const file = await fileOf(recording, flags.whatIf, clock);
+    const file = await fileOf(recording, flags.whatIf, clock, files);
     if (!file.ok) return file;
     wanted.push(file.value);
   }
@@ -167,21 +174,29 @@ export async function queryOf(
 }
 
 /**
- * Reads the configuration that `--what-if FILE` or `--what-if FILE@POINT` names. If a file exists under the whole
- * string, the @ is part of its name.
+ * Splits the value of `--what-if`, which is `FILE` or `FILE@POINT`. If a file exists under the whole string, the @ is
+ * part of its name.
  */
+export function fileAndPoint(
+  text: string,
+  { exists }: ConfigFiles,
+): readonly [file: string, point: string | null] {
+  const [, before = '', point] = /^(.+?)@(@?[^@]+)$/.exec(text) ?? [];
+  return point === undefined || exists(text) ? [text, null] : [before, point];
+}
+
+/** Reads the configuration that `--what-if` names. */
 async function fileOf(
   recording: Recording,
   text: string,
   clock: Clock,
+  files: ConfigFiles | undefined,
 ): Promise<Parsed<RequestedChange>> {
-  const [, before = '', point] = /^(.+?)@(@?[^@]+)$/.exec(text) ?? [];
-  const isWhole = point === undefined || existsSync(text);
-  const file = isWhole ? text : before;
-  const { readConfigFile } = await import('../../config/files/file.ts');
-  const read = await readConfigFile({ file }, '--what-if');
+  const { DISK, readConfigFile } = await import('../../config/files/file.ts');
+  const [file, point] = fileAndPoint(text, files ?? DISK);
+  const read = await readConfigFile({ file }, '--what-if', files);
   if (!read.ok) return bad(read.problems.map(problemText).join('\n'));
-  const from = isWhole ? good(null) : await timeOf(recording, point, clock);
+  const from = point === null ? good(null) : await timeOf(recording, point, clock);
   if (!from.ok) return from;
   const command: ApplyConfig = { kind: 'config', ...read.command };
   return good({ kind: 'config', command, from: from.value, text: file });

@@ -19,7 +19,6 @@ import {
   cellLines,
   tableLines,
   terminalLines,
-  terminalWidth,
   type Column,
   type Format,
 } from '../shared/render-table.ts';
@@ -67,6 +66,8 @@ interface Shown {
   readonly format: Format;
   /** The time zone of tables. Null means UTC. */
   readonly zone: string | null;
+  /** The width of the terminal. Undefined if the output goes elsewhere. */
+  readonly width: number | undefined;
   /**
    * The number of notifications that one side has sent and the other side is still waiting to send when the range ends.
    */
@@ -87,7 +88,7 @@ export function reportLines(document: WhatIfDocument, shown: Shown): readonly st
       return cellLines(differenceColumns(zone), document.pages, format);
     case 'table':
     case 'wide': {
-      const width = format === 'table' ? terminalWidth() : undefined;
+      const width = format === 'table' ? shown.width : undefined;
       const table = terminalLines(differenceColumns(zone), document.pages, width);
       return [
         ...(document.receivers.length === 0

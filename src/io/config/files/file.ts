@@ -4,9 +4,10 @@
  * An unreadable file does not throw. It is reported as a problem with a hint, like any other mistake.
  */
 
+import { existsSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { TemplateFile } from '../../../commands/config/config.ts';
+import type { Config, TemplateFile } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { decodeText } from '../../base/lib/text/text.ts';
 import { forgetZones } from '../../base/lib/time/zone-database.ts';
@@ -37,32 +38,66 @@ export interface ConfigFileOptions extends ReadConfigOptions {
 
 const SHARDING_FLAG = '--sharding-config';
 
+/** Where a configuration and the files that it names are read from. */
+export interface ConfigFiles {
+  readonly exists: (path: string) => boolean;
+  readonly readText: typeof readConfigText;
+  readonly matchingPaths: typeof matchingPaths;
+  /**
+   * Returns the configuration with what it takes from files of secrets. `problems` are about unusable keys, and
+   * `warnings` about the other files.
+   */
+  readonly withSecrets: (
+    read: Extract<ReadConfig, { readonly ok: true }>,
+    file: string,
+  ) => Promise<{
+    readonly config: Config;
+    readonly problems: readonly Problem[];
+    readonly warnings: readonly Problem[];
+  }>;
+}
+
+export const DISK: ConfigFiles = {
+  exists: existsSync,
+  readText: readConfigText,
+  matchingPaths,
+  withSecrets: async ({ command: { config }, files, keyFiles, prefixFile }, file) => {
+    const keyed = await withKeyFiles(config, keyFiles, file);
+    const prefixed = await withPrefixFile(keyed.config, prefixFile, file);
+    return {
+      config: prefixed.config,
+      problems: [...keyed.problems, ...prefixed.problems],
+      warnings: await warnOfUnusable(files, { file, folder: dirname(file) }),
+    };
+  },
+};
+
 /**
  * Reads and validates a configuration file. `flag` is the command-line flag that named the file, and is used in hints.
  */
 export async function readConfigFile(
   options: ConfigFileOptions,
   flag = '--config',
+  files = DISK,
 ): Promise<ReadConfig> {
-  const text = await readConfigText(options.file, flag);
+  const text = await files.readText(options.file, flag);
   if (!text.ok) return { ok: false, problems: [text.problem] };
   forgetZones();
   const read = await readWholeOrPart(text.value, options);
   if (!read.ok) return read;
   const { file, now } = options;
   const folder = dirname(file);
-  const found = await readTemplates(file, read.templates);
+  const found = await readTemplates(file, read.templates, files);
   const checked = await checkTemplateFiles(found.files, read.texts, file);
   // The name of a template file is relative to the configuration. Report a path that an editor can open from the
   // working directory.
   const names = new Set(found.files.map(({ name }) => name));
   const located = (each: Problem): Problem =>
     names.has(each.file) ? { ...each, file: resolvePath(each.file, folder) } : each;
-  const keyed = await withKeyFiles(read.command.config, read.keyFiles, file);
-  const prefixed = await withPrefixFile(keyed.config, read.prefixFile, file);
-  const rules = await readRuleFiles(prefixed.config, read.rulePatterns, options, readConfigText);
+  const keyed = await files.withSecrets(read, file);
+  const rules = await readRuleFiles(keyed.config, read.rulePatterns, options, files);
   const problems = [...found.problems, ...checked.problems.map(located), ...rules.problems];
-  if (options.needsKeys === true) problems.push(...keyed.problems, ...prefixed.problems);
+  if (options.needsKeys === true) problems.push(...keyed.problems);
   if (problems.length > 0) return { ok: false, problems };
   const whole = { ...read.command, config: rules.config };
   const command = found.files.length === 0 ? whole : { ...whole, templates: found.files };
@@ -70,7 +105,7 @@ export async function readConfigFile(
   if (unfit !== null) return refused(file, unfit);
   const warnings = [
     ...read.warnings,
-    ...(await warnOfUnusable(read.files, { file, folder })),
+    ...keyed.warnings,
     ...found.warnings,
     ...checked.warnings.map(located),
     ...rules.warnings,
@@ -189,6 +224,7 @@ interface FoundTemplates {
 async function readTemplates(
   file: string,
   patterns: readonly TemplatePattern[],
+  source: ConfigFiles,
 ): Promise<FoundTemplates> {
   const folder = dirname(file);
   const texts = new Map<string, string>();
@@ -196,7 +232,7 @@ async function readTemplates(
   const warnings: Problem[] = [];
   for (const { pattern, ...place } of patterns) {
     const at = (message: string, hint: string): Problem => ({ file, ...place, message, hint });
-    const paths = await pathsOf(pattern, folder);
+    const paths = await pathsOf(pattern, folder, source);
     if (typeof paths === 'string') problems.push(at(paths, 'write \\[ for a [ in a name'));
     else if (paths.length === 0) {
       const hint = 'the path is relative to the directory of the configuration file';
@@ -204,7 +240,7 @@ async function readTemplates(
     }
     for (const path of typeof paths === 'string' ? [] : paths) {
       if (texts.size > LIMITS.templateFiles) break;
-      const read = await readConfigText(
+      const read = await source.readText(
         resolvePath(path, folder),
         'templates',
         LIMITS.templateText,
@@ -225,9 +261,13 @@ async function readTemplates(
 }
 
 /** Returns the paths that a pattern matches, or an error message if the pattern is invalid. */
-async function pathsOf(pattern: string, folder: string): Promise<readonly string[] | string> {
+async function pathsOf(
+  pattern: string,
+  folder: string,
+  source: ConfigFiles,
+): Promise<readonly string[] | string> {
   try {
-    return await matchingPaths(pattern, folder);
+    return await source.matchingPaths(pattern, folder);
   } catch (error) {
     if (error instanceof BadPattern) return error.message;
     throw error;

@@ -54,12 +54,17 @@ export interface RuleFilesOptions {
   readonly classicNames?: boolean;
 }
 
-type ReadText = (
-  file: string,
-  flag: string,
-) => Promise<
-  { readonly ok: true; readonly value: string } | { readonly ok: false; readonly problem: Problem }
->;
+/** Where the rule files are read from. */
+interface Source {
+  readonly matchingPaths: typeof matchingPaths;
+  readonly readText: (
+    file: string,
+    flag: string,
+  ) => Promise<
+    | { readonly ok: true; readonly value: string }
+    | { readonly ok: false; readonly problem: Problem }
+  >;
+}
 
 interface Found {
   readonly problems: Problem[];
@@ -71,7 +76,7 @@ export async function readRuleFiles(
   config: Config,
   patterns: readonly RulePattern[],
   { classicNames = false, file }: RuleFilesOptions,
-  readText: ReadText,
+  source: Source,
 ): Promise<Found & { readonly config: Config }> {
   const found: Found = { problems: [], warnings: [] };
   const groupsByPath = new Map<string, readonly WrittenGroup[]>();
@@ -82,11 +87,16 @@ export async function readRuleFiles(
     const at = (message: string, hint: string): Problem => ({ file, ...place, message, hint });
     const paths = named.get(monitor) ?? new Set();
     named.set(monitor, paths);
-    for (const path of await pathsOf(pattern, dirname(file), at, found)) {
+    for (const path of await pathsOf(
+      pattern,
+      source.matchingPaths(pattern, dirname(file)),
+      at,
+      found,
+    )) {
       paths.add(path);
       if (groupsByPath.has(path)) continue;
       const located = resolvePath(path, dirname(file));
-      const text = await readText(located, 'rule_files');
+      const text = await source.readText(located, 'rule_files');
       length += text.ok ? text.value.length : 0;
       if (groupsByPath.size === FILES_MAX || length > LIMITS.configText) {
         const limits = `${FILES_MAX} files and ${LIMITS.configText} characters`;
@@ -138,12 +148,12 @@ export function missingRuleWarnings(
 
 async function pathsOf(
   pattern: string,
-  folder: string,
+  matching: Promise<readonly string[]>,
   at: (message: string, hint: string) => Problem,
   { problems, warnings }: Found,
 ): Promise<readonly string[]> {
   try {
-    const paths = await matchingPaths(pattern, folder);
+    const paths = await matching;
     const hint = 'the path is relative to the directory of the configuration file';
     // As in `promtool check config`, a file that is named without wildcards must exist.
     const findings = /[*?[]/.test(pattern) ? warnings : problems;

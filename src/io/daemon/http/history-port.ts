@@ -3,8 +3,10 @@
 import type { PreviewQuery } from '../../base/ports/preview.ts';
 
 export interface HistoryQuery {
-  /** The path and query of a GET request, without the server's prefix. */
+  /** The path and query of the request, without the server's prefix. */
   readonly url: string;
+  /** The unparsed body of the request. Only a what-if has a body. */
+  readonly body?: Uint8Array;
   /**
    * Set only for the preview of a check. `index` and `now` are the log index and log time of the state for which the
    * preview was requested, and the preview ends there.

@@ -11,6 +11,8 @@ import { TABLE_ACCESS } from '../../../projections/views/table-access.ts';
 import { hasScope } from '../../base/ports/principal.ts';
 import { TOCSIN_API } from '../../service/api/operation.ts';
 import { ALERTMANAGER_PAST, API, OPERATIONS } from '../../service/api/operations.ts';
+import { WHAT_IF_BYTES_MAX } from '../../service/api/what-if-request.ts';
+import { bytesBody, refusedBody } from './body/request-body.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { History, HistoryQuery } from './history-port.ts';
@@ -51,16 +53,31 @@ export function historyRoutes(
   serve(API.history.explain, (c) => fromHistory(c, prefix, history));
   serve(API.history.pages, (c) => fromHistory(c, prefix, history));
   serve(API.history.review, (c) => fromHistory(c, prefix, history));
-  serve(API.history.output, (c) =>
+  const askTool = (c: Context<HttpEnv>, sent: Pick<HistoryQuery, 'body'> = {}): Promise<Response> =>
     askToolOf(c, { clock, history }, async () => {
       // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
       const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;
       const closed = Object.entries(TABLE_ACCESS)
         .flatMap(([table, { scope }]) => (hasScope(c.get('scopes'), scope) ? [] : table))
         .join();
-      return queryOf(c, prefix, { behind: refusal?.message ?? '', closed });
-    }),
-  );
+      return { ...queryOf(c, prefix, { behind: refusal?.message ?? '', closed }), ...sent };
+    });
+  serve(API.history.output, (c) => askTool(c));
+  serve(API.history.whatIf, async (c) => {
+    const bytesMax = Math.min(WHAT_IF_BYTES_MAX, c.get('work').bodyBytesMax);
+    const read = await bytesBody(c, bytesMax);
+    if (!read.ok && read.status === 413)
+      return problem(
+        c,
+        413,
+        `the request with its files exceeds ${bytesMax} bytes: run the command on a data directory`,
+      );
+    if (!read.ok) return refusedBody(c, read);
+    if (c.req.query('not_leader') === 'true' && node.status().role === 'leader')
+      return problem(c, 421, 'this member is the leader');
+    // The history thread parses the body, so that a large body does not hold up the node.
+    return askTool(c, { body: read.value.bytes });
+  });
   serve(API.history.readings, (c) => {
     const series = normalSeriesName(c.req.query('series') ?? '');
     if (series === null)

@@ -15,6 +15,7 @@ import {
 } from './operation.ts';
 import { REVIEW_OPERATION } from './review.ts';
 import { storiesSchema } from './stories.ts';
+import { whatIfRequestSchema } from './what-if-request.ts';
 
 /** One line of `GET /tocsin/v1/history/timeline`. The last line has `what: "end"`. */
 export const timelineLineSchema = z
@@ -128,6 +129,7 @@ export const HISTORY_PATHS = {
   review: `${TOCSIN_API}/history/review`,
   shifts: `${TOCSIN_API}/history/shifts`,
   output: `${TOCSIN_API}/history/output`,
+  whatIf: `${TOCSIN_API}/history/what-if`,
 } as const;
 
 /**
@@ -155,6 +157,21 @@ export interface RecentReadings {
   readonly at: readonly number[];
   readonly values: readonly number[];
 }
+
+const TOOL_PARAMETERS = [
+  inQuery(
+    'catch_up',
+    'If `true`, the member first waits up to 10 seconds to catch up with the leader. If that fails, the output begins with a warning.',
+  ),
+  inQuery(
+    'progress',
+    'If `true`, the response has lines with `progress`, and the query waits for its turn without a time limit. The response may then begin before the query does, and report a refusal in a line with `refused`.',
+  ),
+  inQuery(
+    'columns',
+    "The width of the client's terminal, to which `replay` and `explain` wrap their lines.",
+  ),
+];
 
 /** The operations that the history thread answers from the journal or the log. */
 export const HISTORY_OPERATIONS = {
@@ -256,19 +273,26 @@ export const HISTORY_OPERATIONS = {
           z.array(z.string()),
         ),
       ),
+      ...TOOL_PARAMETERS,
+    ],
+    answer: { 'application/x-ndjson': toolLineSchema },
+  },
+  whatIf: {
+    method: 'POST',
+    path: '/history/what-if',
+    scope: 'what-if',
+    hasLargeBody: true,
+    catchUp: 'by-route',
+    summary:
+      'The output of `tocsin what-if` or `tocsin tune` on the data of this node. It changes nothing.',
+    parameters: [
+      ...TOOL_PARAMETERS,
       inQuery(
-        'catch_up',
-        'If `true`, the member first waits up to 10 seconds to catch up with the leader. If that fails, the output begins with a warning.',
-      ),
-      inQuery(
-        'progress',
-        'If `true`, the response has lines with `progress`, and the query waits for its turn without a time limit. The response may then begin before the query does, and report a refusal in a line with `refused`.',
-      ),
-      inQuery(
-        'columns',
-        "The width of the client's terminal, to which `replay` and `explain` wrap their lines.",
+        'not_leader',
+        'If `true`, the leader answers 421, so that the client can ask a follower.',
       ),
     ],
+    body: json(whatIfRequestSchema),
     answer: { 'application/x-ndjson': toolLineSchema },
   },
 } satisfies Operations;

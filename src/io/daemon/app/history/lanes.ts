@@ -18,6 +18,8 @@ export const LANE_WIDTHS = {
   summary: 2,
   /** The other command-line tools, and timelines that may fold the log. */
   tool: 2,
+  /** `what-if` and `tune`, which hold several states and may run for hours. */
+  whatIf: 1,
   /** This must be 1, because all previews share one cached reader. */
   preview: 1,
   /** Earlier states. This must be 1, because all such queries share one `PastNode`. */
@@ -58,6 +60,8 @@ export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
       return isQuick ? 'view' : 'story';
     case HISTORY_PATHS.output:
       return LANE_BY_TOOL.get(searchParams.get('arg')) ?? 'tool';
+    case HISTORY_PATHS.whatIf:
+      return 'whatIf';
     default:
       return 'past';
   }

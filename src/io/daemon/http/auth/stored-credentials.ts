@@ -47,7 +47,9 @@ export class StoredCredentials {
     this.lastUses.set(row, clientTime(node));
     const scopes = (): readonly Scope[] | null => {
       const token = get(node.view().state.tokens, name);
-      return token?.hash === hash && !hasExpired(token, clientTime(node)) ? scopesOfStored(token.scopes) : null;
+      return token?.hash === hash && !hasExpired(token, clientTime(node))
+        ? scopesOfStored(token.scopes)
+        : null;
     };
     return {
       actor: actorOf('token', name),

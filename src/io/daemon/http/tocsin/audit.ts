@@ -1,7 +1,7 @@
 /** Serves `GET /audit`, which lists the recorded actions and their actors, newest first. */
 
-import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import type { Context } from 'hono';
+import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { auditEvents, oldestAudited } from '../../../../projections/fold/state/audit.ts';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { AuditEvent } from '../../../../projections/fold/state/state.ts';

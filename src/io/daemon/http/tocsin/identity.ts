@@ -1,10 +1,10 @@
 /** Identifies the principal of a request, and serves `/me` and `/access`, which tell a client who it is. */
 
 import type { Context } from 'hono';
+import { STORED_SCOPES } from '../../../../commands/cluster/roles.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
-import { STORED_SCOPES } from '../../../../commands/cluster/roles.ts';
 import { hasScope, type Principal } from '../../../base/ports/principal.ts';
 import { SCOPES, type Scope } from '../../../base/ports/sign-in.ts';
 import { mayAct, type Action, type Target } from '../../../service/actions/may-act.ts';

@@ -1,8 +1,8 @@
 /** The timeline events of the cluster itself: new leaders, gaps, lost readings, administration and ignored commands. */
 
-import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { z } from 'zod';
 import { actorText } from '../../../../commands/actor.ts';
+import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { leaderBegan, longGapBefore } from '../../../../projections/fold/state/time/gaps.ts';
 import type { Administered } from '../../../../projections/fold/state/transitions.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
@@ -186,7 +186,14 @@ export const admin = defineEvent(
     concerns: () => false,
     fromTransition: {
       admin: ({ action, actor = null, detail, subject }, position) => [
-        { ...position, what: 'admin', action, subject, detail: shownDetail({ action, detail }), actor },
+        {
+          ...position,
+          what: 'admin',
+          action,
+          subject,
+          detail: shownDetail({ action, detail }),
+          actor,
+        },
       ],
     },
     alwaysEmittedBy: { admin: (command) => [command] },

@@ -1,9 +1,9 @@
 /** The audit table: the most recent actions of users and who performed them, keyed by sequence number. */
 
-import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { actorText, type Actor } from '../../../../commands/actor.ts';
 import type { CredentialAction } from '../../../../commands/cluster/accounts.ts';
 import type { AdminAction } from '../../../../commands/cluster/admin.ts';
+import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { rowsOf, type PagedTable } from '../store/paged-table.ts';
 import { numbered, section } from './layout.ts';
 

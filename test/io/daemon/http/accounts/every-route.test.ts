@@ -24,9 +24,15 @@ const CLIENTS: Record<
   viewer: [READ, ({ join }) => join('ana', 'viewer')],
   responder: [[...READ, 'silence'], ({ join }) => join('ana')],
   editor: [[...READ, 'silence', 'define'], ({ join }) => join('ana', 'editor')],
-  admin: [[...READ, 'silence', 'define', 'push', 'what-if', 'admin'], ({ join }) => join('ana', 'admin')],
+  admin: [
+    [...READ, 'silence', 'define', 'push', 'what-if', 'admin'],
+    ({ join }) => join('ana', 'admin'),
+  ],
   'a token for pushes': [['any', 'push'], ({ token }) => token({ name: 'a', scopes: ['push'] })],
-  'a token for what-ifs': [[...READ, 'what-if'], ({ token }) => token({ name: 'a', scopes: ['what-if'] })],
+  'a token for what-ifs': [
+    [...READ, 'what-if'],
+    ({ token }) => token({ name: 'a', scopes: ['what-if'] }),
+  ],
   'a revoked token': [
     null,
     async ({ ok, token }) => {
@@ -47,7 +53,7 @@ const CLIENTS: Record<
   "a leaver's password": [null, leaver(() => basic('ana'))],
 };
 
-it.for(Object.entries(CLIENTS))('%s', async ([, [scopes, make]]) => {
+it.for(Object.entries(CLIENTS))('%s', async ([name, [scopes, make]]) => {
   const site = await openSite();
   const client = await make(site);
   const secrets = [
@@ -71,7 +77,9 @@ it.for(Object.entries(CLIENTS))('%s', async ([, [scopes, make]]) => {
     );
     shown += text;
     outcomes[route] = status === 401 || status === 403 ? status : 'allowed';
-    const isAllowed = scopes?.includes(scope) === true && !route.endsWith('/backup');
+    // A token is no person, so it has no channels and no password.
+    const isClosed = route.endsWith('/backup') || (name.includes('token') && route.includes('/me/'));
+    const isAllowed = scopes?.includes(scope) === true && !isClosed;
     expected[route] = isAllowed ? 'allowed' : scopes === null ? 401 : 403;
   }
   expect(outcomes).toEqual(expected);

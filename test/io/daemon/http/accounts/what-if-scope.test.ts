@@ -15,7 +15,9 @@ it('a stored token keeps its rights, and an earlier release gives it none that i
     const rights = (scopes) => SCOPES.filter((scope) => hasScope(scopes, scope));
     expect(rights(scopesOfStored(stored))).toEqual(rights(given));
     expect(stored.length).toBeLessThanOrEqual(released.length);
-    expect(stored.filter((scope) => !released.includes(scope) || !hasScope(given, scope))).toEqual([]);
+    expect(stored.filter((scope) => !released.includes(scope) || !hasScope(given, scope))).toEqual(
+      [],
+    );
   }
 });
 

@@ -1,0 +1,120 @@
+/** What a member does with the request for a what-if: it reads only the files of the request, and shows no secret. */
+
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { expect, test } from 'vitest';
+import { COMMANDS } from '../../../src/io/cli/command-list.ts';
+import { NODE_FLAGS } from '../../../src/io/cli/history/node-flags.ts';
+import { runTool, runWhatIf } from '../../../src/io/cli/node-tools.ts';
+import { whatIfRequest } from '../../../src/io/cli/what-if/remote-request.ts';
+import { readConfigFile } from '../../../src/io/config/files/file.ts';
+import { filesOf, packConfig } from '../../../src/io/config/files/sent-files.ts';
+import { laneOf } from '../../../src/io/daemon/app/history/lanes.ts';
+import { WHAT_IF_BYTES_MAX } from '../../../src/io/service/api/what-if-request.ts';
+import { openHarness } from '../daemon/http/harness.ts';
+import { FILE, incident, recorded, scenarioWith } from '../replay/incident.ts';
+import { temporaryFolder } from './recording.ts';
+
+async function memberWith(scenario = incident()) {
+  const node = { directory: await recorded(scenario), lastIndex: scenario.log.length };
+  const ask = async (body: unknown) => {
+    const answer = await runWhatIf(Buffer.from(JSON.stringify(body)), node);
+    return { status: answer.status, text: await answer.text() };
+  };
+  return { node, ask };
+}
+
+test('the files of a request give the same configuration as the disk, and include no secret file', async () => {
+  const folder = await temporaryFolder();
+  await mkdir(`${folder}/ci/rules`, { recursive: true });
+  const files = {
+    'ci/new.yml': `${FILE}
+templates: ['../*.tmpl', 'none/*']
+intakes: [{name: a, key_file: key}, {name: b, key_file: only-in-production}]
+monitors: [{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['./rules/*.yml']}}]`,
+    'ci/key': 'a-key-of-enough-characters',
+    'ci/rules/a.yml': 'groups: [{name: g, rules: [{alert: Down, expr: up == 0}]}]',
+    'a.tmpl': '{{ define "a" }}text{{ end }}',
+  };
+  for (const [name, text] of Object.entries(files)) await writeFile(`${folder}/${name}`, text);
+  const file = `${folder}/ci/new.yml`;
+  const ofDisk = await readConfigFile({ file });
+  expect(ofDisk).toMatchObject({ ok: true, summary: expect.stringContaining('1 alerting rule') });
+
+  const { sent } = await packConfig(file, '--config');
+  await rm(`${folder}/ci`, { recursive: true });
+  const ofRequest = await readConfigFile({ file }, '--config', filesOf(sent));
+
+  expect(ofRequest.command).toEqual(ofDisk.command);
+  expect(sent.files).toHaveLength(3);
+  expect(JSON.stringify(sent)).not.toContain(files['ci/key']);
+});
+
+test('a member reads no file of its own that a request names', async () => {
+  const [{ ask }, folder] = [await memberWith(), await temporaryFolder()];
+  const own = `${folder}/own.yml`;
+  await writeFile(own, '{{ content_of_the_member');
+  const withFile = (text: string, patterns = []) =>
+    ask({
+      args: ['what-if', '--config', 'new.yml'],
+      config: { files: [{ path: 'new.yml', text: FILE + text }], patterns },
+    });
+  const rules = `monitors: [{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['${own}']}}]`;
+  const listed = [{ pattern: own, paths: [own] }];
+
+  for (const answer of [
+    await ask({ args: ['what-if', '--config', own] }),
+    await ask({ args: ['replay', `--what-if=${own}@1`] }),
+    await withFile(`templates: ['${own}']`, listed),
+    await withFile(rules, listed),
+  ])
+    expect(answer.text).toMatch(/own.yml:1:1: is not among the files of the request[^]*"exit":2/);
+  expect((await withFile(`templates: ['${folder}/*']`)).text).toContain('"exit":0');
+  for (const flag of ['--data-dir', '--against', '--out'])
+    expect((await ask({ args: ['replay', '--set', 'a=b', flag, folder] })).status).toBe(400);
+});
+
+test('an edit that makes a recorded secret invalid does not quote it, and other errors keep their reason', async () => {
+  // An earlier release may have accepted a value that this release refuses, and so would quote.
+  const source = FILE.replace("'http://127.0.0.1:1/chat'", "'http://127.0.0.1:1/{{ hunter2 }}'");
+  const scenario = scenarioWith();
+  scenario.append({ kind: 'config', ...scenario.state.config.command, source }).wait('1m');
+  const { ask } = await memberWith(scenario);
+
+  const { text } = await ask({ args: ['what-if', '--set', 'checks.HighCpu.for=1s'] });
+  const ordinary = await ask({ args: ['what-if', '--set', 'route.receiver=nobody'] });
+
+  expect(text).toContain('receivers[0].webhook_configs[0].url: is not valid; the reason is not shown');
+  expect(text).not.toContain('hunter2');
+  expect(ordinary.text).toContain('there is no receiver \\"nobody\\"');
+});
+
+test('the route for readers runs no what-if, and the route for what-ifs runs nothing else', async () => {
+  const { ask, node } = await memberWith();
+
+  for (const args of [['what-if'], ['tune'], ['replay', '--without=check:HighCpu']])
+    expect(runTool(args, node).status).toBe(400);
+  for (const body of [{ args: ['log'] }, { args: ['replay'] }, { args: 'tune' }, null])
+    expect((await ask(body)).status).toBe(400);
+  const lanes = ['what-if', 'output?arg=replay'].map((end) => laneOf({ url: `/tocsin/v1/history/${end}` }));
+  expect(lanes).toEqual(['whatIf', 'tool']);
+});
+
+test.for(['what-if', 'tune'])('a member accepts every flag of %s', async (name) => {
+  const { options } = await COMMANDS[name].load({}, () => undefined);
+
+  expect(NODE_FLAGS[name]).toEqual(expect.arrayContaining(options.map(({ long }) => long)));
+});
+
+test('the client and the member refuse a request over the limit', async () => {
+  const [folder, harness] = [await temporaryFolder(), await openHarness()];
+  // JSON needs six bytes for each control character.
+  for (const name of 'ab') await writeFile(`${folder}/${name}.tmpl`, '\x01'.repeat(800_000));
+  await writeFile(`${folder}/new.yml`, `${FILE}templates: ['*.tmpl']`);
+
+  const request = await whatIfRequest(['what-if', '--config', `${folder}/new.yml`]);
+  const body = ' '.repeat(WHAT_IF_BYTES_MAX + 1);
+  const answer = await harness.request('/tocsin/v1/history/what-if', { method: 'POST', body });
+
+  expect(request).toMatchObject({ ok: false, hint: 'run the command on a data directory' });
+  expect(answer).toMatchObject({ status: 413, text: expect.stringContaining('data directory') });
+});

@@ -1,0 +1,84 @@
+/** `what-if` and `tune` with `--url`, on a running cluster, with the token of a CI job. */
+
+import { createHash } from 'node:crypto';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { inProcess } from '../in-process.ts';
+import { configFile, leaderOf, Receiver, scratch, start, together, until } from '../program.ts';
+
+const fileOf = (receiver: string, above: number, more = ''): string => `
+route: {receiver: team, group_wait: 0s}
+receivers: [{name: team, webhook_configs: [{${receiver}}]}]
+checks: [{name: Hot, series: 'rack.*', above: ${above}}]
+${more}`;
+
+async function notified(inbox: Receiver, url: string, headers = {}): Promise<void> {
+  const push = { method: 'POST', body: 'rack.a 95', headers };
+  await until(async () => (await fetch(`${url}/tocsin/v1/observations`, push)).ok);
+  await until(async () => {
+    const answer = await fetch(`${url}/tocsin/v1/notifications`, { headers });
+    return inbox.notifications.length === 1 && (await answer.text()).includes('"delivered"');
+  });
+}
+
+it('a token with the scope what-if gets the answer of the data directory, and a token with read does not', async () => {
+  const [folder, inbox] = [await scratch(), await Receiver.listen()];
+  const tokens = ['what-if', 'read', 'admin'].map((name) => {
+    return { name, scopes: [name], sha256: createHash('sha256').update(name).digest('hex') };
+  });
+  await writeFile(`${folder}/web.yml`, JSON.stringify({ tokens }));
+  for (const { name } of tokens)
+    await writeFile(`${folder}/${name}.yml`, `authorization: {credentials: ${name}}`);
+  const config = await configFile(folder, fileOf(`url: '${inbox.url}'`, 90));
+  const dataDir = `${folder}/n1`;
+  const n1 = await start({ config, dataDir, flags: ['--web-config', `${folder}/web.yml`] });
+  await notified(inbox, n1.url(''), { authorization: 'Bearer admin' });
+  await mkdir(`${folder}/checkout`);
+  const changed = `${folder}/checkout/new.yml`;
+  await writeFile(changed, fileOf('url_file: only-in-production', 99, 'templates: ["*.tmpl"]'));
+  await writeFile(`${folder}/checkout/a.tmpl`, '{{ define "a" }}text{{ end }}');
+  const ask = (token: string, ...args: readonly string[]) =>
+    inProcess(...args, '--url', n1.url(''), '--web-client-config', `${folder}/${token}.yml`);
+
+  for (const [code, tool, ...flags] of [
+    [1, 'what-if', '--config', changed, '--fail-if-lost'],
+    [1, 'replay', `--what-if=${changed}@-1h`, '-o', 'csv'],
+    [0, 'replay', '--set', 'checks.Hot.above=91'],
+    [2, 'what-if', '--set', 'route.receiver=nobody'],
+    [2, 'what-if', '--config', `${folder}/missing.yml`],
+    [0, 'tune', '--check', 'Hot', '--above', '80,99'],
+  ] as const) {
+    const remote = await ask('what-if', tool, ...flags);
+    expect(remote).toEqual({ ...(await inProcess(tool, dataDir, ...flags)), code });
+  }
+  expect(await ask('read', 'replay', '--set', 'checks.Hot.above=91')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('scope what-if is required'),
+  });
+  expect((await ask('what-if', 'what-if', '--sett', 'a=b')).code).toBe(2);
+  expect((await ask('what-if', 'replay')).stdout).toContain('Hot');
+  expect(inbox.notifications).toHaveLength(1);
+});
+
+it('a follower answers, and the leader only if no follower can', async () => {
+  const [folder, inbox] = [await scratch(), await Receiver.listen()];
+  const config = await configFile(folder, fileOf(`url: '${inbox.url}'`, 90));
+  const n1 = await start({ config, dataDir: `${folder}/n1` });
+  const flags = ['--join', n1.addresses.peer];
+  const n2 = await start({ config, dataDir: `${folder}/n2`, name: 'n2', flags });
+  await together([n1, n2]);
+  await notified(inbox, n1.url(''));
+  const [leader, follower] = (await leaderOf([n1, n2])) === n1 ? [n1, n2] : [n2, n1];
+  const ask = (...urls: readonly string[]) =>
+    inProcess('what-if', '--set', 'checks.Hot.above=99', '--url', urls.join());
+
+  const [byFollower, byLeader] = [
+    await ask(leader.url(''), follower.url('')),
+    // This address answers as a member does that lacks the route.
+    await ask(follower.url('/earlier-release'), leader.url('')),
+  ];
+
+  expect(byFollower.stderr).toContain(`the answer comes from ${follower.url('')}`);
+  expect(byLeader.stderr).toContain(`the answer comes from ${leader.url('')}`);
+  expect(byLeader).toMatchObject({ code: 1, stdout: byFollower.stdout });
+});
