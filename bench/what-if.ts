@@ -6,6 +6,7 @@
  *
  * Prints each mismatch, and JSON lines. Exits with 1 if there is a mismatch.
  *
+ * With `--member`, it then runs what-ifs on the members of a real cluster, and measures whether pages are late meanwhile.
  * With `--release`, it then compares the speed of `tocsin tune` with release 0.4.0, which takes some minutes.
  */
 
@@ -19,12 +20,14 @@ import { predictShadow } from '../test/io/replay/shadow-oracle.ts';
 import { simulate } from '../test/support/simulator/simulation.ts';
 import { CONFIG } from '../test/system/sim/runs.ts';
 import { compareTune } from './replay/against-release.ts';
+import { measureOnMembers } from './replay/on-members.ts';
 
 const { values } = parseArgs({
   options: {
     seeds: { type: 'string', default: '20' },
     shadows: { type: 'string', default: '10' },
     seed: { type: 'string', default: '1' },
+    member: { type: 'boolean', default: false },
     release: { type: 'boolean', default: false },
   },
 });
@@ -35,6 +38,7 @@ const SHADOW_TOLERANCE_MS = 250;
 freezeStates(false);
 await nullProofs();
 await shadows();
+if (values.member) await measureOnMembers();
 if (values.release) await compareTune();
 
 async function nullProofs(): Promise<void> {

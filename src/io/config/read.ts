@@ -23,7 +23,7 @@ import { Reader } from './reader.ts';
 import { readRulePatterns, type RulePattern } from './rule-files/rule-files.ts';
 import type { SchedulePosition } from './schedule-gaps.ts';
 import { isSecret } from './secret-keys.ts';
-import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
+import { withSecretsOf, withUrlStandIns, type Environment } from './secrets-of-environment.ts';
 import { ALERTMANAGER_SECTIONS, IGNORED_SECTIONS, SECTIONS } from './sections.ts';
 import { readChecks } from './sections/checks.ts';
 import { withDeliveryFailures } from './sections/delivery-failures.ts';
@@ -60,6 +60,8 @@ export interface ReadConfigOptions {
   readonly localZone?: string;
   /** The variables that replace `${NAME}` in secrets. Without this option, `${NAME}` is left as it is. */
   readonly environment?: Environment;
+  /** If true, a secret URL with `${NAME}` is accepted without its variables. Only a what-if, which sends nothing, may set this. */
+  readonly isSimulated?: boolean;
   /**
    * If true, an unusable `key_file` or `metric_prefix_file` is a problem. Tools that receive no pings or readings do
    * not need these files.
@@ -118,6 +120,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     isRecorded: options.isRecorded,
     prepare: (sections, found) => {
       const prepared = options.prepare?.(sections) ?? sections;
+      if (options.isSimulated === true) return withUrlStandIns(prepared);
       return withSecretsOf(options.environment ?? null, prepared, found);
     },
   });

@@ -20,17 +20,39 @@ export function withSecretsOf(
   reader: Pick<Reader, 'problem'>,
 ): Fields {
   if (environment === null) return sections;
+  return withEachSecret(sections, (text, path) =>
+    text.replace(VARIABLE, (whole, name: string) => {
+      const found = environment[name];
+      if (found !== undefined) return found;
+      const message = `the environment has no variable ${name}`;
+      reader.problem(path, message, 'set it for this process, or write the value');
+      return whole;
+    }),
+  );
+}
+
+/**
+ * Replaces each secret URL that needs variables with a URL that leads nowhere. A what-if sends nothing, so it can then
+ * read a file whose variables it does not have. Other secrets are valid with `${NAME}` in them.
+ */
+export function withUrlStandIns(sections: Fields): Fields {
+  return withEachSecret(sections, (text, path) => {
+    const isUrl = /(^|_)url$/.test(String(path.at(-1)));
+    const isIncomplete = isUrl && text.search(VARIABLE) >= 0 && !URL.canParse(text);
+    return isIncomplete
+      ? `https://variable.invalid/${encodeURIComponent(text.toWellFormed())}`
+      : text;
+  });
+}
+
+const VARIABLE = /\$\{(\w+)\}/g;
+
+function withEachSecret(sections: Fields, replace: (text: string, path: Path) => string): Fields {
   const filled = (value: Value, path: Path): Value => {
     if (value === null) return null;
     if (value instanceof Scalar) {
       if (!isSecret(path.filter((step) => typeof step === 'string'))) return value;
-      const text = value.text.replace(/\$\{(\w+)\}/g, (whole, name: string) => {
-        const found = environment[name];
-        if (found !== undefined) return found;
-        const message = `the environment has no variable ${name}`;
-        reader.problem(path, message, 'set it for this process, or write the value');
-        return whole;
-      });
+      const text = replace(value.text, path);
       return text === value.text ? value : new Scalar(text, false);
     }
     if (isFields(value)) return filledFields(value, path);

@@ -8,8 +8,10 @@ import { runTool, runWhatIf } from '../../../src/io/cli/node-tools.ts';
 import { whatIfRequest } from '../../../src/io/cli/what-if/remote-request.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
 import { filesOf, packConfig } from '../../../src/io/config/files/sent-files.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
 import { laneOf } from '../../../src/io/daemon/app/history/lanes.ts';
 import { WHAT_IF_BYTES_MAX } from '../../../src/io/service/api/what-if-request.ts';
+import { Scenario } from '../../support/scenario.ts';
 import { openHarness } from '../daemon/http/harness.ts';
 import { FILE, incident, recorded, scenarioWith } from '../replay/incident.ts';
 import { temporaryFolder } from './recording.ts';
@@ -83,9 +85,28 @@ test('an edit that makes a recorded secret invalid does not quote it, and other 
   const { text } = await ask({ args: ['what-if', '--set', 'checks.HighCpu.for=1s'] });
   const ordinary = await ask({ args: ['what-if', '--set', 'route.receiver=nobody'] });
 
-  expect(text).toContain('receivers[0].webhook_configs[0].url: is not valid; the reason is not shown');
+  expect(text).toContain(
+    'receivers[0].webhook_configs[0].url: is not valid; the reason is not shown',
+  );
   expect(text).not.toContain('hunter2');
   expect(ordinary.text).toContain('there is no receiver \\"nobody\\"');
+});
+
+test('a configuration whose secrets are variables can be edited and replaced without the variables', async () => {
+  const source = FILE.replace('http://127.0.0.1:1/chat', '${CHAT}').replace(
+    ':1/web',
+    ':${PORT}/web',
+  );
+  const environment = { CHAT: 'http://127.0.0.1:1/hunter2', PORT: '1' };
+  const { command } = readConfig(source, { file: 'tocsin.yml', environment });
+  const scenario = new Scenario({ config: null }).append({ kind: 'config', ...command });
+  const { ask } = await memberWith(scenario.readings({ 'servers.a.cpu': 95 }).wait('5m'));
+  const config = { files: [{ path: 'new.yml', text: source }] };
+
+  for (const flag of ['--set=checks.HighCpu.above=91', '--config=new.yml'])
+    expect((await ask({ args: ['what-if', flag], config })).text).toContain(
+      '1 in A, 1 in B; nothing would differ',
+    );
 });
 
 test('the route for readers runs no what-if, and the route for what-ifs runs nothing else', async () => {
@@ -95,7 +116,9 @@ test('the route for readers runs no what-if, and the route for what-ifs runs not
     expect(runTool(args, node).status).toBe(400);
   for (const body of [{ args: ['log'] }, { args: ['replay'] }, { args: 'tune' }, null])
     expect((await ask(body)).status).toBe(400);
-  const lanes = ['what-if', 'output?arg=replay'].map((end) => laneOf({ url: `/tocsin/v1/history/${end}` }));
+  const lanes = ['what-if', 'output?arg=replay'].map((end) =>
+    laneOf({ url: `/tocsin/v1/history/${end}` }),
+  );
   expect(lanes).toEqual(['whatIf', 'tool']);
 });
 
@@ -107,9 +130,9 @@ test.for(['what-if', 'tune'])('a member accepts every flag of %s', async (name) 
 
 test('the client and the member refuse a request over the limit', async () => {
   const [folder, harness] = [await temporaryFolder(), await openHarness()];
-  // JSON needs six bytes for each control character.
-  for (const name of 'ab') await writeFile(`${folder}/${name}.tmpl`, '\x01'.repeat(800_000));
-  await writeFile(`${folder}/new.yml`, `${FILE}templates: ['*.tmpl']`);
+  // JSON needs six bytes for each control character, and two for each quotation mark.
+  await writeFile(`${folder}/a.tmpl`, '\x01'.repeat(1_000_000));
+  await writeFile(`${folder}/new.yml`, `${FILE}templates: [a.tmpl]\n# ${'"'.repeat(1_500_000)}`);
 
   const request = await whatIfRequest(['what-if', '--config', `${folder}/new.yml`]);
   const body = ' '.repeat(WHAT_IF_BYTES_MAX + 1);

@@ -151,7 +151,11 @@ async function printAnswer(
   };
   const began = performance.now();
   try {
-    const answer = await send(`${url}?${query}`, { web, silenceMsMax, ...(isWhatIf && { method: 'POST', body: asked.body }) });
+    const answer = await send(`${url}?${query}`, {
+      web,
+      silenceMsMax,
+      ...(isWhatIf && { method: 'POST', body: asked.body }),
+    });
     const { body, status } = answer;
     if (status !== 200) {
       const json = jsonOf(await textOf(answer), status);

@@ -182,7 +182,7 @@ interface ReadFile {
 }
 
 async function read(file: string): Promise<ReadFile> {
-  const config = await readConfigFile({ file }, 'the command line');
+  const config = await readConfigFile({ file, isSimulated: true }, 'the command line');
   if (!config.ok) throw new CommandFailed(EXIT.usage, config.problems.map(problemText).join('\n'));
   const { source } = config.command;
   const sections = sectionsOf(source);
@@ -202,6 +202,7 @@ function withSome(
   some: readonly Difference[],
 ): ApplyConfig | null {
   const edited = readConfig(source, {
+    isSimulated: true,
     file,
     isRecorded: true,
     prepare: () => withDifferences(sections, some),

@@ -47,7 +47,7 @@ export function withEditsInDefinition(
   const coming = comingOf(usesOf(definition).flatMap(targetsOf));
   const contextOf = (source: string): DefinitionContext => {
     const file = hasIntegrations(kind)
-      ? readConfig(source, { file: applied.origin, isRecorded: true })
+      ? readConfig(source, { file: applied.origin, isRecorded: true, isSimulated: true })
       : null;
     return { applied, classicNames: false, coming, ...(file?.ok && { global: file.global }) };
   };

@@ -270,6 +270,7 @@ function callbacksOf(
   { stderr }: Terminals,
 ): TuneCallbacks {
   const finder = allSeries ? undefined : new QuietSeriesFinder(recording);
+  const diagnostics = new Output(stderr);
   return {
     runWhatIfs: async function* (trials) {
       const progress = new Progress(stderr, recording, { kind: 'time', at: span.end });
@@ -281,7 +282,7 @@ function callbacksOf(
         yield result;
       }
     },
-    onNotes: (notes) => new Output(stderr).lines(notes.map((note) => `note: ${note}`)),
+    onNotes: (notes) => diagnostics.lines(notes.map((note) => `note: ${note}`)),
   };
 }
 

@@ -70,6 +70,7 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
       file: origin,
       externalUrl,
       isRecorded: true,
+      isSimulated: true,
       prepare: (given) =>
         edits.reduce((sections, edit) => {
           const edited = withEdit(sections, edit);

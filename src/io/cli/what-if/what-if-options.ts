@@ -194,7 +194,7 @@ async function fileOf(
 ): Promise<Parsed<RequestedChange>> {
   const { DISK, readConfigFile } = await import('../../config/files/file.ts');
   const [file, point] = fileAndPoint(text, files ?? DISK);
-  const read = await readConfigFile({ file }, '--what-if', files);
+  const read = await readConfigFile({ file, isSimulated: true }, '--what-if', files);
   if (!read.ok) return bad(read.problems.map(problemText).join('\n'));
   const from = point === null ? good(null) : await timeOf(recording, point, clock);
   if (!from.ok) return from;

@@ -37,7 +37,7 @@ export async function packConfig(file: string, flag: string): Promise<Packed> {
       return paths;
     },
   };
-  const read = await readConfigFile({ file }, flag, files);
+  const read = await readConfigFile({ file, isSimulated: true }, flag, files);
   if (!read.ok) return read;
   const hashOf = ({ kind, position }: KeyFile): string =>
     read.command.config[kind]?.[position]?.keyHash ?? '';

@@ -78,7 +78,8 @@ it.for(Object.entries(CLIENTS))('%s', async ([name, [scopes, make]]) => {
     shown += text;
     outcomes[route] = status === 401 || status === 403 ? status : 'allowed';
     // A token is no person, so it has no channels and no password.
-    const isClosed = route.endsWith('/backup') || (name.includes('token') && route.includes('/me/'));
+    const isClosed =
+      route.endsWith('/backup') || (name.includes('token') && route.includes('/me/'));
     const isAllowed = scopes?.includes(scope) === true && !isClosed;
     expected[route] = isAllowed ? 'allowed' : scopes === null ? 401 : 403;
   }
