@@ -82,7 +82,7 @@ it('the help of every subcommand has examples, or says where they are', async ()
 });
 
 it('a history tool that cannot ask a running node says so', async () => {
-  const { stderr } = await command(...PROGRAM, 'tune', '--check', 'HighCpu', '--above', '80');
+  const { stderr } = await command(...PROGRAM, 'bisect', '--expect', 'to=team');
 
   expect(stderr).toContain('this command cannot ask a running node');
 });

@@ -131,8 +131,8 @@ test.for(['what-if', 'tune'])('a member accepts every flag of %s', async (name) 
 test('the client and the member refuse a request over the limit', async () => {
   const [folder, harness] = [await temporaryFolder(), await openHarness()];
   // JSON needs six bytes for each control character, and two for each quotation mark.
-  await writeFile(`${folder}/a.tmpl`, '\x01'.repeat(1_000_000));
-  await writeFile(`${folder}/new.yml`, `${FILE}templates: [a.tmpl]\n# ${'"'.repeat(1_500_000)}`);
+  for (const name of 'abcd') await writeFile(`${folder}/${name}.tmpl`, '\x01'.repeat(250_000));
+  await writeFile(`${folder}/new.yml`, `${FILE}templates: ['*.tmpl']\n# ${'"'.repeat(1_500_000)}`);
 
   const request = await whatIfRequest(['what-if', '--config', `${folder}/new.yml`]);
   const body = ' '.repeat(WHAT_IF_BYTES_MAX + 1);

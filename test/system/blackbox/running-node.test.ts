@@ -57,7 +57,7 @@ it('a history tool asks the running node only if it is given no data directory',
   for (const [args, code, message] of [
     [['explain', dataDir], 2, "missing required argument 'alert'"],
     [['explain'], 2, "missing required argument 'alert'"],
-    [['replay', '--set', 'a=1'], 2, '--set needs a data directory'],
+    [['replay', '--against', 'a'], 2, '--against needs a data directory'],
     [['config', 'show', 'dta'], 1, 'dta'],
   ] as const) {
     expect(await inProcess(...args)).toMatchObject({

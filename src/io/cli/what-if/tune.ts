@@ -214,7 +214,7 @@ Exit codes:
 
 Examples:
   tocsin tune /var/lib/tocsin --check Latency --for 5s,10s,15s,30s --from -1d
-  tocsin tune --url http://tocsin-1:9093,http://tocsin-2:9093 --check Latency --for 5s,30s --from -1d
+  tocsin tune --url http://tocsin-2:9093 --check Latency --for 5s,30s --from -1d
   tocsin tune /var/lib/tocsin --check HighLoad --level warning --above 6,8,10
   tocsin tune /var/lib/tocsin --check HighLoad --for '2 of 3,3 of 5'
   tocsin tune /var/lib/tocsin --check Latency --group-wait 5s,30s,1m`;

@@ -42,7 +42,7 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
 
   for (const [code, tool, ...flags] of [
     [1, 'what-if', '--config', changed, '--fail-if-lost'],
-    [1, 'replay', `--what-if=${changed}@-1h`, '-o', 'csv'],
+    [1, 'replay', `--what-if=${changed}@2020-01-01T00:00:00Z`, '-o', 'csv'],
     [0, 'replay', '--set', 'checks.Hot.above=91'],
     [2, 'what-if', '--set', 'route.receiver=nobody'],
     [2, 'what-if', '--config', `${folder}/missing.yml`],
