@@ -30,8 +30,6 @@ const sentConfigSchema = z
   })
   .describe('The files for `--config`. The member reads no file of its own in their place.');
 
-export type SentConfig = z.infer<typeof sentConfigSchema>;
-
 export const whatIfRequestSchema = z.strictObject({
   args: z
     .array(z.string())
