@@ -11,6 +11,7 @@ import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.t
 import { matcherText } from '../../../commands/matchers.ts';
 import { labelsOfLevel } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
 import { instanceKey } from '../../../projections/fold/sources/conditions/instance-rows.ts';
+import { seriesIdIn } from '../../../projections/fold/sources/series/series-ids.ts';
 import { alertLabels, checksOf } from '../../../projections/fold/state/match/checks.ts';
 import { IndexPart, MatcherIndex } from '../../../projections/fold/state/match/matcher-index.ts';
 import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
@@ -34,7 +35,6 @@ import {
   parseAlertOrSeries,
   type AlertQuery,
 } from '../../replay/timeline/alert-filter.ts';
-import { seriesIdIn } from '../../service/queries/checks/series-search.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { TABLE_NAMES, tableListLines, tablesAbout } from './snapshot-table-list.ts';
 

@@ -21,10 +21,10 @@ import { namesFile, readHttpSettings, type HttpSettings } from '../../base/http-
 import { secretsOfUrl } from '../../base/http-client/url-secrets.ts';
 import { Canceller } from '../../base/lib/cancellation.ts';
 import { turnToRender } from '../../base/lib/long-work.ts';
+import { secretsInMaps } from '../../base/lib/text/secret-names.ts';
 import type { Cancellation } from '../../base/ports/cancellation.ts';
 import type { Delivery, DeliveryResult, ReadableMessage } from '../../base/ports/notifier.ts';
 import type { HttpConfig } from '../../base/schema/http-config.ts';
-import { secretsInMaps } from '../../base/schema/secret-names.ts';
 import { TemplateError } from '../../base/template/errors.ts';
 import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyReservation } from './body-memory.ts';

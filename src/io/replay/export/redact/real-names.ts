@@ -4,7 +4,7 @@
  */
 
 import type { CaptureInPart } from '../../../../projections/fold/sources/conditions/input-patterns.ts';
-import { SECRET_NAME } from '../../../base/schema/secret-names.ts';
+import { SECRET_NAME } from '../../../base/lib/text/secret-names.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 
 /** The kinds of strings that are names. Every other kind, such as `destination` or `comment`, still gets a pseudonym. */

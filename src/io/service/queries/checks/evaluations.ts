@@ -22,6 +22,7 @@ import {
   type SharedResults,
 } from '../../../../projections/fold/sources/conditions/instance-series.ts';
 import { firesAtOf } from '../../../../projections/fold/sources/conditions/levels.ts';
+import { seriesIdIn } from '../../../../projections/fold/sources/series/series-ids.ts';
 import {
   NEVER,
   READ_AT,
@@ -51,7 +52,6 @@ import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
 import type { EvaluationAnswer, InstanceState } from '../../api/evaluations.ts';
 import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';
 import { levelReason, reasonsOf, type LevelContext } from './level-reasons.ts';
-import { seriesIdIn } from './series-search.ts';
 import { noReadingSinceEditText, notEvaluatedText } from './unknown-reasons.ts';
 
 type InputAnswer = EvaluationAnswer['inputs'][number];

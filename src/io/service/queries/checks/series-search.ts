@@ -154,13 +154,3 @@ export function* nearestSeries({ series }: State, glob: Glob): Interruptible<rea
     .filter(({ distance }) => distance <= 2 * (best[0]?.distance ?? 0))
     .map(({ name }) => name);
 }
-
-/** Returns the id of a series, or -1. It scans all names, because only a running node has an index of them. */
-export function* seriesIdIn({ series }: State, name: string): Interruptible<number> {
-  for (const [position, page] of pagesIn(series)) {
-    const row = page.rows.indexOf(name);
-    if (row >= 0) return idAt(position, page, row);
-    yield;
-  }
-  return -1;
-}

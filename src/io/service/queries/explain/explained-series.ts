@@ -11,6 +11,7 @@ import {
   type Formula,
 } from '../../../../projections/fold/sources/conditions/formula.ts';
 import { NOT_READ, readTimeOf } from '../../../../projections/fold/sources/series/read-times.ts';
+import { seriesIdIn } from '../../../../projections/fold/sources/series/series-ids.ts';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { exclusionOf, globOfCheck } from '../../../../projections/fold/state/match/exclusions.ts';
 import {
@@ -32,7 +33,7 @@ import { shellQuoted } from '../../../base/lib/text/text.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { termText, thresholdText } from '../checks/formula-text.ts';
 import { distanceTo } from '../checks/pattern-distance.ts';
-import { firstSeries, nearestSeries, seriesIdIn } from '../checks/series-search.ts';
+import { firstSeries, nearestSeries } from '../checks/series-search.ts';
 import { TopN } from '../top-n.ts';
 import {
   checksIn,

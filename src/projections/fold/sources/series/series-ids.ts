@@ -10,7 +10,7 @@
 import type { Facts, State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import { NameIndex } from '../../state/store/name-index.ts';
-import { rowsOf } from '../../state/store/paged-table.ts';
+import { idAt, pagesIn, rowsOf } from '../../state/store/paged-table.ts';
 import type { Transaction } from '../../state/transaction.ts';
 
 /** Builds the index from series names to series ids. */
@@ -76,4 +76,14 @@ export function seriesName(tx: Transaction, id: number): string {
   const name = tx.rowAt('series', id);
   if (name === undefined) throw new Error(`series ${id} has no name`);
   return name;
+}
+
+/** Returns the id of a series, or -1. It scans all names, because only a running node has an index of them. */
+export function* seriesIdIn({ series }: State, name: string): Interruptible<number> {
+  for (const [position, page] of pagesIn(series)) {
+    const row = page.rows.indexOf(name);
+    if (row >= 0) return idAt(position, page, row);
+    yield;
+  }
+  return -1;
 }
