@@ -55,7 +55,7 @@ const WORDING: ReadonlySet<string> = new Set(['annotations', 'changes', 'conditi
 export async function verifyJournal(
   recording: Recording,
   hasReplay: boolean,
-  onProgress: (index: number) => void,
+  onProgress: (index: number) => void = () => undefined,
 ): Promise<JournalReport | null> {
   const { damaged, files } = await listJournal(recording.directories);
   if (files.length + damaged.length === 0) return null;
