@@ -205,6 +205,7 @@ describe('the schema of the configuration', () => {
     'test/released/bbe85f4c.yml',
     'test/released/575f8a6d.yml',
     'test/released/044f716f.yml',
+    'test/released/9b162487b.yml',
   ];
 
   test.each([
