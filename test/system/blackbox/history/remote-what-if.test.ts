@@ -2,7 +2,11 @@
 
 import { createHash } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { HistoryThread } from '../../../../src/io/daemon/app/history/history-thread.ts';
+import { openHarness } from '../../../io/daemon/http/harness.ts';
+import { FILE, recorded, scenarioWith } from '../../../io/replay/incident.ts';
+import { HandClock } from '../../../support/hand-clock.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, leaderOf, Receiver, scratch, start, together, until } from '../program.ts';
 
@@ -81,4 +85,50 @@ it('a follower answers, and the leader only if no follower can', async () => {
   expect(byFollower.stderr).toContain(`the answer comes from ${follower.url('')}`);
   expect(byLeader.stderr).toContain(`the answer comes from ${leader.url('')}`);
   expect(byLeader).toMatchObject({ code: 1, stdout: byFollower.stdout });
+});
+
+it('a what-if ends when its client leaves, and the next what-if gets its turn', async () => {
+  const scenario = scenarioWith(FILE.replace('group_interval: 1m', 'group_interval: 1d'));
+  scenario.readings({ 'servers.a.cpu': 95 });
+  // A what-if can stop only between entries. Growing pauses make months from few entries, and still let it stop soon.
+  for (let i = 0; i < 75; i++)
+    scenario.wait(`${Math.ceil(1.21 ** i)}s`).readings({ 'servers.a.cpu': 95 });
+  const [harness, dataDirectory] = [await openHarness(), await recorded(scenario)];
+  const log = (): void => undefined;
+  const thread = new HistoryThread(
+    new URL('../../../../dist/io/bundle/history-thread.js', import.meta.url),
+    { dataDirectory, classicNames: false, version: '', rollupFolder: '', rollupBytesMax: 0 },
+    {
+      // This clock stands still, so no timeout can end the what-if or its thread.
+      clock: new HandClock(0),
+      logger: { debug: log, info: log, warn: log, error: log },
+      counters: { historyAsked: log },
+      present: () => ({
+        appliedIndex: scenario.log.length,
+        now: 0,
+        offsetMs: 0,
+        status: harness.node.status(),
+      }),
+    },
+  );
+  onTestFinished(() => thread.close());
+  harness.askHistory = (...asked) => thread.ask(...asked);
+  const ask = (...args: readonly string[]) =>
+    fetch(`${harness.url}/tocsin/v1/history/what-if?progress=true`, {
+      method: 'POST',
+      body: JSON.stringify({ args: ['what-if', ...args] }),
+    });
+
+  // Ten ticks a second for months take hours to simulate.
+  const endless = await ask('--set=route.group_interval=100ms');
+  let heard = '';
+  // Leaving the loop closes the connection.
+  for await (const bytes of endless.body) {
+    heard += Buffer.from(bytes).toString();
+    if (heard.includes('"progress"')) break;
+  }
+  const next = await ask('--set=checks.HighCpu.above=91', '--to=2026-01-05T00:30:00Z');
+
+  expect(heard).not.toContain('"exit"');
+  expect(await next.text()).toContain('nothing would differ');
 });
