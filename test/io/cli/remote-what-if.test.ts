@@ -11,9 +11,10 @@ import { filesOf, packConfig } from '../../../src/io/config/files/sent-files.ts'
 import { readConfig } from '../../../src/io/config/read.ts';
 import { laneOf } from '../../../src/io/daemon/app/history/lanes.ts';
 import { WHAT_IF_BYTES_MAX } from '../../../src/io/service/api/what-if-request.ts';
+import { define, put } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { openHarness } from '../daemon/http/harness.ts';
-import { FILE, incident, recorded, scenarioWith } from '../replay/incident.ts';
+import { configOf, FILE, incident, recorded, scenarioWith } from '../replay/incident.ts';
 import { temporaryFolder } from './recording.ts';
 
 async function memberWith(scenario = incident()) {
@@ -92,6 +93,24 @@ test('an edit that makes a recorded secret invalid does not quote it, and other 
   expect(ordinary.text).toContain('there is no receiver \\"nobody\\"');
 });
 
+test('an error about a definition of the API does not quote its secret, and other errors keep their reason', async () => {
+  const change = put({ ...configOf(FILE).receivers[0], name: 'api' });
+  // This release refuses the URL, which an earlier release may have accepted.
+  const webhooks = [{ url: 'http://127.0.0.1:1/{{ hunter2 }}' }];
+  const text = JSON.stringify({ name: 'api', webhook_configs: webhooks });
+  const defined = define({ ...change, definition: { ...change.definition, text } });
+  const { ask } = await memberWith(scenarioWith().append(defined).wait('1m'));
+  const withAlerts = async (value: string) =>
+    (await ask({ args: ['what-if', `--set=receivers.api.webhook_configs[0].max_alerts=${value}`] }))
+      .text;
+
+  const [valid, invalid] = [await withAlerts('1'), await withAlerts('many')];
+
+  expect(valid).toContain('webhook_configs[0].url: is not valid; the reason is not shown');
+  expect(invalid).toContain('max_alerts: \\"many\\" is not a whole number');
+  expect(valid + invalid).not.toContain('hunter2');
+});
+
 test('a configuration whose secrets are variables can be edited and replaced without the variables', async () => {
   const source = FILE.replace('http://127.0.0.1:1/chat', '${CHAT}').replace(
     ':1/web',
@@ -140,4 +159,34 @@ test('the client and the member refuse a request over the limit', async () => {
 
   expect(request).toMatchObject({ ok: false, hint: 'run the command on a data directory' });
   expect(answer).toMatchObject({ status: 413, text: expect.stringContaining('data directory') });
+});
+
+test('what-ifs that wait with large files leave memory for a large push', async () => {
+  const harness = await openHarness();
+  const ends: (() => void)[] = [];
+  let onAsked = (): void => undefined;
+  harness.askHistory = () =>
+    new Promise((resolve) => {
+      ends.push(() => resolve({ ok: false, status: 503, message: 'ended' }));
+      onAsked();
+    });
+  const post = (path: string, body: string) => harness.request(path, { method: 'POST', body });
+  const answers = [];
+  const sendWhatIf = () =>
+    new Promise((resolve) => {
+      onAsked = () => resolve('waits');
+      answers.push(post('/tocsin/v1/history/what-if', ' '.repeat(WHAT_IF_BYTES_MAX)));
+      answers.at(-1).then(({ status }) => resolve(status));
+    });
+
+  const states = [await sendWhatIf(), await sendWhatIf(), await sendWhatIf(), await sendWhatIf()];
+  const push = await post('/api/v2/alerts', `[{"labels":{"a":"b"}}${' '.repeat(2_000_000)}]`);
+  ends.shift()();
+  await answers[0];
+  const next = await sendWhatIf();
+  for (const end of ends) end();
+  await Promise.all(answers);
+
+  expect(push.status).toBe(200);
+  expect([...states, next]).toEqual(['waits', 429, 429, 429, 'waits']);
 });

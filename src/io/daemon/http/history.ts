@@ -63,6 +63,8 @@ export function historyRoutes(
       return { ...queryOf(c, prefix, { behind: refusal?.message ?? '', closed }), ...sent };
     });
   serve(API.history.output, (c) => askTool(c));
+  // A what-if holds its body for as long as it waits and runs. Pushes need the rest of the memory for bodies.
+  let whatIfBytes = 0;
   serve(API.history.whatIf, async (c) => {
     const bytesMax = Math.min(WHAT_IF_BYTES_MAX, c.get('work').bodyBytesMax);
     const read = await bytesBody(c, bytesMax);
@@ -75,8 +77,15 @@ export function historyRoutes(
     if (!read.ok) return refusedBody(c, read);
     if (c.req.query('not_leader') === 'true' && node.status().role === 'leader')
       return problem(c, 421, 'this member is the leader');
+    const { bytes } = read.value;
+    if (whatIfBytes > 0 && whatIfBytes + bytes.length > bytesMax) {
+      const message = `the requests of the what-ifs that wait or run would exceed ${bytesMax} bytes: try again later`;
+      return refusedBody(c, { ok: false, status: 429, message });
+    }
+    whatIfBytes += bytes.length;
+    c.get('exchange').onEnd(() => (whatIfBytes -= bytes.length));
     // The history thread parses the body, so that a large body does not hold up the node.
-    return askTool(c, { body: read.value.bytes });
+    return askTool(c, { body: bytes });
   });
   serve(API.history.readings, (c) => {
     const series = normalSeriesName(c.req.query('series') ?? '');

@@ -2,7 +2,10 @@
 
 import { z } from 'zod';
 
-/** The most bytes of a request, with all its files. A configuration has about the same limit in the log. */
+/**
+ * The most bytes of a request with all its files, and of all requests that wait or run on a member. A configuration has
+ * about the same limit in the log.
+ */
 export const WHAT_IF_BYTES_MAX = 8 * 1024 * 1024;
 
 /** The most paths that one pattern may match. No valid configuration has more files. */
