@@ -333,3 +333,25 @@ describe('explain folds the end of the range', () => {
     expect(read.mock.calls.length).toBeGreaterThan(before);
   });
 });
+
+it('keeps the exit code 2 for words that are no valid matchers, and still explains the series', async () => {
+  const name = 'servers./var.disk';
+  const folder = await recorded(send(watched({ above: 95 }, []), [80], name));
+
+  const [series, slip] = [
+    await ask(explainCommand, folder, name),
+    await ask(explainCommand, folder, 'host~web.example.com'),
+  ];
+
+  expect([series.code, slip.code]).toEqual([2, 2]);
+  expect(series.talk).toMatch(/^error: no alert has this name\n[^]*15 short of the threshold/);
+  expect(slip.talk).toMatch(/^error: .* in a matcher .*\nNo reading of the series/);
+});
+
+it('does not know the readings of a range after the log, even if a window reaches back into the log', async () => {
+  const folder = await recorded(watched({ value: 'avg(series, 10m)', above: 95 }, [1, 2]));
+
+  const { code, talk } = await ask(explainCommand, folder, DISK, '--from', time('05:00'));
+
+  expect([code, talk]).toEqual([3, expect.stringContaining('not known whether one arrived')]);
+});

@@ -169,12 +169,13 @@ function failureOf(
     return { exit: EXIT.usage, lines: [`error: ${more} (hint: add matchers or a range)`] };
   }
   if (stories.stories.length > 0 || exit !== EXIT.ok) return null;
-  // The name of a series may have characters that a matcher cannot have.
-  if (syntaxError !== null && stories.series === undefined)
-    return {
-      exit: EXIT.usage,
-      lines: [hasChoices ? 'error: no alert has this name' : syntaxError],
-    };
+  if (syntaxError !== null) {
+    // The name of a series may have characters that a matcher cannot have.
+    const { checks = [], hasArrived, lines = [] } = stories.series ?? {};
+    const isName = hasChoices || hasArrived === true || checks.length > 0;
+    const error = isName ? 'error: no alert has this name' : syntaxError;
+    return { exit: EXIT.usage, lines: [error, ...lines] };
+  }
   const breach = stories.breachesLeftOut === undefined ? 'was in breach' : 'has a recorded breach';
   const error = `error: no alert ${text} fired or ${breach} in this range`;
   return { exit: EXIT.refused, lines: [error, ...noStoryLines(stories)] };

@@ -210,7 +210,11 @@ async function measure(
       },
     });
   }
-  const unknown = scan.unknown.filter((each) => touches(range, each));
+  const unknown = [
+    ...scan.unknown.filter((each) => touches(range, each)),
+    // The search begins early to fill windows, so it may not notice that the range lies after the log.
+    ...cursor.unknown.filter(({ cause }) => cause === 'after the log'),
+  ];
   const isLost = unknown.some(lacksStart);
   const searchedFrom = newest !== null || isLost ? scan.firstAt : null;
   const hasEntries = scan.firstAt !== null && scan.firstAt <= endsAt;
