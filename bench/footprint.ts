@@ -23,8 +23,6 @@ import { fillToLimit } from './soak/at-limit.ts';
 import { Receiver } from './storm/receiver.ts';
 
 const RELEASE = '9b162487b';
-/** The release takes a snapshot every minute, so a shorter time gives the same figures. */
-const RELEASE_MS_MAX = 3 * MINUTE_MS;
 
 const TEXT = { type: 'string' } as const;
 const { values } = parseArgs({
@@ -43,8 +41,7 @@ if ((values.only ?? 'limit') === 'limit') await inScratch(compareAtLimit);
 async function compareWithRelease(): Promise<void> {
   const theirMain = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
   const ours = await costOfCluster(BUNDLED_MAIN, measureMs);
-  const theirs =
-    theirMain === null ? null : await costOfCluster(theirMain, Math.min(measureMs, RELEASE_MS_MAX));
+  const theirs = theirMain === null ? null : await costOfCluster(theirMain, measureMs);
   const row = (what: string, key: keyof Cost, digits: number): void => {
     const ratio = theirs === null ? '' : (ours[key] / theirs[key]).toFixed(2);
     printRow(what, ours[key].toFixed(digits), theirs?.[key].toFixed(digits) ?? '', ratio);
