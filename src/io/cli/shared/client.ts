@@ -9,7 +9,7 @@ import { parseDuration } from '../../base/lib/time/durations.ts';
 import { envOption } from './environment.ts';
 import type { NodeFlags } from './failover.ts';
 import { DELAY_MS_MAX, send, textOf, type HttpAnswer } from './http-request.ts';
-import { urlOption, webClientOption, type UrlList } from './node-address.ts';
+import { urlOption, webClientOption, type UrlList, TOKEN_EXAMPLE } from './node-address.ts';
 import { readWebClient, type WebClient } from './web-client.ts';
 
 /** For the help of a subcommand that has no exit codes of its own. */
@@ -150,7 +150,7 @@ export function errorText(
 
 /** Says what to do about an answer with the status 401. */
 export function credentialsHint({ keyProblem }: HttpAnswer, web: WebClient | undefined): string {
-  const hint = 'put valid credentials in the file of --web-client-config';
+  const hint = `put valid credentials in the file of --web-client-config, such as ${TOKEN_EXAMPLE}`;
   if (keyProblem !== undefined) return `${keyProblem}; or ${hint}`;
   if (web?.authorization) return `the password or token is wrong, revoked or expired; ${hint}`;
   return `${hint}. If the node has --accounts, you can instead run this on its machine, with --url http://127.0.0.1:PORT`;

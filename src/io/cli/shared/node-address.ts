@@ -31,9 +31,12 @@ export function historyNodeOptions(): readonly [url: Option, timeout: Option, we
   return [urlOption(), timeout, webClientOption()];
 }
 
+/** The whole content of a file of `--web-client-config` that sends a token. */
+export const TOKEN_EXAMPLE = '"authorization: {credentials_file: my.token}"';
+
 export function webClientOption(): Option {
   return envOption(
     '--web-client-config <file>',
-    "file with credentials and TLS settings for the node, in the format of amtool's http.config.file",
+    `file with credentials and TLS settings for the node, in the format of amtool's http.config.file, such as ${TOKEN_EXAMPLE}`,
   );
 }
