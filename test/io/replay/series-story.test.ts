@@ -78,12 +78,12 @@ describe('the three causes of a missing page', () => {
 3 readings of the series servers.db3.disk arrived, from 01:00 to 03:00: lowest 80, highest 94, last 90
 The check DiskFull (above 95) matches the series
   The highest reading was 94 at 02:00: 1 short of the threshold
-To list the readings, run: tocsin log --series servers.db3.disk
+To list the readings, an admin can run: tocsin log --series servers.db3.disk
 
 1 reading of the series servers.db1.disk_pct arrived, at 04:00: 99
 No check matched the series in this range
 Similar patterns of checks: servers.*.disk (DiskFull)
-To list the readings, run: tocsin log --series servers.db1.disk_pct
+To list the readings, an admin can run: tocsin log --series servers.db1.disk_pct
 
 No reading of the series servers.db4.disk arrived in this range
 Tocsin did not know the series at the end of the range: it has never arrived, or was forgotten, which happens after series_expiry without a reading
@@ -255,7 +255,9 @@ describe('a series', () => {
       /^No reading .* arrived in this range\n.* arrived after this range/,
     ],
     [['servers.db3.dsik'], /Similar series that have arrived: servers.db3.disk/],
-    [['db3'], /These series contain the word: servers.db3.disk/],
+    [['db3'], /readings of servers.db3.disk arrived|servers.db3.disk.* arrived/i],
+    [['db'], /These series contain the word: servers.db3.disk/],
+    [['db4'], /If db4 is a host: no series that Tocsin knows has that word/],
     [['DiskFul'], /did you mean DiskFull\?/],
     [['backup.duration_ms'], /is not known.*\nTocsin computes this series itself/],
   ])('that is asked for as %j is not called unwatched', async (flags, text) => {

@@ -120,7 +120,7 @@ export async function seriesStory(
     ...outside.slice(1),
     ...(readings === null
       ? []
-      : [`To list the readings, run: tocsin log --series ${shellQuoted(name)}`]),
+      : [`To list the readings, an admin can run: tocsin log --series ${shellQuoted(name)}`]),
   ];
   return {
     name,

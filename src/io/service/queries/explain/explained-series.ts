@@ -11,7 +11,7 @@ import {
   type Formula,
 } from '../../../../projections/fold/sources/conditions/formula.ts';
 import { NOT_READ, readTimeOf } from '../../../../projections/fold/sources/series/read-times.ts';
-import { seriesIdIn } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { seriesIdIn, seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { exclusionOf, globOfCheck } from '../../../../projections/fold/state/match/exclusions.ts';
 import {
@@ -81,7 +81,15 @@ export function* askedSeries(
   if (definedNames(state).includes(word)) return null;
   if (LIKE_A_SERIES.test(name)) return { name };
   const checks = yield* checksMatching(state, { name });
-  return checks.flatMap(globsOf).some(({ literal }) => literal === name) ? { name } : null;
+  if (checks.flatMap(globsOf).some(({ literal }) => literal === name)) return { name };
+  return whole === null ? null : yield* onlySeriesWith(whole, word);
+}
+
+/** Returns the series that has `word` as an element or as the value of a tag, if no other series contains the word. */
+function* onlySeriesWith(state: State, word: string): Interruptible<AskedSeries | null> {
+  const { count, items } = yield* firstSeries(state, { glob: null, text: word.toLowerCase() }, 1);
+  const name = count === 1 ? items[0]?.name : undefined;
+  return name?.split(/[.;=]/).includes(word) === true ? { name } : null;
 }
 
 export interface ParsedExpressionCheck {
@@ -226,7 +234,10 @@ export function* hintOf(
     { glob: null, text: word.toLowerCase() },
     SUGGESTIONS_MAX,
   );
-  if (count === 0) return hint;
+  if (count === 0)
+    return seriesTotal(state.facts) === 0
+      ? hint
+      : `${hint}\nIf ${word} is a host: no series that Tocsin knows has that word in its name`;
   const near = yield* nearestDefinedName(state, word);
   const more = count > items.length ? ` and ${count - items.length} more` : '';
   const names = items.map(({ name }) => name).join(', ');
