@@ -40,6 +40,21 @@ describe('tocsin tune', () => {
     expect(code).toBe(0);
   });
 
+  test('names the alerts that a value would have added or lost', async () => {
+    const scenario = scenarioWith(FILE)
+      .reading('servers.web1.cpu', 85)
+      .reading('servers.web2.cpu', 95)
+      .wait('2m');
+    const quiet = await recorded(scenario.reading('servers.web1.cpu', 1), []);
+
+    const { talk } = await ask(tuneCommand, quiet, '--check', 'HighCpu', '--above', '82,90,99');
+
+    expect(talk.split('\n').filter((line) => line.includes('have fired'))).toEqual([
+      'note: with 82, HighCpu on servers.web1.cpu would also have fired',
+      'note: with 99, HighCpu on servers.web2.cpu would not have fired',
+    ]);
+  });
+
   test('gives each value the same row, also if there are too many values for one fold', async () => {
     const tune = (values: string) =>
       ask(tuneCommand, folder, '--check', 'HighCpu', '--for', values);

@@ -11,6 +11,8 @@ import type { State } from '../../../projections/fold/state/state.ts';
 import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { get } from '../../../projections/fold/state/store/table.ts';
 import { allChecks, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
+import { alertTitle } from '../../base/lib/text/alert-title.ts';
+import { printable } from '../../base/lib/text/characters.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { ChangeRefused } from './changes.ts';
 import { CheckCounts } from './results/check-counts.ts';
@@ -104,6 +106,8 @@ export async function tryValues(
   const rows: TuneRow[] = [];
   const waiting: string[] = [];
   let seriesLeftOut = 0;
+  /** The counts of the first row, which has no change. */
+  let recorded: CheckCounts | undefined;
   const recordedValues = new Set<string>();
   // The check may be deleted through the API before the range ends. Its last version is used then.
   let lastWithDefinition: Config | undefined;
@@ -162,7 +166,13 @@ export async function tryValues(
     const messages = run.messages.b.filter((message) => isCounted(message, query));
     const isOpen = differences.overdue.some(({ a }) => a !== null && isCounted(a, query));
     if (value !== null && isOpen) waiting.push(value);
-    const notes = [...run.deferred.map(deferredSentence), ...endedDeferredNotes(counts)];
+    recorded ??= counts;
+    const notes = [
+      ...onlyInNotes(counts, recorded, 'would also have fired'),
+      ...onlyInNotes(recorded, counts, 'would not have fired'),
+      ...run.deferred.map(deferredSentence),
+      ...endedDeferredNotes(counts),
+    ];
     await onNotes(notes.map((note) => `with ${value ?? 'no change'}, ${note}`));
     rows.push({
       value: value ?? knob.valueOf(config, check, level),
@@ -244,6 +254,19 @@ function requireLevel(config: Config, { check, level }: TuneQuery): void {
 function sharedNameNote(checks: number, { check, knob }: TuneQuery): string {
   const values = knob.isOfCheck ? 'the values come from the first check, and ' : '';
   return `${checks} checks have the name ${check}: ${values}the alerts of all are counted`;
+}
+
+/** The most alerts that a note names. */
+const NAMED_ALERTS_MAX = 3;
+
+/** Names the alerts that fired in `counts`, but never in `other`. */
+function onlyInNotes({ fired }: CheckCounts, other: CheckCounts, what: string): readonly string[] {
+  if (fired === null || other.fired === null) return [];
+  const only = [...fired].filter(([key]) => other.fired?.has(key) === false);
+  if (only.length === 0) return [];
+  const named = only.slice(0, NAMED_ALERTS_MAX).map(([, labels]) => alertTitle(labels, {}));
+  const more = only.length > named.length ? ` and ${only.length - named.length} more` : '';
+  return [`${printable(named.join(', '))}${more} ${what}`];
 }
 
 function endedDeferredNotes({ endedDeferred }: CheckCounts): readonly string[] {

@@ -1,12 +1,18 @@
 /** Counts, for the checks of one name in one fold, how often they fired and how often a breach ended without firing. */
 
+import type { Labels } from '../../../../commands/labels.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Transition } from '../../../../projections/fold/state/transitions.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
 import { Breaches } from './breaches.ts';
 
+/** The most alerts whose labels are remembered. With more alerts, `tune` gives only their number of firings. */
+const FIRED_MAX = 10_000;
+
 export class CheckCounts {
   firings = 0;
+  /** The labels of the alerts that fired, by fingerprint. Null if there were too many alerts. */
+  fired: Map<string, Labels> | null = new Map();
   /** The number of breaches that ended before `for` had elapsed. */
   notFired = 0;
   /** The duration of the longest of these breaches, in milliseconds. */
@@ -34,7 +40,11 @@ export class CheckCounts {
     for (const transition of transitions) {
       const waited = this.#breaches.take(at, transition);
       if (at < this.#from) continue;
-      if (transition.kind === 'firing' && transition.check === this.#check) this.firings++;
+      if (transition.kind === 'firing' && transition.check === this.#check) {
+        this.firings++;
+        this.fired?.set(transition.fingerprint, transition.labels);
+        if ((this.fired?.size ?? 0) > FIRED_MAX) this.fired = null;
+      }
       if (waited === undefined || pendingChangeOf(transition)?.check !== this.#check) continue;
       if (waited.deferredAt === null) {
         this.notFired++;
