@@ -23,7 +23,7 @@ import type { Recording } from '../../replay/recording/recording.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import { findCausingEdits, type Expected } from '../../replay/what-if/bisect/search.ts';
-import type { WhatIf } from '../../replay/what-if/what-if.ts';
+import { AFTER_MS, type WhatIf } from '../../replay/what-if/what-if.ts';
 import {
   POINT_HELP,
   rangeOf,
@@ -216,7 +216,7 @@ async function runWith(
   { end, known, start }: Search,
   { stderr }: Terminals,
 ): Promise<WhatIf> {
-  const progress = new Progress(stderr, recording, { kind: 'time', at: end });
+  const progress = new Progress(stderr, recording, { kind: 'time', at: end + AFTER_MS });
   const { run } = await whatIfOver(recording, {
     wanted: [{ kind: 'config', command, from: null, text: command.origin }],
     start,

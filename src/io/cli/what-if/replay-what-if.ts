@@ -16,7 +16,7 @@ import { documentOf } from '../../replay/what-if/document.ts';
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { lacksMemory } from '../../replay/what-if/results/deferrals.ts';
 import { isTo } from '../../replay/what-if/results/messages.ts';
-import type { WhatIf } from '../../replay/what-if/what-if.ts';
+import { AFTER_MS, type WhatIf } from '../../replay/what-if/what-if.ts';
 import type { WhatIfDocument } from '../../service/api/what-if.ts';
 import { clockOf, type ZoneFlag } from '../history/range-options.ts';
 import { receiverProblem } from '../history/receiver-names.ts';
@@ -77,7 +77,7 @@ async function runAndPrint(
   const { query, end, flags, start } = args;
   const { output: format, tolerance: toleranceMs = TOLERANCE_MS, tz: zone = null } = flags;
   const stderr = new Output(terminals.stderr);
-  const progress = new Progress(terminals.stderr, recording, { kind: 'time', at: end });
+  const progress = new Progress(terminals.stderr, recording, { kind: 'time', at: end + AFTER_MS });
   const alertFilter = flags.alert === undefined ? undefined : new AlertFilter(flags.alert);
   const { differences, receivers, run } = await whatIfOver(recording, {
     wanted: query.wanted,

@@ -23,6 +23,7 @@ import { ChangeRefused, type RequestedChange } from '../../replay/what-if/change
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { rulesNamed } from '../../replay/what-if/rule-edits.ts';
 import { tryValues, type Knob, type TuneCallbacks } from '../../replay/what-if/tune.ts';
+import { AFTER_MS } from '../../replay/what-if/what-if.ts';
 import {
   POINT_HELP,
   rangeOf,
@@ -273,7 +274,7 @@ function callbacksOf(
   const diagnostics = new Output(stderr);
   return {
     runWhatIfs: async function* (trials) {
-      const progress = new Progress(stderr, recording, { kind: 'time', at: span.end });
+      const progress = new Progress(stderr, recording, { kind: 'time', at: span.end + AFTER_MS });
       const onProgress = (index: number, pass?: string): void => progress.at(index, pass);
       const variants = trials.map((trial) => ({ ...trial, wanted: changesOf(trial.setting) }));
       const options = { ...span, toleranceMs: 0, finder, onProgress };
