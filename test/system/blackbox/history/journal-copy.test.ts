@@ -60,8 +60,7 @@ it('a new member is ready once it has the days that it keeps', { timeout: 600_00
 
   const run = (...args: readonly string[]) => inProcess(...args, '--url', n1.url(''));
   const { stderr, stdout } = await run('status');
-  // Without the log, only the day of a cluster's first entry is known.
-  const beginning = `${timeOfDay(1).slice(0, 10)}T00:00:00.000Z`;
+  const beginning = timeOfDay(1);
   expect(stdout).toMatch(new RegExp(`^n2 +\\S+ +${beginning} .*B +1\\b`, 'm'));
   expect(stderr).toContain(
     `the journal of n1 lacks the history from ${timeOfDay(1)} to ${timeOfDay(2)}\n`,

@@ -64,6 +64,16 @@ describe('after an incident', { timeout: 120_000 }, () => {
         .replace('03:10', '5')
         .replace('03:12', 'now');
       const { code, stderr, stdout } = await inProcess(...real.split(' '), '--data-dir', dataDir);
+      if (real === 'explain servers.web1.cpu') {
+        // This question is about a series without an alert, so its answer comes with the exit code 1.
+        expect({ code, stderr }).toEqual({
+          code: 1,
+          stderr: expect.stringMatching(
+            /No reading of the series .*\n(.*\n)*The check HighCpu .* matches/,
+          ),
+        });
+        continue;
+      }
       expect({ real, stderr, isEmpty: stdout === '' }).toMatchObject({
         stderr: expect.not.stringMatching(/^error/m),
         isEmpty: false,
