@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { buildFromGit } from '../test/released/from-git.ts';
 import { inScratch, percentile, progress } from './cluster/process.ts';
 import { BUNDLED_MAIN } from './cluster/program.ts';
-import { LATE_AT, ONE_ALERT, writeOrdinaryHour } from './past/ordinary-hour.ts';
+import { LATE_AT, ONE_SERIES, writeOrdinaryHour } from './past/ordinary-hour.ts';
 import { floodSeconds } from './past/punctual-flood.ts';
 import { run, type Run } from './replay/timed-run.ts';
 
@@ -30,7 +30,7 @@ const TEXT = { type: 'string' } as const;
 const { values } = parseArgs({ options: { pairs: TEXT, only: TEXT, dir: TEXT }, strict: false });
 const PAIRS = Number(values.pairs ?? 3);
 
-const ALERT_FILTER = ['--alert', `series=${ONE_ALERT[1]}`];
+const ALERT_FILTER = ['--alert', `series=${ONE_SERIES}`];
 const ROWS: readonly Row[] = [
   replayRow('replay --no-prove', 0.2, '--no-prove'),
   replayRow('replay --no-prove of one alert', 0.2, '--no-prove', ...ALERT_FILTER),
@@ -39,7 +39,7 @@ const ROWS: readonly Row[] = [
   {
     what: 'explain of a resolved alert',
     target: 0.35,
-    ours: command('explain', ONE_ALERT.join(' '), '--to', new Date(LATE_AT).toISOString()),
+    ours: command('explain', ONE_SERIES, '--to', new Date(LATE_AT).toISOString()),
   },
   {
     what: 'tune with three values',

@@ -30,8 +30,8 @@ const REDUCERS = 12;
 /** On every 125th host, one series is high for a quarter of an hour. These incidents begin two minutes apart. */
 const INCIDENT_EVERY = 125;
 const INCIDENT_MS = 15 * MINUTE_MS;
-/** Words that select one of these alerts. */
-export const ONE_ALERT = ['HighLoad', `hosts.host-${2 * INCIDENT_EVERY}.load.1`];
+/** The series of one of these alerts. */
+export const ONE_SERIES = `hosts.host-${2 * INCIDENT_EVERY}.load.1`;
 
 export async function writeOrdinaryHour(directory: string): Promise<void> {
   freezeStates(false);
