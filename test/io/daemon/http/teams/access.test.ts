@@ -276,6 +276,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'DELETE /tocsin/v1/members/:node': ['admins', () => ({ params: ['n2'] }), 404],
   'POST /tocsin/v1/leader': ['admins', withBody({ to: null })],
   'POST /tocsin/v1/finalize': ['admins'],
+  'POST /tocsin/v1/history/what-if': ['admins', withBody({}), 503],
   'POST /-/reload': ['admins'],
   'POST /tocsin/v1/preview': [
     'readers',
