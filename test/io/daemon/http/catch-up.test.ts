@@ -39,6 +39,8 @@ describe('without a leader', () => {
   const STATELESS = ['/api/v2/alerts', '/tocsin/v1/observations', '/-/reload'];
   /** A test of a channel changes nothing, so it needs no leader. */
   const TEST = '/tocsin/v1/me/channels/test';
+  /** A what-if only reads the history. */
+  const WHAT_IF = '/tocsin/v1/history/what-if';
   /**
    * A caller must hear a sentence, so this route answers with 200. test/io/daemon/answers/phone tests it without a
    * leader.
@@ -51,7 +53,7 @@ describe('without a leader', () => {
     const changes = requestsOf(harness, (method) => method !== 'GET');
     expect(changes.length).toBeGreaterThan(30);
     for (const [method, path] of changes.filter(
-      ([, each]) => ![...STATELESS, SPOKEN, TEST].includes(each),
+      ([, each]) => ![...STATELESS, SPOKEN, TEST, WHAT_IF].includes(each),
     )) {
       const { headers, status } = await harness.request(withKey(path), {
         method,

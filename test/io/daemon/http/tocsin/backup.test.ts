@@ -28,7 +28,7 @@ function harness() {
   }
   const recorded: unknown[] = [];
   const node = {
-    view: () => ({}),
+    keptView: () => ({}),
     status: () => ({ clusterId: 'c', nodeId: 'node-1', name: 'n1' }),
     record: (request: unknown) => recorded.push(request),
   };

@@ -313,6 +313,7 @@ describe('a snapshot is due', () => {
           snapshotTaken: () => undefined,
         },
         view: () => ({ state, index, term: 1, at: 1 }),
+        keptView: () => ({ state, index, term: 1, at: 1 }),
         configAt: () => ({ index: 0, confState: EMPTY_CONFIG }),
         onSnapshot: (at) => all.push(at),
         onPrune: () => undefined,
