@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
 import { ADMIN_ACTIONS } from '../../src/commands/cluster/admin.ts';
-import { ROLES, SCOPES } from '../../src/commands/cluster/roles.ts';
+import { ROLES, STORED_SCOPES } from '../../src/commands/cluster/roles.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
 import type { Check, Config, Route } from '../../src/commands/config/config.ts';
 import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/definitions.ts';
@@ -431,7 +431,7 @@ const FIELDS: {
   token: fc.record({
     name: text,
     hash: sha256,
-    scopes: list(fc.constantFrom(...SCOPES)),
+    scopes: list(fc.constantFrom(...STORED_SCOPES)),
     teams: list(text),
     expiresAt: fc.option(time),
     maker: fc.option(text),
