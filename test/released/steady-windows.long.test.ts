@@ -42,7 +42,7 @@ it('a cluster with a member of 0.6.0 agrees on its root hashes', async ({ skip }
     '--url',
     cluster.daemons.map((each) => each.url('')).join(','),
   );
-  expect(verified, verified.stdout + verified.stderr).toMatchObject({ code: 0 });
+  expect(verified).toMatchObject({ code: 0 });
   for (const i of [0, 1, 2]) await cluster.stop(i, 'SIGTERM');
   for (const [main, i] of [
     [old, 1],
@@ -56,7 +56,7 @@ it('a cluster with a member of 0.6.0 agrees on its root hashes', async ({ skip }
       '-o',
       'json',
     );
-    expect(replayed.code, replayed.stderr).toBe(0);
+    expect(replayed).toMatchObject({ code: 0 });
     const { compared, matched } = JSON.parse(replayed.stdout).summary.roots;
     expect(compared).toBeGreaterThan(1);
     expect(matched).toBe(compared);

@@ -68,7 +68,7 @@ class Folds {
   }
 
   /** Folds the next punctual point of the first series. */
-  reading(value, meanwhile = undefined) {
+  reading(value, meanwhile) {
     const at = this.at + 10_000;
     return this.fold(at, [observe([[0, at, value]])], meanwhile);
   }

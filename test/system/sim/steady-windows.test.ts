@@ -45,6 +45,6 @@ test.for(SEEDS)(
     await (await record(folder, { batches, snapshotsAt })).close();
     await writeJournal(folder, batches);
     const verified = await inProcess('verify', folder);
-    expect(verified, verified.stdout + verified.stderr).toMatchObject({ code: 0 });
+    expect(verified).toMatchObject({ code: 0 });
   },
 );

@@ -7,7 +7,7 @@ import { simulate } from '../../support/simulator/simulation.ts';
 import { STEADY_CHECKS } from '../../support/simulator/steady-windows.ts';
 import { CONFIG } from './runs.ts';
 
-export function runSteady(seed, onCommitted = undefined) {
+export function runSteady(seed, onCommitted) {
   return simulate(
     {
       seed,
