@@ -230,7 +230,7 @@ checks:
     );
     expect((await explained(harness, 'alertname=Half')).hint).toContain('other (input b)');
     expect((await explained(harness, 'alertname=HihgCpu')).hint).toMatch(
-      /^No check.*mean HighCpu\?$/,
+      /^No check.*mean HighCpu\?\nIf HihgCpu is a host: no series/,
     );
     const { text } = await harness.get('/metrics');
     expect(text.match(/^tocsin_(checks?_unmatched|monitors?_failing).*/gm)).toEqual([
