@@ -33,7 +33,7 @@ export type Action =
  * changed, and the newest. The long run adds the version of the last release.
  */
 export const LAW_VERSIONS: readonly number[] = thorough(
-  [1, 7, 8, 9, 10, 11, REDUCERS_MAX],
+  [1, 7, 8, 9, 10, 11, 12, REDUCERS_MAX],
   [1, 7, REDUCERS_MAX],
 );
 

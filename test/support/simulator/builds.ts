@@ -39,7 +39,8 @@ const BUILDS: readonly SimulatedBuild[] = [
   { version: 'simulated-10', reducersMax: 9, framesLevel: 4 },
   { version: 'simulated-11', reducersMax: 10, framesLevel: 4 },
   { version: 'simulated-12', reducersMax: 11, framesLevel: 5 },
-  { version: 'simulated-13', ...THIS_CODE, framesLevel: FRAMES_LEVEL },
+  { version: 'simulated-13', reducersMax: 12, framesLevel: 7 },
+  { version: 'simulated-14', ...THIS_CODE, framesLevel: FRAMES_LEVEL },
 ];
 
 /** The index of this code's build. Scenarios create clusters with it, and every schedule of faults ends with it. */

@@ -10,7 +10,7 @@ import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The highest reducer version that this build supports. New clusters start with this version. */
-export const REDUCERS_MAX: number = 12;
+export const REDUCERS_MAX: number = 13;
 
 /**
  * Describes which reducer versions a build supports. It is a parameter so that the simulator can run several builds in
