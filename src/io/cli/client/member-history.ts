@@ -1,7 +1,7 @@
 /** Describes how far back the history of each member reaches, for `tocsin status` and `tocsin members remove`. */
 
+import { SLEW_RATE } from '../../../commands/cluster/clock-records.ts';
 import { counted } from '../../base/lib/text/counted.ts';
-import { SLEW_RATE } from '../../base/lib/time/clock-records.ts';
 import { DAY_MS } from '../../base/lib/time/durations.ts';
 import { spanText } from '../../base/lib/time/time-text.ts';
 import type { HistoryRange, HistoryReach } from '../../service/api/status.ts';

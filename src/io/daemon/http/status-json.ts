@@ -1,11 +1,11 @@
 /** Builds the parts of the answer to `GET /tocsin/v1/status` from the status of the node. */
 
+import { lastingOffsetMs } from '../../../commands/cluster/clock-records.ts';
 import type { DeliveryView } from '../../../projections/fold/alerting/notifications/deliveries.ts';
 import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
 import { FINALIZE_COMMAND } from '../../../projections/fold/state/fold-rules.ts';
 import { failureTolerance } from '../../base/lib/text/failure-tolerance.ts';
 import { mixedAccountsWarnings } from '../../base/lib/text/mixed-accounts.ts';
-import { lastingOffsetMs } from '../../base/lib/time/clock-records.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
 import type { MonitorReport } from '../../base/ports/status.ts';
 import type { Trouble } from '../../base/ports/troubles.ts';

@@ -13,6 +13,7 @@
 
 import type { Actor } from '../../../commands/actor.ts';
 import type { Admin } from '../../../commands/cluster/admin.ts';
+import { clockDetail } from '../../../commands/cluster/clock-records.ts';
 import type { Command } from '../../../commands/command.ts';
 import type { Observe } from '../../../commands/input/observe.ts';
 import { isShadowCluster, joinProblem } from '../../../log/cluster-id.ts';
@@ -20,7 +21,6 @@ import { isLaterEpoch } from '../../../log/epoch.ts';
 import { hasPending } from '../../../projections/fold/state/time/gaps.ts';
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
 import { lagText } from '../../base/lib/text/lag-text.ts';
-import { clockDetail } from '../../base/lib/time/clock-records.ts';
 import type { OnReadingsLost, Proposed } from '../../base/ports/ingest.ts';
 import type { JournalPeers } from '../../base/ports/journal-copies.ts';
 import type {

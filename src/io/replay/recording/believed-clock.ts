@@ -3,8 +3,12 @@
  * time, whereas people read and give the times of the wall clock. No other file of the history tools computes an offset.
  */
 
+import {
+  offsetAfter,
+  SLEW_RATE,
+  type ClockRecord,
+} from '../../../commands/cluster/clock-records.ts';
 import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import { offsetAfter, SLEW_RATE, type ClockRecord } from '../../base/lib/time/clock-records.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Point } from './point.ts';
 

@@ -1,7 +1,7 @@
 /** The history tools read and print the believed wall clock, while log time is hours ahead of it. */
 
 import { describe, expect, it, vi } from 'vitest';
-import { clockDetail, clockRecordOf } from '../../../../src/io/base/lib/time/clock-records.ts';
+import { clockDetail, clockRecordOf } from '../../../../src/commands/cluster/clock-records.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { rebuild } from '../../../../src/io/daemon/app/journal/rebuild.ts';
 import { journalOf } from '../../../../src/io/replay/reader/plan.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { Hono } from 'hono';
-import { lastingOffsetMs } from '../../../base/lib/time/clock-records.ts';
+import { lastingOffsetMs } from '../../../../commands/cluster/clock-records.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { LogTime, KeptView } from '../../../base/ports/node.ts';
 import { withTimes } from '../../../replay/reader/times.ts';

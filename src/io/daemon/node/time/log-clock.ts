@@ -12,7 +12,7 @@
  * clocks.
  */
 
-import { SLEW_RATE } from '../../../base/lib/time/clock-records.ts';
+import { SLEW_RATE } from '../../../../commands/cluster/clock-records.ts';
 import type { Clock } from '../../../base/ports/system.ts';
 import { LOG_TIME_LIMIT } from '../consensus/wire.ts';
 

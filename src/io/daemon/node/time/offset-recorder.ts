@@ -1,8 +1,5 @@
 /** Makes the leader append a clock record whenever the log would otherwise give a wrong offset of the believed clock. */
 
-import type { Command } from '../../../../commands/command.ts';
-import { auditEvents } from '../../../../projections/fold/state/audit.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
 import {
   clockDetail,
   clockRecordOf,
@@ -10,7 +7,10 @@ import {
   offsetAfter,
   RECORDED_OFFSET_MS_MIN,
   type ClockRecord,
-} from '../../../base/lib/time/clock-records.ts';
+} from '../../../../commands/cluster/clock-records.ts';
+import type { Command } from '../../../../commands/command.ts';
+import { auditEvents } from '../../../../projections/fold/state/audit.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { LogTime } from '../../../base/ports/node.ts';

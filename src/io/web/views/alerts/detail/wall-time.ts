@@ -7,7 +7,7 @@ import { useMemo } from 'preact/hooks';
 import type { NodeStatusAnswer } from '../../../../service/api/status.ts';
 import { useData } from '../../../core/data.ts';
 
-/** While log time is ahead, it runs slower by this fraction, as `base/lib/time/clock-records.ts` says. */
+/** While log time is ahead, it runs slower by this fraction, as `commands/cluster/clock-records.ts` says. */
 const SLEW_RATE = 0.01;
 /** A result is this much too early, because the history knows the offset only roughly, and must not miss the moment. */
 const CLOCK_ERROR_MS = 2_000;
