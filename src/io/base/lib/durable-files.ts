@@ -3,6 +3,9 @@
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
+/** The file that marks a directory which `tocsin restore` or `tocsin export` has not finished filling. */
+export const UNFINISHED_MARKER = 'tocsin.unfinished';
+
 /** Syncs a directory. A file that was created or renamed in the directory is durable only after this. */
 export async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, 'r');

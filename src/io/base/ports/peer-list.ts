@@ -24,7 +24,7 @@ export interface SurveyAnswer {
   readonly nodeId: string;
   /** Whether the node belongs to a cluster. Also true for a learner, and while the node opens its log. */
   readonly hasData: boolean;
-  /** Empty if the node has no data, or its release does not report the id. */
+  /** Empty if the node has no data, has not founded its restored cluster yet, or its release does not report the id. */
   readonly clusterId: string;
   /** Whether the node knows a leader. Assumed true if its release does not report this. */
   readonly hasLeader: boolean;

@@ -20,6 +20,7 @@ import { parseDuration } from '../../base/lib/time/durations.ts';
 import type { HostPort } from '../../daemon/app/options.ts';
 import { replaceSignalHandlers } from '../run/signals.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { LOST_AND_FOUND } from '../shared/fill-directory.ts';
 import { envOption } from '../shared/environment.ts';
 import { notEmpty, parseAddress } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
@@ -242,12 +243,13 @@ async function directoryFor(given: string | undefined): Promise<string | null> {
   if (given === undefined) return mkdtemp(path.join(tmpdir(), 'tocsin-chaos-'));
   const directory = path.resolve(given);
   await mkdir(directory, { recursive: true });
-  return (await readdir(directory)).length === 0 ? directory : null;
+  return (await readdir(directory)).every((name) => name === LOST_AND_FOUND) ? directory : null;
 }
 
 /** Empties the directory. Removes the directory itself only if it is a temporary one (`isOurs`). */
 async function removeData(directory: string, isOurs: boolean): Promise<void> {
   for (const name of await readdir(directory)) {
+    if (name === LOST_AND_FOUND) continue;
     await rm(path.join(directory, name), { recursive: true, force: true });
   }
   if (isOurs) await rmdir(directory);

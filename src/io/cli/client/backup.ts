@@ -46,7 +46,7 @@ Exit codes:
   6  the file cannot be written
 
 Examples:
-  tocsin backup --url http://127.0.0.1:9093 /var/backups/tocsin-monday
+  tocsin backup --url http://127.0.0.1:9093 /var/backups/tocsin/monday
   kubectl exec tocsin-0 -- tocsin backup - > tocsin-monday`;
 
 interface Validated extends BackupHead {

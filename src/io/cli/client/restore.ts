@@ -10,7 +10,6 @@ import { readdir, stat } from 'node:fs/promises';
 import { Command } from 'commander';
 import type { StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { unlessMissing } from '../../base/lib/missing-files.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import {
   createRestoredCluster,
@@ -23,7 +22,9 @@ import {
   type BackupHead,
   type BackupPart,
 } from '../../storage/disk/backup-format.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { fillDirectory, requireEmpty } from '../shared/fill-directory.ts';
 import { barOn, transferStep } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
 import { tableLines } from '../shared/render-table.ts';
@@ -33,8 +34,8 @@ import { TOKEN_COLUMNS } from './people/token.ts';
 
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')
-    .argument('<file>', 'file that tocsin backup wrote, or - for stdin')
-    .argument('<data-dir>', 'data directory to create; it must be empty or not exist')
+    .argument('<file>', 'file that tocsin backup or --backup-dir wrote, or - for stdin')
+    .argument('<data-dir>', 'data directory to fill; it must be empty or not exist')
     .addOption(zoneOption())
     .addHelpText('after', HELP)
     .action(async (file: string, directory: string, flags: ZoneFlag) => {
@@ -44,8 +45,10 @@ export function restoreCommand(io: CommandIo): Command {
 
 const HELP = `
 The node that starts on the restored directory continues the backed-up cluster under a new epoch.
-All other members must join it with empty data directories. Notifications that were delivered before
-the backup are not sent again. Everything that happened after the backup is lost.
+Restore on one machine only, as the node's user. All other members must join with empty data
+directories: the node refuses to start while a node that its flags or etcd name has data.
+Notifications that were delivered before the backup are not sent again. Everything that happened
+after the backup is lost. If the command is interrupted, run it again.
 Accounts and tokens that have ended since the backup work again, so the command lists them all.
 If only the journal in the backup is damaged, the command warns, and restores everything else.
 
@@ -55,11 +58,15 @@ Exit codes:
   2  invalid command line
   5  the state in the backup is damaged or truncated
   6  the disk is full or failed
+  7  another process uses the directory
 
 Examples:
-  tocsin restore /var/backups/tocsin-monday /var/lib/tocsin
+  tocsin restore /var/backups/tocsin/monday /var/lib/tocsin
   tocsin start --data-dir /var/lib/tocsin …
   gunzip < tocsin-monday.gz | tocsin restore - /var/lib/tocsin`;
+
+/** The most backups that the error about a directory names. */
+const CHOICES_MAX = 7;
 
 const AFTER_A_RESTORE = [
   'Everything that happened after that time is lost. When the node has started:',
@@ -83,25 +90,23 @@ async function restore(
     return output.fail(EXIT.usage, `stdin is a terminal: ${hint}`);
   }
   try {
-    const listed = (await readdir(directory).catch(unlessMissing)) ?? [];
-    if (listed.length > 0) {
-      return await output.fail(
-        EXIT.refused,
-        `${directory} is not empty: give a directory that is empty or missing`,
-      );
-    }
-    const size = file === '-' ? undefined : (await stat(file).catch(() => undefined))?.size;
+    await requireEmpty(directory);
+    const found = file === '-' ? undefined : await stat(file);
+    if (found?.isDirectory() === true) return await output.fail(EXIT.refused, await choicesIn(file));
+    const size = found?.size;
     const source = file === '-' ? process.stdin : createReadStream(file);
     const parts = readBackup(source, 'warn');
     const [bar, step] = [barOn(stderr), () => transferStep('read', source.bytesRead, size)];
     const { head, pages } = await bar.during(() => readState(parts), step);
     const restored = await bar.during(
       () =>
-        createRestoredCluster(directory, head, pages, (folder) =>
-          restoreJournal(folder, head.clusterId, parts, (text) =>
+        fillDirectory(directory, async (folder) => {
+          const cluster = await createRestoredCluster(folder, head, pages);
+          await restoreJournal(folder, head.clusterId, parts, (text) =>
             output.lines([`warning: ${text}`]),
-          ),
-        ),
+          );
+          return cluster;
+        }),
       step,
     );
     // After severe damage, the rest of the journal stays unread.
@@ -116,12 +121,24 @@ async function restore(
     return EXIT.ok;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
+    if (error instanceof CommandFailed) return output.fail(error.exit, message);
     if (error instanceof BackupDamaged) {
       return output.fail(EXIT.corrupt, `${file === '-' ? 'stdin' : file}: ${message}`);
     }
     if (code === undefined) throw error;
+    if (code === 'EACCES') {
+      const hint = "the node's user must be able to read the backup, and to write to the data directory";
+      return output.fail(EXIT.refused, `${message}: ${hint}`);
+    }
     return output.fail(code === 'ENOSPC' || code === 'EIO' ? EXIT.disk : EXIT.refused, message);
   }
+}
+
+/** Returns the error for a directory in place of a file. It names the newest backups, because the image has no `ls`. */
+async function choicesIn(directory: string): Promise<string> {
+  const names = (await readdir(directory)).filter((name) => name.endsWith('.backup'));
+  const newest = names.sort().slice(-CHOICES_MAX).join(', ');
+  return `${directory} is a directory: give the path of one backup file${newest && `. It has ${newest}`}`;
 }
 
 function credentialLines({ accounts, tokens }: RestoredCluster): readonly string[] {

@@ -6,8 +6,6 @@
  * already has files is never changed.
  */
 
-import { mkdir, readdir, rename } from 'node:fs/promises';
-import path from 'node:path';
 import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { VERSION } from '../../base/version.ts';
@@ -21,10 +19,11 @@ import { Redaction } from '../../replay/export/redact/redaction.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { fillDirectory } from '../shared/fill-directory.ts';
 import { notEmpty } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
-import { withCleanup } from '../shared/unfinished.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
@@ -123,33 +122,15 @@ async function write(
   { stderr }: Terminals,
 ): Promise<ExitCode> {
   const diagnostics = new Output(stderr);
-  const target = path.resolve(out);
-  const folder = `${target}.unfinished-${process.pid}`;
   const progress = new Progress(stderr, recording, range.to);
   try {
-    const listed = await readdir(target).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return [];
-      if (error.code === 'ENOTDIR') return null;
-      throw error;
-    });
-    if (listed === null || listed.length > 0) {
-      const what = listed === null ? 'is a file' : 'is not empty';
-      return await diagnostics.fail(
-        EXIT.refused,
-        `${out} ${what}: give a directory that is empty or missing`,
-      );
-    }
     const onProgress = (index: number): void => progress.at(index);
     const names = keepsNames ? new RealNames() : keptLabels && new Pseudonyms(new Set(keptLabels));
     const redaction = names && new Redaction(names, readRedacted);
-    const how = { range, folder, build: VERSION, redaction, onProgress };
-    const done = await withCleanup([folder], async () => {
-      await mkdir(folder, { recursive: true, mode: 0o700 });
-      const exported = await exportRange(recording, how);
-      progress.clear();
-      await rename(folder, target);
-      return exported;
-    });
+    const done = await fillDirectory(out, (folder) =>
+      exportRange(recording, { range, folder, build: VERSION, redaction, onProgress }),
+    );
+    progress.clear();
     const { differing, firstIndex, lastIndex } = done;
     await diagnostics.lines([
       ...Array.from(recording.healed, (each) => `healed: ${each}`),
@@ -162,6 +143,7 @@ async function write(
   } catch (error) {
     progress.clear();
     const { code, message } = error as NodeJS.ErrnoException;
+    if (error instanceof CommandFailed) return diagnostics.fail(error.exit, message);
     if (!(error instanceof NotExported) && code === undefined) throw error;
     const text = keepsNames ? message.replace('without --redact', 'without --no-secrets') : message;
     return diagnostics.fail(error instanceof NotExported ? EXIT.unknown : EXIT.disk, text);

@@ -23,7 +23,7 @@ import { NodeAddresses } from './addresses.ts';
 import { bindHttp, type StoredHistory } from './bind-http.ts';
 import { bindPeerPort } from './cluster/bind-peer-port.ts';
 import type { ClusterJoiner } from './cluster/cluster-joiner.ts';
-import { createJoiner } from './cluster/create-joiner.ts';
+import { createJoiner, type ClusterParts } from './cluster/create-joiner.ts';
 import { openDiscovery } from './cluster/discovery.ts';
 import type { SecretFile } from './cluster/secret-file.ts';
 import { checkShadow } from './cluster/shadow.ts';
@@ -178,15 +178,12 @@ class Daemon {
     if (this.#options.shadow)
       this.#logger.warn('shadow mode: notifications are decided but not sent');
     const transport = await this.#bindPeer(storage);
-    const { joiner, peerList } = createJoiner(this.#options, {
+    const { beforeStart, joiner, peerList } = createJoiner(this.#options, {
       storage,
       transport,
       discovery,
       logger: this.#logger,
-      // Without `--advertise`, keep a wildcard address as it is. The peer replaces it with the source address of the
-      // connection.
-      addresses: () =>
-        this.#options.advertise === null ? this.#addresses.bound : this.#addresses.advertised(),
+      addresses: this.#addresses,
     });
     if (this.#options.standalone || storage.isRecovering) {
       const modules = { logger: this.#logger, clock: realClock };
@@ -246,7 +243,7 @@ class Daemon {
       return node;
     };
     if (storage.clusterId !== null) {
-      const clusterId = await this.#clusterToStart(storage.clusterId, peerList, storage, ended);
+      const clusterId = await this.#clusterToStart(storage.clusterId, beforeStart, storage, ended);
       if (clusterId === null) return ended;
       await this.#untilListening(await startNode(clusterId), storage, ended);
     } else if (joiner.isAlone) {
@@ -274,12 +271,12 @@ class Daemon {
    */
   async #clusterToStart(
     clusterId: string,
-    peerList: PeerList,
+    beforeStart: ClusterParts['beforeStart'],
     storage: Storage,
     ended: Promise<Ending>,
   ): Promise<string | null> {
     const verdict = await Promise.race([
-      peerList.beforeStart(this.#ending.signal),
+      beforeStart(this.#ending.signal),
       ended.then(() => 'ended' as const),
     ]);
     if (verdict === null) return clusterId;

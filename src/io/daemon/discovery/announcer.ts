@@ -45,7 +45,7 @@ export function createAnnouncer(options: AnnouncerOptions, modules: AnnouncerMod
   return {
     announce(self, standing) {
       if (running === null) running = keepAnnounced(self, standing, options, modules);
-      else running.announce(self);
+      else running.announce(self, standing);
     },
     async withdraw() {
       const ending = running;
@@ -57,18 +57,18 @@ export function createAnnouncer(options: AnnouncerOptions, modules: AnnouncerMod
 }
 
 interface Running {
-  announce(self: Announced): void;
+  announce(self: Announced, standing: () => Standing): void;
   end(): Promise<void>;
 }
 
 function keepAnnounced(
   first: Announced,
-  standing: () => Standing,
+  firstStanding: () => Standing,
   { prefix, leaseSeconds }: AnnouncerOptions,
   { calls, clock, identity, activity }: AnnouncerModules,
 ): Running {
   const { failed, worked, ended } = activity();
-  let self = first;
+  let [self, standing] = [first, firstStanding];
   let lease: string | null = null;
 
   /**
@@ -106,8 +106,8 @@ function keepAnnounced(
   );
 
   return {
-    announce(announced) {
-      self = announced;
+    announce(announced, newStanding) {
+      [self, standing] = [announced, newStanding];
       rounds.hurry();
     },
     async end() {

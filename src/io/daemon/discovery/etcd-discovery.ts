@@ -104,7 +104,7 @@ export async function openEtcdDiscovery(
   const discovery: EtcdDiscovery = {
     claim: (nodeId, freshClusterId, signal) => identity.claim(nodeId, freshClusterId, signal),
     announce(self, standing) {
-      isMember = true;
+      isMember = standing().clusterId !== '';
       announcer.announce(self, standing);
     },
     addresses,

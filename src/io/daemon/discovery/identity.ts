@@ -23,6 +23,7 @@ export interface Claimed {
 
 /** The cluster of a node that has data, and the node's present place in that cluster. */
 export interface Standing {
+  /** Empty while a restored node has not founded its cluster. */
   readonly clusterId: string;
   readonly hasLeader: boolean;
   readonly isRemoved: boolean;
@@ -98,7 +99,7 @@ export class IdentityKey {
    * without a leader never writes it, because that member may be the remnant of a lost or recovered cluster.
    */
   async restore({ clusterId, hasLeader, isRemoved }: Standing): Promise<void> {
-    if (isRemoved) return this.#note(null);
+    if (isRemoved || clusterId === '') return this.#note(null);
     const { calls } = this.#modules;
     const { key } = this.#options;
     const isOutdated = (text: string | null): boolean =>

@@ -90,6 +90,6 @@ function otherCluster(hello: PeerHello, host: Host): string {
   if (theirs.origin !== ours.origin) {
     return `node ${host.name} (${host.nodeId}) at ${host.address} is in cluster ${host.clusterId}, not in cluster ${hello.clusterId}: an address in --join, in --etcd or in the member list points to another cluster`;
   }
-  const old = theirs.epoch < ours.epoch ? hello : host;
-  return `cluster ${ours.origin} was recovered with --standalone, and node ${old.name} (${old.nodeId}) has data from before the recovery: ${START_EMPTY}`;
+  const [old, recovered] = theirs.epoch < ours.epoch ? [hello, host] : [host, hello];
+  return `cluster ${ours.origin} was recovered or restored from a backup, and node ${old.name} (${old.nodeId}) has data from before the recovery. If the recovery was a mistake, stop node ${recovered.name}, and empty its data directory. Otherwise stop node ${old.name}, and ${START_EMPTY}`;
 }

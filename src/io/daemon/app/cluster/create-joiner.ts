@@ -2,33 +2,48 @@
 
 import { emptyClusterId } from '../../../../log/cluster-id.ts';
 import type { JoinRequest } from '../../../base/ports/membership.ts';
-import { LABEL_LENGTH_MAX, type PeerListNetwork } from '../../../base/ports/peer-list.ts';
+import { LABEL_LENGTH_MAX, type PeerListNetwork, type Verdict } from '../../../base/ports/peer-list.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { resolveAll } from '../../net/survey.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import { PeerList } from '../../node/peer-list/peer-list.ts';
+import type { NodeAddresses } from '../addresses.ts';
 import type { Storage } from '../data/storage.ts';
 import type { DaemonOptions } from '../options.ts';
 import { realClock, realRandom } from '../process/system-ports.ts';
 import { ClusterJoiner } from './cluster-joiner.ts';
+import { confirmRestore } from './restored-start.ts';
 
 export interface JoinerModules {
   readonly storage: Storage;
   readonly transport: TcpTransport;
   readonly discovery: EtcdDiscovery | null;
   readonly logger: Logger;
-  /** Returns the advertised addresses of this node. They are valid once its ports are bound. */
-  readonly addresses: () => { readonly http: string; readonly peer: string };
+  /** The addresses of this node. They are valid once its ports are bound. */
+  readonly addresses: NodeAddresses;
+}
+
+export interface ClusterParts {
+  readonly joiner: ClusterJoiner;
+  readonly peerList: PeerList;
+  /**
+   * Asks the named nodes, before a node with data may send notifications. Returns null if the node should start as a
+   * member of its cluster. Rejects with a `StartupError` if a restored node must not start.
+   */
+  readonly beforeStart: (signal: AbortSignal) => Promise<Verdict | null>;
 }
 
 export function createJoiner(
-  { bootstrapExpect, clusterLabel = '', join, listsOnlySelf = false, name, shadow }: DaemonOptions,
+  options: DaemonOptions,
   { addresses, discovery, logger, storage, transport }: JoinerModules,
-): { readonly joiner: ClusterJoiner; readonly peerList: PeerList } {
+): ClusterParts {
+  const { bootstrapExpect, clusterLabel = '', join, listsOnlySelf = false, name, shadow } = options;
   const { nodeId, others } = storage.file.facts;
   const self = (): JoinRequest => {
-    const { http, peer } = addresses();
+    // Without `--advertise`, keep a wildcard address as it is. The peer replaces it with the source address of the
+    // connection.
+    const { http, peer } = options.advertise === null ? addresses.bound : addresses.advertised();
     const clusterId = storage.clusterId ?? emptyClusterId(shadow);
     return { nodeId, name, peerAddress: peer, httpAddress: http, clusterId };
   };
@@ -58,5 +73,16 @@ export function createJoiner(
     { join, remembered, self, isShadow: shadow, bootstrapExpect },
     { ...system, discovery, peerList },
   );
-  return { joiner, peerList };
+  const beforeStart = async (signal: AbortSignal): Promise<Verdict | null> => {
+    if (storage.file.facts.isRestored === true) {
+      const { http: httpAddress, peer: peerAddress } = addresses.advertised();
+      const undecided = { clusterId: '', hasLeader: false, isRemoved: false };
+      discovery?.announce({ nodeId, name, peerAddress, httpAddress }, () => undecided);
+      const start = { dataDirectory: options.dataDirectory, join, self: self() };
+      await confirmRestore(start, { ...system, discovery, network }, signal);
+      await storage.file.change({ isRestored: false });
+    }
+    return peerList.beforeStart(signal);
+  };
+  return { joiner, peerList, beforeStart };
 }

@@ -39,6 +39,8 @@ const schema = z.object({
   release: z.object({ reducersMax: z.int(), since: z.number() }).optional(),
   /** Whether --standalone has taken effect and has been on the command line ever since. */
   isStandalone: z.boolean(),
+  /** Whether `tocsin restore` wrote this directory, and no start has founded the restored cluster yet. */
+  isRestored: z.boolean().optional(),
   /** This node's vote on which node creates the cluster, if it has voted. See `daemon/node/peer-list/bootstrap.ts`. */
   bootstrap: z
     .object({

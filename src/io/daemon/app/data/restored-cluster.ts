@@ -1,12 +1,11 @@
 /**
  * Creates the data directory of a single-node cluster from a backup.
  *
- * The directory is either complete or unchanged, because it is written under a temporary name and renamed once it is
- * synced. The cluster gets the next epoch, so members of the old cluster are refused and cannot continue beside it.
+ * The cluster gets the next epoch, so members of the old cluster are refused and cannot continue beside it. At its first
+ * start, the node therefore checks that no such member runs: see `../cluster/restored-start.ts`.
  */
 
 import { randomUUID } from 'node:crypto';
-import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { nextEpoch } from '../../../../log/epoch.ts';
 import { openLog } from '../../../../log/open-log.ts';
@@ -18,7 +17,6 @@ import {
   type StatePage,
 } from '../../../../projections/fold/state/tables/snapshot-pages.ts';
 import { EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
-import { syncDirectory } from '../../../base/lib/durable-files.ts';
 import type { AccountRow, TokenRow } from '../../../service/api/people/accounts.ts';
 import { accountRows, tokenRows } from '../../../service/queries/accounts.ts';
 import { BackupDamaged, type BackupHead } from '../../../storage/disk/backup-format.ts';
@@ -38,34 +36,8 @@ export interface RestoredCluster {
   readonly tokens: readonly TokenRow[];
 }
 
-/**
- * `directory` must be empty or missing. `addJournal` gets the unfinished directory once that has the state. Throws {@link
- * BackupDamaged} or an error of the file system.
- */
+/** Writes the data into `folder`, which must be empty. Throws {@link BackupDamaged} or an error of the file system. */
 export async function createRestoredCluster(
-  directory: string,
-  head: BackupHead,
-  pages: readonly StatePage[],
-  addJournal?: (folder: string) => Promise<void>,
-): Promise<RestoredCluster> {
-  const target = path.resolve(directory);
-  const folder = `${target}.restoring-${process.pid}`;
-  await mkdir(path.dirname(target), { recursive: true, mode: 0o700 });
-  await mkdir(folder, { mode: 0o700 });
-  try {
-    const founded = await fill(folder, head, pages);
-    await addJournal?.(folder);
-    // The rename succeeds only if `target` is missing or an empty directory.
-    await rename(folder, target);
-    await syncDirectory(path.dirname(target));
-    return founded;
-  } catch (error) {
-    await rm(folder, { recursive: true, force: true });
-    throw error;
-  }
-}
-
-async function fill(
   folder: string,
   head: BackupHead,
   pages: readonly StatePage[],
@@ -131,7 +103,7 @@ async function fill(
     { directory: folder, copies: witness },
     { nodeId, starts: Date.now() },
   );
-  await file.change({ clusterId });
+  await file.change({ clusterId, isRestored: true });
   const accounts = runToCompletion(accountRows(state, Date.now()));
   const tokens = runToCompletion(tokenRows(state, Date.now()));
   return { clusterId, nodeId, index, accounts, tokens };

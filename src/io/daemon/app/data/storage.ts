@@ -14,6 +14,7 @@ import type { LogIdentity } from '../../../../log/entry.ts';
 import { isLaterEpoch, nextEpoch } from '../../../../log/epoch.ts';
 import { readLogIdentity } from '../../../../log/recovery.ts';
 import { EXIT, type ExitCode } from '../../../base/exit.ts';
+import { UNFINISHED_MARKER } from '../../../base/lib/durable-files.ts';
 import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
 import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
 import { exportNoteIn } from '../../../replay/recording/export-note.ts';
@@ -89,6 +90,12 @@ async function openParts(
   closers: (() => Promise<void>)[],
   remedy: Remedy | undefined,
 ): Promise<StorageResult> {
+  if (existsSync(path.join(directory, UNFINISHED_MARKER))) {
+    return corrupt(
+      `${directory} is incomplete, because a tocsin restore or tocsin export into it was interrupted. ` +
+        'Run that command again, or empty the directory.',
+    );
+  }
   await closeToOthers(directory, logger);
   const merges = await setAside(directory);
   const witness = path.join(directory, WITNESS_FOLDER);

@@ -28,6 +28,8 @@ export interface PeerListOptions {
 export interface PeerListFacts {
   readonly clusterId: string | null;
   readonly others: readonly PeerAddress[];
+  /** Whether the data comes from a backup, and the node has not decided yet to found the restored cluster. */
+  readonly isRestored?: boolean | undefined;
   readonly bootstrap?: BootstrapRecord | undefined;
   /** The latest peer list that named other nodes. Emptied once it can no longer cause a forced recovery. */
   readonly wantedList?: readonly string[] | undefined;

@@ -73,7 +73,8 @@ export class PeerList implements Respondent {
     return {
       nodeId: this.#options.self().nodeId,
       hasData: clusterId !== null,
-      clusterId: clusterId ?? '',
+      // The later epoch of a restored node would make the members of a working cluster merge into it.
+      clusterId: this.#modules.store.facts.isRestored === true ? '' : (clusterId ?? ''),
       hasLeader: this.#hasLeader(),
       hasRemovedAsker: (this.#node?.refusalFor(askerId) ?? null) !== null,
       votes: this.#votes(),
