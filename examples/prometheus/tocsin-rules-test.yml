@@ -292,6 +292,24 @@ tests:
         eval_time: 10m
         exp_samples: [{labels: '{alertname="PrometheusCannotReachTocsin"}', value: 1}]
 
+  - name: one member has stopped writing backups, one writes them, and one has no --backup-dir
+    interval: 5m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x340'}
+      - {series: 'tocsin_backup_enabled{job="tocsin", instance="a"}', values: '1x340'}
+      - {series: 'tocsin_backup_enabled{job="tocsin", instance="b"}', values: '1x340'}
+      - {series: 'tocsin_backup_enabled{job="tocsin", instance="c"}', values: '0x340'}
+      - {series: 'tocsin_backup_last_success_timestamp_seconds{job="tocsin", instance="a"}', values: '60x340'}
+      - {series: 'tocsin_backup_last_success_timestamp_seconds{job="tocsin", instance="b"}', values: '60x288 86460x51'}
+      - {series: 'tocsin_backup_last_success_timestamp_seconds{job="tocsin", instance="c"}', values: '0x340'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 25h
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 27h
+        exp_samples: [{labels: '{alertname="TocsinBackupTooOld", instance="a"}', value: 1}]
+
   - name: the size shortens the journal
     interval: 1m
     input_series:

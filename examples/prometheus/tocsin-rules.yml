@@ -333,6 +333,19 @@ groups:
           description: These rules neither fire nor resolve alerts. `tocsin status` names them, and /tocsin/v1/rules has the errors.
 
       # --- History is lost -------------------------------------------------------------------------
+      # A backup is due every 24 hours, and a failed backup is tried again within an hour.
+      - alert: TocsinBackupTooOld
+        expr: >-
+          time() - tocsin_backup_last_success_timestamp_seconds{job="tocsin"} > 26 * 3600
+          and tocsin_backup_enabled{job="tocsin"} == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has no backup from the last 26 hours'
+          description: >-
+            If all disks are lost, so is everything since the last backup. `tocsin status` has the age of that backup,
+            and the error. See "A backup has failed" in docs/guides/runbooks.md.
+
       - alert: TocsinJournalShortened
         expr: count by (job) (tocsin_journal_shortened{job="tocsin"} == 1)
         for: 15m

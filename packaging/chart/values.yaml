@@ -111,6 +111,17 @@ persistence:
   accessModes: [ReadWriteOnce]
   annotations: {}
 
+# A daily backup of each pod, on a second volume that keeps the newest seven. To change these values for an
+# installed release, see "Backups" in docs/guides/kubernetes.md.
+backup:
+  enabled: false
+  # Room for eight backups, each with the state and the journal.
+  size: 5Gi
+  # "" is the default class, and "-" is none. Choose storage that does not fail together with the data.
+  storageClass: ""
+  accessModes: [ReadWriteOnce]
+  annotations: {}
+
 service:
   type: ClusterIP
   port: 9093

@@ -5,6 +5,8 @@
 {{- $existing := .Values.existingConfig }}
 {{- $hasOwnConfig := or $existing.secret $existing.configMap }}
 {{- $hasWebConfig := or .Values.webConfig .Values.existingWebConfig.secret }}
+{{- /* After an upgrade with --reuse-values from an earlier chart, `backup` has no defaults. */}}
+{{- $backup := .Values.backup | default dict }}
 {{- $host := .Values.listenAddress }}
 {{- if contains ":" $host }}{{ $host = printf "[%s]" $host }}{{ end }}
 apiVersion: apps/v1
@@ -55,6 +57,9 @@ spec:
             - --name=$(POD_NAME)
             {{- /* The root of the volume belongs to root and fsGroup; the folder below it is private. */}}
             - --data-dir=/var/lib/tocsin/data
+            {{- if $backup.enabled }}
+            - --backup-dir=/var/backups/tocsin/daily
+            {{- end }}
             - --retention={{ include "tocsin.retention" . }}
             {{- with .Values.retention.journal }}
             - --journal-retention={{ . }}
@@ -134,6 +139,9 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - {name: data, mountPath: /var/lib/tocsin}
+            {{- if $backup.enabled }}
+            - {name: backup, mountPath: /var/backups/tocsin}
+            {{- end }}
             - {name: config, mountPath: /etc/tocsin/config, readOnly: true}
             {{- if .Shard.file }}
             - {name: sharding-config, mountPath: /etc/tocsin/sharding, readOnly: true}
@@ -192,24 +200,35 @@ spec:
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-  {{- if .Values.persistence.enabled }}
+  {{- if or .Values.persistence.enabled $backup.enabled }}
   {{- /* This part cannot be changed, so it has no label with a version. */}}
   volumeClaimTemplates:
+    {{- if .Values.persistence.enabled }}
+    {{- include "tocsin.claim" (list "data" .Values.persistence) }}
+    {{- end }}
+    {{- if $backup.enabled }}
+    {{- include "tocsin.claim" (list "backup" $backup) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- /* An item of volumeClaimTemplates. Takes the name of the volume, and its values. */}}
+{{- define "tocsin.claim" }}
+{{- $volume := index . 1 }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
-        name: data
-        {{- with .Values.persistence.annotations }}
+        name: {{ index . 0 }}
+        {{- with $volume.annotations }}
         annotations:
           {{- toYaml . | nindent 10 }}
         {{- end }}
       spec:
-        accessModes: {{ toJson .Values.persistence.accessModes }}
-        {{- with .Values.persistence.storageClass }}
+        accessModes: {{ $volume.accessModes | default (list "ReadWriteOnce") | toJson }}
+        {{- with $volume.storageClass }}
         storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.persistence.size }}
-  {{- end }}
+            storage: {{ $volume.size | default "5Gi" }}
 {{- end }}

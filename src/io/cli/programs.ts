@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 export const MAIN = fileURLToPath(new URL('./main.js', import.meta.url));
 export const CHAOS_GUARD = fileURLToPath(new URL('./chaos/guard.js', import.meta.url));
+export const BACKUP_PROCESS = new URL('./backup-process.js', import.meta.url);
 export const CONFIG_THREAD = new URL('./config-thread.js', import.meta.url);
 export const HISTORY_THREAD = new URL('./history-thread.js', import.meta.url);
 

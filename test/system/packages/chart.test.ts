@@ -50,6 +50,7 @@ const EVERYTHING = {
   allowedHosts: ['*'],
   listenAddress: '::',
   persistence: { size: '1.5Ti', storageClass: '-', annotations: { a: 'b' } },
+  backup: { enabled: true, size: '20Gi', storageClass: 'other', annotations: { a: 'b' } },
   service: {
     type: 'LoadBalancer',
     annotations: { a: 'b' },

@@ -1,4 +1,4 @@
-/** Declares a trouble: a problem of Tocsin itself that keeps a node from hearing, deciding or sending, now or soon. */
+/** Declares a trouble: a problem of Tocsin itself that keeps a node from hearing, deciding, sending or writing its backups. */
 
 /** The values of the label `kind` in the metrics, and of `kind` in the status. */
 export const TROUBLE_KINDS = [
@@ -8,6 +8,7 @@ export const TROUBLE_KINDS = [
   'etcd-other-cluster',
   'refused-sender',
   'secret-file',
+  'backup-failed',
 ] as const;
 
 export type TroubleKind = (typeof TROUBLE_KINDS)[number];

@@ -27,6 +27,15 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: 'OLDER LOG', text: olderLogText },
 ];
 
+/** Shown if any member runs with `--backup-dir`. */
+const BACKUP_COLUMN: Column<Row> = {
+  title: 'LAST BACKUP',
+  text: ({ backup }) => {
+    if (backup === undefined) return 'off';
+    return backup.ageMs === null ? 'none' : `${spanText(backup.ageMs)} ago`;
+  },
+};
+
 /** Says how much of the log a member has copied from other members, and whether it is still copying. */
 function olderLogText({ isCopyingLog, olderLogBytes = 0 }: Row): string {
   const size = olderLogBytes > 0 ? [bytesText(olderLogBytes)] : [];
@@ -39,7 +48,9 @@ function rowsOf(members: readonly Reported[]): readonly Row[] {
 
 export function historyLines(members: readonly Reported[]): readonly string[] {
   const rows = rowsOf(members);
-  return rows.length === 0 ? [] : ['', ...tableLines(COLUMNS, rows)];
+  const hasBackups = rows.some(({ backup }) => backup !== undefined);
+  const columns = hasBackups ? [...COLUMNS, BACKUP_COLUMN] : COLUMNS;
+  return rows.length === 0 ? [] : ['', ...tableLines(columns, rows)];
 }
 
 export function holeWarnings(members: readonly Reported[]): readonly string[] {

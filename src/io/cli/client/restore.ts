@@ -92,7 +92,8 @@ async function restore(
   try {
     await requireEmpty(directory);
     const found = file === '-' ? undefined : await stat(file);
-    if (found?.isDirectory() === true) return await output.fail(EXIT.refused, await choicesIn(file));
+    if (found?.isDirectory() === true)
+      return await output.fail(EXIT.refused, await choicesIn(file));
     const size = found?.size;
     const source = file === '-' ? process.stdin : createReadStream(file);
     const parts = readBackup(source, 'warn');
@@ -127,7 +128,8 @@ async function restore(
     }
     if (code === undefined) throw error;
     if (code === 'EACCES') {
-      const hint = "the node's user must be able to read the backup, and to write to the data directory";
+      const hint =
+        "the node's user must be able to read the backup, and to write to the data directory";
       return output.fail(EXIT.refused, `${message}: ${hint}`);
     }
     return output.fail(code === 'ENOSPC' || code === 'EIO' ? EXIT.disk : EXIT.refused, message);

@@ -81,7 +81,8 @@ The table has one row for each member. Some of its columns:
 Below the table, a line says how many more members may fail.
 
 A second table says how far back each member's log and journal reach. HOLES counts the ranges that
-are missing within the journal, and a warning gives their times.
+are missing within the journal, and a warning gives their times. With --backup-dir, LAST BACKUP
+is the age of the member's newest verified backup.
 
 Exit codes:
   0  the node responded and knows a leader

@@ -31,6 +31,7 @@ interface Flags extends CommonFlags {
   readonly config: string;
   readonly shardingConfig?: string;
   readonly dataDir: string;
+  readonly backupDir?: string;
   readonly name: string;
   readonly http: HostPort;
   readonly peer: HostPort;
@@ -78,6 +79,10 @@ function startOptions(): readonly Option[] {
     envOption('--data-dir <dir>', 'directory for the log and the snapshots')
       .default('data')
       .argParser(notEmpty),
+    envOption(
+      '--backup-dir <dir>',
+      'write a verified backup into this directory once a day, and keep the newest seven',
+    ).argParser(notEmpty),
     envOption('--name <node>', 'name of this node').default(hostname()).argParser(notEmpty),
     address('--http', 'listen address of the HTTP API and web interface', '127.0.0.1:9093'),
     address('--peer', 'listen address for traffic between members', '127.0.0.1:9094'),
@@ -147,7 +152,7 @@ function startOptions(): readonly Option[] {
 
 /** The headings of the help, with their flags. The flags that every node needs come first, under `Options:`. */
 const FLAG_GROUPS = {
-  'Options:': ['config', 'data-dir', 'http', 'external-url', 'name', 'log-level'],
+  'Options:': ['config', 'data-dir', 'backup-dir', 'http', 'external-url', 'name', 'log-level'],
   'Read the configuration:': ['config-auto-reload', 'config-expand-env', 'classic-names'],
   'Receive readings:': ['carbon', 'pickle', 'late-after'],
   'Send notifications:': ['start-delay', 'send-concurrency', 'shadow'],
@@ -266,6 +271,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     configFile: flags.config,
     shardingFile: flags.shardingConfig,
     dataDirectory: flags.dataDir,
+    backupDirectory: flags.backupDir,
     importsAlertmanager: false,
     name: flags.name,
     http: flags.http,

@@ -29,7 +29,10 @@ const LOCK_FOLDER = 'lock';
  */
 export async function requireEmpty(directory: string): Promise<readonly string[]> {
   const refusal = (what: string): CommandFailed =>
-    new CommandFailed(EXIT.refused, `${directory} ${what}: give a directory that is empty or missing`);
+    new CommandFailed(
+      EXIT.refused,
+      `${directory} ${what}: give a directory that is empty or missing`,
+    );
   const listed = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOTDIR') throw refusal('is a file');
     return unlessMissing(error);
@@ -37,7 +40,9 @@ export async function requireEmpty(directory: string): Promise<readonly string[]
   const names = (listed ?? []).filter(
     (name) => ![LOST_AND_FOUND, LOCK_FOLDER, UNFINISHED_MARKER].includes(name),
   );
-  const marker = await readFile(path.join(directory, UNFINISHED_MARKER), 'utf8').catch(unlessMissing);
+  const marker = await readFile(path.join(directory, UNFINISHED_MARKER), 'utf8').catch(
+    unlessMissing,
+  );
   const leftovers = [WORK_FOLDER, ...(marker?.split('\n') ?? [])];
   const other = names.find((name) => !leftovers.includes(name));
   if (other !== undefined) throw refusal(`is not empty, because it has ${JSON.stringify(other)}`);

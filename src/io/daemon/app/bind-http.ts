@@ -9,6 +9,7 @@ import type { Actor } from '../../../commands/actor.ts';
 import { providerFetch } from '../../base/http-client/provider-fetch.ts';
 import { isLoopback, parseAddress } from '../../base/lib/net/addresses.ts';
 import { lateness } from '../../base/lib/time/point-time.ts';
+import { timeText } from '../../base/lib/time/time-text.ts';
 import type { Definitions } from '../../base/ports/definitions.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { SnapshotStore } from '../../base/ports/snapshots.ts';
@@ -21,6 +22,7 @@ import { previewMessage } from '../../connectors/notify/message-preview.ts';
 import type { Notifiers } from '../../connectors/notify/notifiers.ts';
 import { sendTest } from '../../connectors/notify/test-notification.ts';
 import type { Reach } from '../../service/api/forms.ts';
+import type { HistoryReach } from '../../service/api/status.ts';
 import { reportTest } from '../answers/obstacle-reports.ts';
 import { RefusedSenders } from '../http/auth/refused-senders.ts';
 import { OPEN } from '../http/auth/web-settings.ts';
@@ -28,6 +30,8 @@ import { clientTime, type FailedReload, type HttpModules, type Reloaded } from '
 import { createHttpServer, type HttpServer } from '../http/server.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import { readWebApp } from '../ui/web-files.ts';
+import { BackupProcess } from './backups/backup-process.ts';
+import { ScheduledBackups } from './backups/scheduled-backups.ts';
 import type { ConfigThread } from './config/config-thread.ts';
 import { warnOfLinkPrefix } from './config/link-prefix.ts';
 import { exposure, type WebAccess } from './config/web-access.ts';
@@ -86,9 +90,11 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
   cleanups.add('journal repair', () => journal.stopRepair());
   cleanups.add('older log', () => modules.olderLog.close());
   modules.metrics.watchJournal(() => journal.status());
+  const backups = startBackups(options, modules);
   const shared = {
     ...modules,
-    ...watchTroubles(options, modules),
+    ...backups,
+    ...watchTroubles(options, modules, backups),
     backupKey,
     history: journal.attach(history),
   };
@@ -119,12 +125,41 @@ function listensOnLoopback({ address }: HttpServer): boolean {
   return isLoopback(host) || host === '0.0.0.0' || host === '::';
 }
 
+interface BackupModules extends Pick<HttpModules, 'backup'> {
+  /** Null without `--backup-dir`. */
+  readonly backups: ScheduledBackups | null;
+}
+
+/** Starts the scheduled backups. They have the same source as the backups that `tocsin backup` requests. */
+function startBackups(
+  { backupDirectory, dataDirectory, programs, retentionBytes }: DaemonOptions,
+  { cleanups, journal, logger, metrics, node }: HttpPortModules,
+): BackupModules {
+  const backup: HttpModules['backup'] = (view, clusterId) =>
+    backupFor(view, clusterId, { dataDirectory, flush: (waitMs) => journal.flush(waitMs) });
+  if (backupDirectory === undefined) return { backup, backups: null };
+  const process = new BackupProcess(programs.backup, realClock);
+  const backups = new ScheduledBackups(
+    { directory: path.resolve(backupDirectory), dataDirectory, retentionBytes },
+    { node, backup, process, clock: realClock, logger },
+  );
+  cleanups.add('scheduled backups', () => backups.stop());
+  metrics.watchBackups(backups);
+  return { backup, backups };
+}
+
+function backupStatusOf(backups: ScheduledBackups): NonNullable<HistoryReach['backup']> {
+  const last = backups.lastSuccess();
+  return { lastSuccessAt: last && timeText(last.at), ageMs: last && last.ageMs };
+}
+
 type TroubleModules = Required<Pick<HttpModules, 'refusedSenders' | 'troubles'>>;
 
 /** Collects the troubles of all sources, and reports them in the log and the metrics. */
 function watchTroubles(
   { name, shadow: isShadow }: DaemonOptions,
   { cleanups, globalOf, logger, metrics, node, onSecretFiles }: HttpPortModules,
+  { backups }: BackupModules,
 ): TroubleModules {
   const refusedSenders = new RefusedSenders(realClock);
   const secretFiles = new SecretFiles({ node, clock: realClock, globalOf, isShadow });
@@ -134,6 +169,7 @@ function watchTroubles(
     ...node.troubles(),
     ...refusedSenders.troubles(name),
     ...secretFiles.troubles(name),
+    ...(backups?.troubles() ?? []),
   ];
   metrics.watchTroubles(troubles);
   cleanups.add('log of troubles', logTroubles({ troubles, clock: realClock, logger }));
@@ -143,7 +179,10 @@ function watchTroubles(
 async function listen(
   options: DaemonOptions,
   http: HostPort,
-  modules: HttpPortModules & TroubleModules & Pick<HttpModules, 'backupKey' | 'history'>,
+  modules: HttpPortModules &
+    BackupModules &
+    TroubleModules &
+    Pick<HttpModules, 'backupKey' | 'history'>,
 ): Promise<HttpServer> {
   const {
     backupKey,
@@ -189,12 +228,11 @@ async function listen(
       logger: logger,
       lateness: (time) => lateness(time, { nowMs: clientTime(node), limitMs: lateAfterMs }),
       monitors,
-      backup: (view, clusterId) =>
-        backupFor(view, clusterId, {
-          dataDirectory: options.dataDirectory,
-          flush: (waitMs) => modules.journal.flush(waitMs),
-        }),
-      historyReach: () => historyReachOf(modules.journal.status(), modules.olderLog),
+      backup: modules.backup,
+      historyReach: () => ({
+        ...historyReachOf(modules.journal.status(), modules.olderLog),
+        ...(modules.backups && { backup: backupStatusOf(modules.backups) }),
+      }),
       backupKey,
       reload,
       failedReloads: modules.failedReloads,

@@ -32,6 +32,8 @@ export interface DaemonOptions {
   /** Whether a change of the configuration file causes a reload. */
   readonly autoReloads: boolean;
   readonly dataDirectory: string;
+  /** The directory that gets a backup each day. Absent if the node takes no backups by itself. */
+  readonly backupDirectory?: string | undefined;
   /** Set for a restart that heals damage. `starts` counts such restarts in this process. */
   readonly healing?: { readonly remedy: Remedy; readonly starts: number } | undefined;
   /** Whether a new cluster imports Alertmanager's storage from the data directory. */
@@ -79,8 +81,8 @@ export interface DaemonOptions {
   /** Whether `memoryLimitBytes` comes from the cgroup, and so may change while the process runs. */
   readonly followsCgroup?: boolean;
   readonly logLevel: LogLevel;
-  /** The scripts of the configuration thread and the history thread. */
-  readonly programs: { readonly config: URL; readonly history: URL };
+  /** The scripts of the configuration thread, the history thread and the backup process. */
+  readonly programs: { readonly config: URL; readonly history: URL; readonly backup: URL };
   /** The addresses of members that this node asks to join. */
   readonly join: readonly string[];
   /**

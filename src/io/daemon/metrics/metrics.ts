@@ -34,6 +34,7 @@ import {
   unknownGauges,
   unmatchedGauges,
 } from './attention-gauges.ts';
+import { backupGauges, type WatchedBackups } from './backup-gauges.ts';
 import {
   connectionCounters,
   type HistoryResult,
@@ -94,6 +95,8 @@ export interface Metrics extends NodeObserver {
   watchMonitors(read: () => readonly MonitorReport[]): void;
   /** Sets the source of the journal's metrics. Each scrape calls `read`. */
   watchJournal(read: () => JournalFigures): void;
+  /** Sets the source of the metrics of `--backup-dir`. */
+  watchBackups(backups: WatchedBackups): void;
   /** Sets the source of `tocsin_trouble`. Each scrape calls `read`. */
   watchTroubles(read: () => readonly Trouble[]): void;
   readingsDropped(reason: string, count: number): void;
@@ -126,6 +129,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   memoryGauges(options.memory, metrics);
   let readJournal = (): JournalFigures | null => null;
   journalGauges(() => readJournal(), metrics);
+  const watchBackups = backupGauges(metrics);
   const watchTroubles = troubleGauge(metrics);
   const counts = counters(options, metrics);
   const drops: (() => Readonly<Record<string, number>>)[] = [];
@@ -171,6 +175,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       onCallGauges(node, () => escalations, metrics);
     },
     watchJournal: (read) => void (readJournal = read),
+    watchBackups,
     watchTroubles,
     watchDrops: (read) => void drops.push(read),
     watchMonitors: (read) => {

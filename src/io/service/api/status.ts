@@ -382,6 +382,12 @@ const historyReachSchema = z.lazy(() =>
       .describe(
         'Present if the journal lacks incidents within `--journal-retention`, because its size has no room for them.',
       ),
+    backup: z
+      .object({ lastSuccessAt: z.string().nullable(), ageMs: z.number().nullable() })
+      .optional()
+      .describe(
+        'The newest verified backup in `--backup-dir`. Both fields are null if none is known. Absent without that flag.',
+      ),
   }),
 );
 

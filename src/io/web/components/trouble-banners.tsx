@@ -21,6 +21,7 @@ const KINDS: Readonly<Record<string, readonly [sentence: string, section: string
     'A secret is unusable, so pages or polls may fail.',
     'the-file-of-a-secret-is-unusable',
   ],
+  'backup-failed': ['The daily backup has failed.', 'a-backup-has-failed'],
 };
 
 export function TroubleBanners() {
@@ -43,7 +44,7 @@ function isAboutCluster({ kind }: TroubleAnswer): boolean {
 
 function TroubleBanner(trouble: TroubleAnswer) {
   const { consequence, kind, problem, remedy } = trouble;
-  const tone = kind.startsWith('etcd') ? ' tone-warn' : '';
+  const tone = kind.startsWith('etcd') || kind === 'backup-failed' ? ' tone-warn' : '';
   const [sentence, section] = KINDS[kind] ?? [problem];
   return (
     <div class={`stale lasting${tone}`} role="alert">

@@ -2,7 +2,11 @@
 
 import { emptyClusterId } from '../../../../log/cluster-id.ts';
 import type { JoinRequest } from '../../../base/ports/membership.ts';
-import { LABEL_LENGTH_MAX, type PeerListNetwork, type Verdict } from '../../../base/ports/peer-list.ts';
+import {
+  LABEL_LENGTH_MAX,
+  type PeerListNetwork,
+  type Verdict,
+} from '../../../base/ports/peer-list.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { resolveAll } from '../../net/survey.ts';

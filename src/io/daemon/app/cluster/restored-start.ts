@@ -54,8 +54,9 @@ export async function confirmRestore(
 ): Promise<void> {
   const { clock, discovery } = modules;
   const limitedLog = new LogLimiter(modules, REMIND_MS);
-  const wait = (problem: string): void =>
+  const wait = (problem: string): void => {
     limitedLog.warn('waiting to found the restored cluster', { problem }, problem);
+  };
   let graceFromMs = clock.monotonicMs();
   for (let round = 0; ; round++) {
     if (round > 0) await pause(ROUND_MS, signal, clock);
@@ -65,14 +66,17 @@ export async function confirmRestore(
     const others = await surveyOthers(named, start.self, modules);
     // A node that is shutting down reaches nobody, and must not conclude that nobody is there.
     signal.throwIfAborted();
-    const refusal = others.map((other) => refusalBeside(other, start)).find((text) => text !== null);
+    const refusal = others
+      .map((other) => refusalBeside(other, start))
+      .find((text) => text !== null);
     if (refusal !== undefined) throw new StartupError(refusal, EXIT.usage);
     const undecided = others.find((other) => other.ok && other.answer.hasData);
     if (undecided !== undefined) {
       wait(`the node at ${undecided.address} is starting on a backup too, and should exit`);
     } else if (discovery !== null && announced.length === inEtcd.length) {
       graceFromMs = clock.monotonicMs();
-      if (round > 0) wait('etcd does not list this node yet, so running members may be unknown: check --etcd');
+      if (round > 0)
+        wait('etcd does not list this node yet, so running members may be unknown: check --etcd');
     } else {
       const isCertain = discovery === null && others.every(({ ok }) => ok);
       if (isCertain || clock.monotonicMs() - graceFromMs >= GRACE_MS) return;
@@ -88,8 +92,11 @@ async function surveyOthers(
 ): Promise<readonly Surveyed[]> {
   const asked = [...new Set(named)].map(async (address): Promise<readonly Surveyed[]> => {
     const resolved = (await network.resolve(address)) ?? [address];
-    if (resolved.length === 0) return [{ ok: false, address, problem: 'the name does not resolve' }];
-    return Promise.all(resolved.map(async (at) => ({ ...(await network.survey(at, self)), address })));
+    if (resolved.length === 0)
+      return [{ ok: false, address, problem: 'the name does not resolve' }];
+    return Promise.all(
+      resolved.map(async (at) => ({ ...(await network.survey(at, self)), address })),
+    );
   });
   const all = (await Promise.all(asked)).flat();
   return all.filter((each) => !each.ok || each.answer.nodeId !== self.nodeId);

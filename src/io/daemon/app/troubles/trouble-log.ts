@@ -25,6 +25,7 @@ const LINES: Readonly<Record<TroubleKind, Lines>> = {
   'etcd-other-cluster': { level: 'error', lasts: 'etcd lists a different cluster' },
   'refused-sender': { level: 'error', lasts: 'a sender is refused' },
   'secret-file': { level: 'error', lasts: 'the file of a secret is unusable' },
+  'backup-failed': { level: 'warn', lasts: 'backup failed' },
 };
 
 interface Modules {

@@ -90,7 +90,7 @@ function streamOf(
 }
 
 /** Returns the next chunk of the backup, which combines several small pages. Returns null at the end. */
-async function nextSlice(
+export async function nextSlice(
   parts: Iterator<Uint8Array> | AsyncIterator<Uint8Array>,
 ): Promise<Uint8Array | null> {
   const slice: Uint8Array[] = [];
