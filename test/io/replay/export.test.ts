@@ -1,6 +1,6 @@
 /** `tocsin export`: one incident as a data directory that every tool reads. */
 
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { configCommand } from '../../../src/io/cli/history/config.ts';
@@ -117,6 +117,15 @@ describe('tocsin export', () => {
     const { code, talk } = await exported(`${damaged},${whole}`, EVERYTHING);
     expect(talk).toContain('healed: ');
     expect(code).toBe(0);
+  });
+
+  it('fills a new volume, and keeps its lost+found', async () => {
+    const [directory, out] = [await stored(), await temporaryFolder()];
+    await mkdir(path.join(out, 'lost+found'));
+    const [stdout, stderr] = [new Captured(), new Captured()];
+    const args = { directory, range: RANGE, out, keptLabels: null };
+    expect(await exportTo(args, { stdout, stderr })).toBe(0);
+    expect(await readdir(out)).toEqual(expect.arrayContaining(['export.json', 'lost+found']));
   });
 
   it('does not touch a folder that holds something', async () => {

@@ -1,6 +1,6 @@
 /** `--backup-dir` on real nodes: the way back after the loss of all disks, and disks that fail or hang. */
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -25,9 +25,9 @@ async function debianMachine(root: string) {
   }
   for (const folder of [root, `${root}/var`]) await chmod(folder, 0o755);
   for (const parent of parents) await chmod(parent, 0o555);
-  onTestFinished(
-    async () => void (await Promise.all(parents.map((parent) => chmod(parent, 0o755)))),
-  );
+  onTestFinished(async () => {
+    for (const parent of parents) await chmod(parent, 0o755);
+  });
   /** Runs a command line whose paths below /var belong to this machine. */
   const run = (line: string, env = {}) => {
     const [program = '', ...main] = PROGRAM;
@@ -50,7 +50,9 @@ async function lineOf(file: string, pattern: RegExp): Promise<string> {
 test(
   'an unprivileged user loses all disks, and gets a ready cluster from a scheduled backup',
   { timeout: PATIENCE_MS },
-  async () => {
+  async ({ skip }) => {
+    const probe = spawnSync(PROGRAM[0], [PROGRAM[1], '--version'], { ...NOBODY });
+    if (NOBODY !== null && probe.status !== 0) skip('the user nobody cannot read this checkout');
     const site = await Site.open();
     await chmod(site.folder, 0o755);
     await chmod(site.config, 0o644);
