@@ -54,6 +54,7 @@ import {
 import {
   cancelOverride,
   postponeOverrides,
+  retimeOverrides,
   setOverride,
 } from './alerting/on-call/schedules/overrides.ts';
 import { reviewSchedule } from './alerting/on-call/schedules/reviews.ts';
@@ -417,6 +418,7 @@ function* reduce(
       return;
     case 'admin':
       admin(tx, command);
+      yield* retimeOverrides(tx, command);
       return;
     case 'signIn':
       yield* startSession(tx, command);

@@ -47,7 +47,7 @@ export function verifiedUser(
   return actor?.kind === 'user' && hasRule(tx, 'verifiedUsers') ? { user: actor.name } : {};
 }
 
-/** Records an administrator's action in the audit and in the timeline. An `admin` command does nothing else. */
+/** Records an administrator's action in the audit and in the timeline. */
 export function admin(tx: Transaction, command: Administered): void {
   const { action, actor, detail, subject } = command;
   tx.note(command);

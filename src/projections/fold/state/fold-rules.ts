@@ -18,6 +18,13 @@ export const FOLD_RULES = {
   ...RULES_OF_10,
   ...RULES_OF_11,
   ...RULES_OF_12,
+
+  // Clocks
+  /**
+   * After a leap of log time, overrides and absences are not deleted for a day. A clock record moves their deletion to
+   * the time that the corrected clock gives.
+   */
+  leapGrace: { since: 13 },
 } as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
 
 export type FoldRule = keyof typeof FOLD_RULES;

@@ -98,6 +98,7 @@ const CURRENT = (
     { suffix: '-fold-11', reducers: 11, story: heldAlerts },
     { suffix: '-fold-12', reducers: 12, story: nightOfTwoTeams },
     { suffix: '-fold-12-accounts', reducers: 12, story: changedCredentials },
+    { suffix: '-fold-13', reducers: 13, story: startWithFastClock },
   ] satisfies Golden[]
 ).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
 
@@ -645,4 +646,11 @@ function changedCredentials(reducers: number, onHalf: (scenario: Scenario) => vo
   onHalf(site.append(...credentials('ana', 'p1'), invite('cy', 'c1')));
   site.at('1:00').append(password('ana', 'p1', 'p2'), setRole('ana', 'admin'), setRole('cy', null));
   return site.append(invite('ben', 'b1', 'viewer'), revoke('prometheus'), token('ci'));
+}
+
+/** What version 13 keeps: an override that has expired only by a clock that is a year ahead. */
+function startWithFastClock(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const scenario = new Scenario({ reducers, config: config(ON_CALL) });
+  onHalf(scenario.append(override('o1', 'cy', scenario.now, scenario.now + span('7d'))));
+  return scenario.dies().wait('365d').leads('node-1');
 }

@@ -6,9 +6,11 @@
  * removes its schedule or person. If a reload renames the schedule or the person, the override is updated.
  */
 
+import { clockRecordOf } from '../../../../../commands/cluster/clock-records.ts';
 import {
   ABSENCE_ITEMS_MAX,
   ABSENCES,
+  OVERRIDE_KEEP_MS,
   OVERRIDES_PER_SCHEDULE_MAX,
   overridePeopleFields,
   peopleOfOverride,
@@ -22,9 +24,11 @@ import { hasRule } from '../../../state/fold-rules.ts';
 import { configOf } from '../../../state/match/routing.ts';
 import type { State } from '../../../state/state.ts';
 import type { Interruptible } from '../../../state/store/interruptible.ts';
-import { get } from '../../../state/store/table.ts';
+import { entries, get } from '../../../state/store/table.ts';
 import type { Override } from '../../../state/tables/on-call/overrides.ts';
+import { GRACE_MS, recentLeap } from '../../../state/time/leaps.ts';
 import type { Transaction } from '../../../state/transaction.ts';
+import type { Administered } from '../../../state/transitions.ts';
 import { newName, type Renames } from '../../reload/pairing.ts';
 import { peopleNamedBy, refusalIfNoChannel } from '../without-channels.ts';
 import { namesText } from './names-text.ts';
@@ -191,10 +195,44 @@ function noteChange(
   );
 }
 
-/** Handles the timer of a schedule's overrides: removes the overrides whose `forgetAt` has passed. */
+/**
+ * Handles the timer of a schedule's overrides: removes the overrides whose `forgetAt` has passed. In the grace period of
+ * a leap, it keeps them until the end of that period.
+ */
 export function overridesDue(tx: Transaction, schedule: string): void {
-  const kept = listOf(tx, schedule).filter(({ forgetAt }) => forgetAt > tx.at);
+  const leap = recentLeap(tx.facts, tx.at);
+  const isInGrace = leap !== null && hasRule(tx, 'leapGrace');
+  const kept = listOf(tx, schedule).flatMap((each) => {
+    if (each.forgetAt > tx.at) return each;
+    return isInGrace ? { ...each, forgetAt: leap.until + GRACE_MS } : [];
+  });
   store(tx, schedule, kept);
+}
+
+/** Whether an override or an absence is still stored only because of the grace period that ends at `graceEndsAt`. */
+export function* hasOverridesInGrace(state: State, graceEndsAt: number): Interruptible<boolean> {
+  for (const [, { list }] of entries(state.overrides)) {
+    yield;
+    if (list.some(({ forgetAt }) => forgetAt === graceEndsAt)) return true;
+  }
+  return false;
+}
+
+/**
+ * If the command is a clock record, computes anew when each override is deleted, because an override ends by the wall
+ * clock. A deletion that moves closer stays at least a grace period away, because the new clock may be wrong too.
+ */
+export function* retimeOverrides(tx: Transaction, command: Administered): Interruptible<void> {
+  const record = clockRecordOf({ ...command, at: tx.at });
+  if (record === null || !hasRule(tx, 'leapGrace')) return;
+  for (const [schedule, { list }] of tx.entries('overrides')) {
+    yield;
+    const moved = list.map((each) => {
+      const dueAt = each.endsAt + OVERRIDE_KEEP_MS - record.offsetMs;
+      return { ...each, forgetAt: Math.max(dueAt, Math.min(each.forgetAt, tx.at + GRACE_MS)) };
+    });
+    store(tx, schedule, moved);
+  }
 }
 
 /**
