@@ -86,4 +86,6 @@ export interface LogModules extends ReadModules {
    * from an older copy. A daemon always has this directory. Without it, such a restore goes unnoticed.
    */
   readonly witness?: Disk;
+  /** Set if the segments that a snapshot replaces are to be kept as former segments. Otherwise they are deleted. */
+  readonly keepsFormer?: true;
 }

@@ -9,6 +9,7 @@
 import type { Append } from './append.ts';
 import type { LogFailed } from './damage.ts';
 import type { HardState, LogEntry, LogIdentity, TermRun } from './entry.ts';
+import type { FormerSegment } from './former-segments.ts';
 import type { QuarantinedFile } from './quarantine.ts';
 
 export interface SegmentInfo {
@@ -69,7 +70,9 @@ export interface Log {
   /** Returns the chain hash at an entry, or at the entry just before the first. Throws LogDamaged. */
   chainAt(index: number): Promise<Uint8Array | undefined>;
   segments(): readonly SegmentInfo[];
-  /** The size of all segments on disk. */
+  /** Lists the files of the log from before a snapshot restarted it, in the order of writing. The caller deletes them. */
+  formerSegments(): Promise<readonly FormerSegment[]>;
+  /** The size of all segments on disk, without the former segments. */
   readonly bytes: number;
   /** Drops the closed segments whose entries are all before `beforeIndex`. Returns how many were dropped. */
   prune(beforeIndex: number): Promise<number>;

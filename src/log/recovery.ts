@@ -5,7 +5,7 @@
  * A crash can leave six things, each of which is repaired silently:
  * - an unfinished file ending in `.tmp`
  * - a compressed segment beside its plain form
- * - segments that were being dropped or quarantined
+ * - segments that were being dropped, quarantined, or renamed to former segments
  * - a durable mark that lags behind
  * - a vote record that is one append ahead
  * - a torn group at the very end
@@ -27,6 +27,7 @@ import {
   type DurablePosition,
 } from './durable-mark.ts';
 import type { LogIdentity, LogPoint, TermRun } from './entry.ts';
+import { FORMER_PREFIX } from './former-segments.ts';
 import type { Tail } from './group.ts';
 import { checkMark } from './invariants.ts';
 import { applyMask } from './mask.ts';
@@ -135,6 +136,8 @@ interface Inspection {
   readonly segments: readonly SegmentRef[];
   /** Files that a crash left behind and that are not needed. */
   readonly leftovers: readonly string[];
+  /** The leftovers that are segments from before the first kept entry. */
+  readonly dropped: readonly string[];
   readonly hasMark: boolean;
   /** The later of the log's own mark and the witness's mark. */
   readonly mark: DurablePosition | undefined;
@@ -212,6 +215,7 @@ async function inspect(
   return {
     segments,
     leftovers: [...leftovers, ...dropped.map(segmentFileName)],
+    dropped: dropped.map(segmentFileName),
     hasMark: listed.includes(MARK_FILE),
     mark,
     ownVote,
@@ -423,15 +427,21 @@ async function openWitness(
 
 const NO_VOTE_RECORD: FoundVoteRecord = { voteRecord: undefined, problem: 'it is missing' };
 
-/** Deletes the files that a crash left behind. The segments of a salvaged log are quarantined instead. */
+/**
+ * Deletes the files that a crash left behind. The segments of a salvaged log are quarantined instead, and the segments
+ * that a snapshot has replaced become former segments.
+ */
 async function removeLeftovers(
-  { leftovers, active }: Inspection,
-  { disk }: LogModules,
+  { leftovers, dropped, segments, active }: Inspection,
+  { disk, keepsFormer }: LogModules,
 ): Promise<void> {
   const { begunBy, sequence } = active.segment.header;
+  const former = new Set(keepsFormer && segments[0]?.header.begunBy === 'snapshot' ? dropped : []);
   for (const leftover of leftovers) {
     if (begunBy === 'salvage' && !leftover.endsWith(UNFINISHED)) {
       await disk.rename(leftover, quarantineName(leftover, sequence));
+    } else if (former.has(leftover)) {
+      await disk.rename(leftover, FORMER_PREFIX + leftover);
     } else {
       await disk.remove(leftover);
     }

@@ -123,6 +123,15 @@ export async function createSegment(
   return file;
 }
 
+/** Deletes the files of these segments durably. */
+export async function removeSegments(
+  segments: readonly { readonly header: SegmentHeader; readonly packed: boolean }[],
+  { disk }: LogModules,
+): Promise<void> {
+  for (const { header, packed } of segments) await disk.remove(nameOf(header, packed));
+  await disk.syncDirectory();
+}
+
 /**
  * Reads bytes from a file. Returns no bytes at a bad sector, which counts as damage. Any other error says nothing about
  * the data, and is thrown.

@@ -23,12 +23,13 @@ import { LogDamaged, LogFailed } from './damage.ts';
 import type { LogModules } from './disk.ts';
 import type { DurableMark, DurablePosition } from './durable-mark.ts';
 import type { HardState, LogEntry, LogIdentity, LogPoint, TermRun } from './entry.ts';
+import { listFormer, retireSegments, type FormerSegment } from './former-segments.ts';
 import type { Tail } from './group.ts';
 import { checkMarkRises, checkSegments, checkSuffix } from './invariants.ts';
 import type { CompressionReport, Log, SegmentInfo } from './log.ts';
 import type { QuarantinedFile } from './quarantine.ts';
 import type { OpenedLog } from './recovery.ts';
-import { createSegment, nameOf } from './segment-file.ts';
+import { createSegment, nameOf, removeSegments } from './segment-file.ts';
 import { HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 import { noteTerm } from './segment.ts';
 import { isSameVote, writeVoteRecord, type Vote } from './vote-record.ts';
@@ -198,6 +199,10 @@ export class SegmentedLog implements Log {
     });
   }
 
+  formerSegments(): Promise<readonly FormerSegment[]> {
+    return this.#takeTurn(() => listFormer(this.#modules.disk));
+  }
+
   get bytes(): number {
     return this.#segments.slice(0, -1).reduce((sum, { bytes }) => sum + bytes, this.#active.end);
   }
@@ -212,10 +217,10 @@ export class SegmentedLog implements Log {
       if (kept === undefined || dropped.length === 0) return 0;
       // Record the prune before deleting files. A segment that is missing without such a record counts as damage.
       await this.#enqueue({ entries: [] }, { keptFrom: kept.header.previous.index + 1 });
-      // Skip segments that a snapshot has replaced meanwhile. Their removal is already queued.
+      // Skip segments that a snapshot has replaced meanwhile. They are retired in a later turn.
       const listed = dropped.filter((segment) => this.#segments.includes(segment));
       this.#segments = this.#segments.filter((segment) => !listed.includes(segment));
-      await this.#guard(() => this.#remove(listed));
+      await this.#guard(() => removeSegments(listed, this.#modules));
       return listed.length;
     });
   }
@@ -384,7 +389,8 @@ export class SegmentedLog implements Log {
       this.#segments = [begun];
       this.#base = header.previous;
       this.#runs = [];
-      void this.#takeTurn(() => this.#guard(() => this.#remove(before))).catch(ignore);
+      const retire = (): Promise<void> => retireSegments(before, this.#modules);
+      void this.#takeTurn(() => this.#guard(retire)).catch(ignore);
     } else {
       this.#segments = [...before, begun];
       this.#runs = this.#runs.filter((run) => run.from <= index);
@@ -477,16 +483,10 @@ export class SegmentedLog implements Log {
       const packed: SegmentRef = { ...segment, packed: true, bytes };
       const isKept = this.#segments.includes(segment);
       this.#segments = this.#segments.map((each) => (each === segment ? packed : each));
-      // If a snapshot replaced the segment meanwhile, remove the new file. The plain file's removal is already queued.
-      await this.#remove([isKept ? segment : packed]);
+      // If a snapshot replaced the segment meanwhile, remove the new file. The plain file is retired in a later turn.
+      await removeSegments([isKept ? segment : packed], modules);
       return isKept ? bytes : undefined;
     });
-  }
-
-  async #remove(segments: readonly SegmentRef[]): Promise<void> {
-    const { disk } = this.#modules;
-    for (const { header, packed } of segments) await disk.remove(nameOf(header, packed));
-    await disk.syncDirectory();
   }
 
   async #takeTurn<T>(work: () => Promise<T>): Promise<T> {

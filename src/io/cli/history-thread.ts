@@ -13,6 +13,7 @@ import { pastRoutesOf } from '../daemon/app/history/past-routes-of.ts';
 import { Past, refused, type QueryContext } from '../daemon/app/history/past.ts';
 import {
   behindOf,
+  FORMER_PATH,
   REBUILD_PATH,
   SEGMENT_PATH,
   type FromThread,
@@ -22,7 +23,12 @@ import {
 import { HistoryQueries } from '../daemon/app/history/queries.ts';
 import { rebuild } from '../daemon/app/journal/rebuild.ts';
 import type { RebuildOrder } from '../daemon/app/journal/repair.ts';
-import { storeSegment, type SegmentOrder } from '../daemon/app/older-log/segment.ts';
+import {
+  storeFormer,
+  storeSegment,
+  type FormerOrder,
+  type SegmentOrder,
+} from '../daemon/app/older-log/segment.ts';
 import { HISTORY_PATHS } from '../service/api/history.ts';
 
 /**
@@ -82,6 +88,10 @@ async function responseTo(
   if (isBackground === true && target.pathname === SEGMENT_PATH) {
     const order = JSON.parse(target.searchParams.get('order') ?? '') as SegmentOrder;
     return Response.json(await storeSegment(order, asked.checkpoint));
+  }
+  if (isBackground === true && target.pathname === FORMER_PATH) {
+    const order = JSON.parse(target.searchParams.get('order') ?? '') as FormerOrder;
+    return Response.json(await storeFormer(order, asked.checkpoint));
   }
   if (target.pathname === HISTORY_PATHS.output || body !== undefined) {
     const { runTool, runWhatIf } = await import('./node-tools.ts');

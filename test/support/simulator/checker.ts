@@ -153,6 +153,18 @@ export class Checker {
       .map(({ name }) => name);
   }
 
+  /** Checks the entries that a member would keep of its former log. */
+  keptOfFormerLog(host: Host, entries: readonly Entry[]): void {
+    for (const entry of entries) {
+      const folded = this.#folded.get(entry.index);
+      if (folded?.term === entry.term && folded.digest === this.#digestOf(entry)) continue;
+      throw new LawBroken(
+        'only committed entries of a former log are kept',
+        `${host.name} keeps entry ${entry.index} of term ${entry.term}`,
+      );
+    }
+  }
+
   #onLeader(host: Host, { term }: Extract<Effect, { type: 'roleChanged' }>): void {
     const before = this.#leaders.get(term);
     this.#leaders.set(term, host.nodeId);

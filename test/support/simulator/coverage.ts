@@ -21,6 +21,7 @@ const EXPECTED = [
   'dead member replaced',
   'end of an alert notified',
   'ended with the newest reducers',
+  'entries of a former log kept',
   'entries truncated',
   'reducers switched',
   'frame cut off',

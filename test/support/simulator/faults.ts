@@ -368,7 +368,7 @@ export class Faults {
     const { cluster } = this.#modules;
     cluster.kill(host);
     const files = [...host.disk.files()].filter(([name, bytes]) => {
-      return name.endsWith('.log') && !name.startsWith('damaged-') && bytes.length > 0;
+      return /^\d.*\.log$/.test(name) && bytes.length > 0;
     });
     const [name, bytes] = files[Math.floor(how * files.length)] ?? [];
     if (name === undefined || bytes === undefined) return false;

@@ -39,6 +39,7 @@ import {
 import { EscalationLaws } from './escalation-laws.ts';
 import { Faults } from './faults.ts';
 import { forgetSeriesNowAndThen } from './forgetters.ts';
+import { keptOfFormerLog } from './former-log.ts';
 import { Gray } from './gray.ts';
 import { heapFor, ROOMY_PERCENT } from './heap.ts';
 import { type Host, type Witness } from './host.ts';
@@ -310,6 +311,11 @@ class Simulation implements Witness {
     expectNotified(this.#cluster, this.#answeredAtMs, { from, until });
     const lost = this.#checker.lost();
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
+    for (const host of this.#cluster.living()) {
+      const entries = await keptOfFormerLog(host, this.#modules.digest);
+      this.#coverage.count('entries of a former log kept', entries.length);
+      this.#checker.keptOfFormerLog(host, entries);
+    }
     expectSwitched(this.#cluster);
     this.#pollers.expectAllListed();
     // The tight heap admits one alert in 20 seconds, and the tools may have left any number of deferred alerts.

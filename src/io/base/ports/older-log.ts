@@ -21,12 +21,21 @@ export interface OlderLogPeers {
   askOlderLog(member: string, request: OlderLogRequest): Promise<OlderLogPiece | null>;
 }
 
+interface Grace {
+  /** How much longer the grace period lasts. */
+  readonly leftMs: number;
+  /** Whether the grace period saves a part of the node's own log, a snapshot, an override or an absence. */
+  readonly savesOwnData: boolean;
+}
+
 /** What the retention of the node's own log and snapshots leaves for the copies. */
 export interface OlderLogLimits {
-  /** The bytes that the copies may take. Negative if the node's own data already takes too much. */
+  /** The bytes that the copies and the node's own log may take together. */
   readonly bytesMax: number;
-  /** States before this log time need not be kept. */
+  /** States before this log time need not be kept, unless `grace` is set. */
   readonly expiredAt: number;
+  /** Set in the grace period after a leap of log time, in which nothing is deleted because of its age. */
+  readonly grace: Grace | null;
   /** The node's own snapshots, oldest first. */
   readonly snapshots: readonly KeptSnapshot[];
 }

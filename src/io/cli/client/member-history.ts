@@ -2,7 +2,7 @@
 
 import { SLEW_RATE } from '../../../commands/cluster/clock-records.ts';
 import { counted } from '../../base/lib/text/counted.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { DAY_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { spanText } from '../../base/lib/time/time-text.ts';
 import type { HistoryRange, HistoryReach } from '../../service/api/status.ts';
 import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
@@ -36,7 +36,7 @@ const BACKUP_COLUMN: Column<Row> = {
   },
 };
 
-/** Says how much of the log a member has copied from other members, and whether it is still copying. */
+/** Says how large a member's older log is, and whether it is still copying. */
 function olderLogText({ isCopyingLog, olderLogBytes = 0 }: Row): string {
   const size = olderLogBytes > 0 ? [bytesText(olderLogBytes)] : [];
   return [...size, ...(isCopyingLog === true ? ['copying'] : [])].join(', ');
@@ -75,6 +75,17 @@ export function logWarnings(members: readonly Reported[]): readonly string[] {
       ...(problem === undefined ? [] : [`warning: ${name} cannot copy the older log: ${problem}`]),
     ].map((line) => cellText(line));
   });
+}
+
+/** Returns a warning while a member keeps expired data in the grace period after a leap of the clock. */
+export function leapWarnings(members: readonly Reported[]): readonly string[] {
+  const leftMs = rowsOf(members).flatMap(({ keptAfterLeapMs }) => keptAfterLeapMs ?? []);
+  if (leftMs.length === 0) return [];
+  const left = spanText(Math.ceil(Math.min(...leftMs) / MINUTE_MS) * MINUTE_MS);
+  return [
+    `warning: the clock has leapt forward by over a day, so the old log, snapshots, overrides and absences are kept for another ${left}`,
+    '  After a downtime that long, do nothing. If the clock is wrong, correct it within that time, or they are deleted.',
+  ];
 }
 
 /** Returns a warning while log time is ahead of the wall clock. `CLOCK` compares only the members' wall clocks. */

@@ -31,6 +31,7 @@ import { accountsWarnings, downWarnings, loginNotes, peerWarnings } from './memb
 import {
   historyLines,
   holeWarnings,
+  leapWarnings,
   logTimeWarnings,
   logWarnings,
   sizeWarnings,
@@ -131,6 +132,7 @@ export async function status(
     ...logWarnings(answers.toSorted(byName)),
     ...sizeWarnings(answers.toSorted(byName)),
     ...logTimeWarnings(seen),
+    ...leapWarnings(answers),
     ...attentionWarnings(seen),
     ...answers.toSorted(byName).flatMap(unknownKeyWarnings),
     ...replacedWarnings(seen),

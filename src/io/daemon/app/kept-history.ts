@@ -1,7 +1,7 @@
 /** Creates the two parts that keep a node's history beside its own log: the journal, and the copies of the older log. */
 
 import type { ConfigThread } from './config/config-thread.ts';
-import { SEGMENT_PATH } from './history/protocol.ts';
+import { FORMER_PATH, SEGMENT_PATH } from './history/protocol.ts';
 import { diskSpaceOf } from './journal/limits.ts';
 import { NodeJournal, type NodeJournalModules } from './journal/node-journal.ts';
 import { OlderLog } from './older-log/older-log.ts';
@@ -23,6 +23,11 @@ export function keepHistory(
     ...modules,
     diskSpace: () => diskSpaceOf(options.dataDirectory),
     storeSegment: (order) => journal.inBackground(SEGMENT_PATH, order) as Promise<StoredSegment>,
+    storeFormer: async (order) => {
+      const stored = await journal.inBackground(FORMER_PATH, order);
+      if (stored === undefined) throw new Error('the history thread has not started yet');
+      return stored as StoredSegment | null;
+    },
   });
   return { journal, olderLog };
 }

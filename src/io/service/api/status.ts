@@ -352,15 +352,23 @@ const logReachSchema = z.object({
     .describe(
       'The unbroken ranges of the log that can be replayed, oldest first. `to` is null for the range that still grows. Absent in the first seconds after a start.',
     ),
-  olderLogBytes: z.number().optional().describe('The size of the copies from other members.'),
+  olderLogBytes: z.number().optional().describe('The size of the older log.'),
   isCopyingLog: z
     .boolean()
     .optional()
-    .describe('Whether the node is still copying the older log from other members.'),
+    .describe(
+      'Whether the node is still copying the older log, from other members or from its own former log.',
+    ),
   logCopyProblem: z
     .string()
     .optional()
     .describe('Why the latest attempt to copy the older log has failed. The node tries again.'),
+  keptAfterLeapMs: z
+    .number()
+    .optional()
+    .describe(
+      'Present while the node keeps expired log, snapshots, overrides or absences, because the clock has leapt forward by over a day. It keeps them for this many more milliseconds.',
+    ),
 });
 
 export type OlderLogReach = z.infer<typeof logReachSchema>;

@@ -9,6 +9,8 @@ import type { HistoryQuery } from '../../http/history-port.ts';
 export const REBUILD_PATH = '/journal/rebuild';
 /** The path of the background query that verifies a segment of the older log. No HTTP route leads to it either. */
 export const SEGMENT_PATH = '/older-log/segment';
+/** The path of the same query for a segment of the former log. */
+export const FORMER_PATH = '/older-log/former';
 
 /** The settings that the thread gets when it starts. */
 export interface HistorySettings {

@@ -13,11 +13,16 @@ import { z } from 'zod';
 import { isLaterEpoch } from '../../../../log/epoch.ts';
 import { replaceJsonFile, syncDirectory } from '../../../base/lib/durable-files.ts';
 import { unlessMissing } from '../../../base/lib/missing-files.ts';
+import { HOUR_MS } from '../../../base/lib/time/durations.ts';
 import type { ManifestHead } from '../../../base/ports/snapshots.ts';
 import type { Logger } from '../../../base/ports/system.ts';
+import { VERSION } from '../../../base/version.ts';
 import { EXPORT_FILE, type ExportNote } from '../../../replay/recording/export-note.ts';
 import { copiesIn, copyFolderName, OLDER_LOG_FOLDER } from '../../../replay/recording/older-log.ts';
+import type { StoredSegment } from './segment.ts';
 
+/** A copy covers about this much log time. It covers more if one segment does. */
+export const COPY_MS = HOUR_MS;
 const UNFINISHED_FOLDER = 'unfinished';
 
 /** The fields that the note of a copy has in addition to the fields of every export. */
@@ -35,7 +40,7 @@ const fieldsSchema = z.object({
   snapshots: z.array(z.object({ index: z.number(), at: z.number() })),
 });
 
-export type CopyNote = ExportNote &
+type CopyNote = ExportNote &
   Omit<z.infer<typeof fieldsSchema>, 'snapshots'> & { readonly snapshots: readonly ManifestHead[] };
 
 export interface Copy extends CopyNote {
@@ -91,8 +96,27 @@ export class Copies {
     return rm(path.join(this.#folder, UNFINISHED_FOLDER), { recursive: true, force: true });
   }
 
-  /** Makes the unfinished copy count. Its files must be synced. */
-  async finish(about: Omit<CopyNote, 'bytes' | 'checksum'>): Promise<void> {
+  /** Makes the unfinished copy count. Its files must be synced. `segments` are its segments, oldest first. */
+  async finish(
+    clusterId: string,
+    segments: readonly StoredSegment[],
+    snapshots: readonly ManifestHead[],
+  ): Promise<void> {
+    const [first, last] = [segments[0], segments.at(-1)];
+    if (first === undefined || last === undefined) throw new Error('a copy needs a segment');
+    const about: Omit<CopyNote, 'bytes' | 'checksum'> = {
+      schema: 'tocsin.export/1',
+      firstIndex: first.from,
+      lastIndex: last.to,
+      clusterId,
+      build: VERSION,
+      isRedacted: false,
+      snapshots,
+      previousChain: first.chains[first.from - 1] ?? '',
+      lastChain: last.chains[last.to] ?? '',
+      firstAt: segments.find(({ firstAt }) => firstAt > 0)?.firstAt ?? 0,
+      lastAt: Math.max(...segments.map(({ lastAt }) => lastAt)),
+    };
     const unfinished = path.join(this.#folder, UNFINISHED_FOLDER);
     const note = { ...about, ...(await measure(unfinished, about)) };
     await syncDirectory(path.join(unfinished, 'log'));

@@ -10,7 +10,6 @@ import path from 'node:path';
 import { decodeCanonical } from '../../../../log/codec.ts';
 import type { OlderLogPeers } from '../../../base/ports/older-log.ts';
 import { headOf, type ManifestHead, type SnapshotStore } from '../../../base/ports/snapshots.ts';
-import { VERSION } from '../../../base/version.ts';
 import { openSnapshotStore } from '../../../storage/snapshots/open.ts';
 import { download } from '../journal/fetch.ts';
 import { belongsTo, type Copies } from './copies.ts';
@@ -65,7 +64,7 @@ export class CopyFetcher {
   /** Rejects if the copy is incomplete, damaged or foreign. The caller must then abandon it. */
   async fetch(plan: Plan): Promise<void> {
     const { clusterId, copies } = this.#modules;
-    const [[firstIndex], { chain: lastChain, to: lastIndex }] = [plan.starts, this.#gap];
+    const { chain: lastChain, to: lastIndex } = this.#gap;
     const folder = await copies.begin();
     const segments = await this.#fetchSegments(plan, folder);
     const chains: StoredSegment['chains'] = Object.assign({}, ...segments.map((it) => it.chains));
@@ -84,19 +83,7 @@ export class CopyFetcher {
     } finally {
       await opened.store.close();
     }
-    await copies.finish({
-      schema: 'tocsin.export/1',
-      firstIndex,
-      lastIndex,
-      clusterId,
-      build: VERSION,
-      isRedacted: false,
-      snapshots,
-      previousChain: chains[firstIndex - 1] ?? '',
-      lastChain,
-      firstAt: segments.find(({ firstAt }) => firstAt > 0)?.firstAt ?? 0,
-      lastAt: Math.max(...segments.map(({ lastAt }) => lastAt)),
-    });
+    await copies.finish(clusterId, segments, snapshots);
   }
 
   async #fetchSegments({ snapshots, starts }: Plan, folder: string): Promise<StoredSegment[]> {

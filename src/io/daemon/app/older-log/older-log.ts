@@ -1,6 +1,7 @@
 /**
- * Owns the older log of a running node: the copies of entries that were written before the node joined, or while it was
- * away. It fetches the copies in the background, newest first, and keeps them within the limits of retention.
+ * Owns the older log of a running node: the copies of the entries before the node's own log. In the background, it
+ * makes copies of the node's former log, and fetches the rest from other members, newest first. It keeps the copies
+ * within the limits of retention.
  *
  * Raft and the node's own stores never see a copy. No fault here stops the node, or delays its readiness.
  */
@@ -23,12 +24,20 @@ import { hex } from '../../node/storage/restore.ts';
 import type { diskSpaceOf } from '../journal/limits.ts';
 import { Copies, type Copy } from './copies.ts';
 import { CopyFetcher, type FetchModules, type Gap } from './fetch.ts';
+import {
+  FormerLog,
+  type FormerLogModules,
+  type FormerPiece,
+  type PieceStart,
+} from './former-log.ts';
 import { OlderLogServer, type OwnData } from './serve.ts';
 
 /** How often the node looks for work. Looking reads no file. */
 const ROUND_MS = 500;
 /** The wait before a gap is tried again. It doubles with each attempt that brings nothing, unless a member is silent. */
 const RETRY = { firstMs: 2_000, maxMs: 5 * MINUTE_MS } as const;
+/** The wait before the former log is copied again after an error. */
+const FORMER_RETRY_MS = 30_000;
 /** The files of each copy are verified after a start, and then this often. */
 const SCRUB_MS = DAY_MS;
 /** A copy takes at most about this part of the size in `--retention`, so that retention can delete in small steps. */
@@ -57,7 +66,8 @@ interface Failure {
   readonly lacking: ReadonlySet<string>;
 }
 
-export interface OlderLogModules extends Pick<FetchModules, 'storeSegment'> {
+export interface OlderLogModules
+  extends Pick<FetchModules, 'storeSegment'>, Pick<FormerLogModules, 'storeFormer'> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly diskSpace: () => ReturnType<typeof diskSpaceOf>;
@@ -70,12 +80,17 @@ export class OlderLog implements OlderLogKeeper {
   readonly #warnings: LogLimiter;
   readonly #stopping = new AbortController();
   #node: { own: OwnData; peers: () => OlderLogPeers; server: OlderLogServer } | null = null;
+  #former: FormerLog | null = null;
+  /** The former log is not copied before this monotonic time. */
+  #formerDueAtMs = 0;
   #rounds: Promise<void> = Promise.resolve();
   /** Null until the node's retention has run for the first time. */
   #limits: OlderLogLimits | null = null;
   /** Entries up to this index are not fetched, because retention would delete them. */
   #unwantedUpTo = 0;
   #failure: Failure | null = null;
+  /** How much longer the grace period of a leap lasts. Null unless that period keeps something from being deleted. */
+  #graceLeftMs: number | null = null;
   /** When each copy is verified next, in monotonic milliseconds. */
   readonly #scrubAtMs = new WeakMap<Copy, number>();
   #pace = { stepFromMs: 0, busyPart: 0 };
@@ -94,6 +109,12 @@ export class OlderLog implements OlderLogKeeper {
   async open(own: OwnData, peers: () => OlderLogPeers): Promise<void> {
     await this.#copies.load(own.log.identity.clusterId).catch((error: Error) => this.#warn(error));
     this.#node = { own, peers, server: new OlderLogServer(own, this.#copies, this.#modules.clock) };
+    this.#former = new FormerLog(own, {
+      copies: this.#copies,
+      storeFormer: (order) =>
+        unlessAborted(this.#modules.storeFormer(order), this.#stopping.signal),
+      rest: () => this.#rest(),
+    });
     this.#rounds = this.#runRounds(own, peers);
   }
 
@@ -117,11 +138,13 @@ export class OlderLog implements OlderLogKeeper {
     const [{ all }, log] = [this.#copies, this.#node?.own.log];
     const failure = this.#failure?.to === this.#gap()?.to ? this.#failure : null;
     const hasOthers = (this.#node?.peers().members().length ?? 0) > 0;
+    const hasFormer = (this.#former?.all.length ?? 0) > 0;
     return {
       logFrom: timeOrNull(all.find(({ firstAt }) => firstAt > 0)?.firstAt ?? ownFromAt),
       ...(log && this.#limits && { logRanges: this.#ranges(log, ownFromAt) }),
-      olderLogBytes: bytesOf(all),
-      isCopyingLog: hasOthers && this.#gap() !== null && failure === null,
+      olderLogBytes: bytesOf(this.#pieces()),
+      isCopyingLog: hasFormer || (hasOthers && this.#gap() !== null && failure === null),
+      ...(this.#graceLeftMs !== null && { keptAfterLeapMs: this.#graceLeftMs }),
       ...(failure?.problem && { logCopyProblem: failure.problem }),
     };
   }
@@ -155,20 +178,57 @@ export class OlderLog implements OlderLogKeeper {
     return [...copied, ...(this.#limits?.snapshots ?? [])].sort((a, b) => a.index - b.index);
   }
 
-  async #deleteExcess({ bytesMax, expiredAt }: OlderLogLimits): Promise<void> {
+  /** Returns the copies and the former segments that are no copies yet, oldest first. */
+  #pieces(): readonly (Copy | FormerPiece)[] {
+    const former = this.#former?.all ?? [];
+    return [...this.#copies.all, ...former].sort((a, b) => a.firstIndex - b.firstIndex);
+  }
+
+  /** Returns the bytes that the older log may take. They grow at once when a snapshot restarts the node's own log. */
+  #bytesMax(): number {
+    return (this.#limits?.bytesMax ?? 0) - (this.#node?.own.log.bytes ?? 0);
+  }
+
+  /** Returns the index up to which entries are not needed for any state after the log time `expiredAt`. */
+  #expiredUpTo(expiredAt: number): number {
+    const { all } = this.#copies;
     // As in the node's own log, the history begins at the newest snapshot that is older than the age limit.
     const base = this.#snapshots().findLast(({ at }) => at <= expiredAt);
-    this.#unwantedUpTo = Math.max(this.#unwantedUpTo, base?.index ?? 0);
-    if (this.#copies.all.length === 0) return;
+    // No later state can be folded from a copy that ends at a gap, so such a copy need not wait for that snapshot.
+    const beforeGap = all.findLast(({ lastAt, lastIndex }, i) => {
+      const next = all[i + 1] ?? this.#node?.own.log;
+      return lastAt > 0 && lastAt <= expiredAt && next?.firstIndex !== lastIndex + 1;
+    });
+    return Math.max(base?.index ?? 0, beforeGap?.lastIndex ?? 0);
+  }
+
+  async #deleteExcess({ expiredAt, grace }: OlderLogLimits): Promise<void> {
+    await this.#former?.refresh();
+    const [expiredUpTo, pieces] = [this.#expiredUpTo(expiredAt), this.#pieces()];
+    if (grace === null) this.#unwantedUpTo = Math.max(this.#unwantedUpTo, expiredUpTo);
+    const hasExpired = pieces.some(({ lastIndex }) => lastIndex <= expiredUpTo);
+    this.#reportGrace(grace !== null && (grace.savesOwnData || hasExpired) ? grace.leftMs : null);
+    if (pieces.length === 0) return;
     let spareBytes = await this.#spareBytes(RESERVES.toKeep);
-    for (const copy of this.#copies.all) {
-      if (bytesOf(this.#copies.all) > bytesMax)
-        this.#unwantedUpTo = Math.max(this.#unwantedUpTo, copy.lastIndex);
-      if (copy.lastIndex > this.#unwantedUpTo && spareBytes >= 0) return;
-      await this.#copies.remove(copy);
-      spareBytes += copy.bytes;
-      this.#modules.logger.debug('copy of the older log deleted', { folder: copy.folder });
+    let bytes = bytesOf(pieces);
+    for (const piece of pieces) {
+      if (bytes > this.#bytesMax())
+        this.#unwantedUpTo = Math.max(this.#unwantedUpTo, piece.lastIndex);
+      if (piece.lastIndex > this.#unwantedUpTo && spareBytes >= 0) return;
+      await ('folder' in piece ? this.#copies.remove(piece) : this.#former?.remove(piece));
+      [bytes, spareBytes] = [bytes - piece.bytes, spareBytes + piece.bytes];
+      const { firstIndex, lastIndex } = piece;
+      this.#modules.logger.debug('copy of the older log deleted', { firstIndex, lastIndex });
     }
+  }
+
+  #reportGrace(leftMs: number | null): void {
+    if (leftMs !== null && this.#graceLeftMs === null)
+      this.#modules.logger.warn('old data kept: the clock has leapt forward by over a day', {
+        leftMs,
+        hint: 'after a downtime that long, do nothing; otherwise correct the clock within a day, or the old log, snapshots, overrides and absences are deleted',
+      });
+    this.#graceLeftMs = leftMs;
   }
 
   /** Returns the newest gap that retention would keep, or null if there is none. `next` is the copy after the gap. */
@@ -194,36 +254,60 @@ export class OlderLog implements OlderLogKeeper {
     }
   }
 
-  /** Fetches or verifies one copy. Returns false if there was nothing to do. */
+  /** Makes, fetches or verifies one copy. Returns false if there was nothing to do. */
   async #round({ log }: OwnData, peers: () => OlderLogPeers): Promise<boolean> {
     // The log of a new member is empty until the leader's snapshot has arrived.
-    if (this.#limits === null || log.lastIndex === 0) return false;
+    if (this.#limits === null || this.#former === null || log.lastIndex === 0) return false;
     const { firstIndex } = log;
     const previousChain = hex((await log.chainAt(firstIndex - 1)) ?? new Uint8Array(0));
+    await this.#former.refresh();
     await this.#discardContradictions({ firstIndex, previousChain });
-    const [gap, nowMs] = [this.#gap(), this.#modules.clock.monotonicMs()];
     if (log.firstIndex !== firstIndex) return true;
-    if (gap !== null && (this.#failure?.to !== gap.to || this.#failure.dueAtMs <= nowMs)) {
-      const { from, next, to } = gap;
-      const toAt = next?.firstAt ?? this.#snapshots().find(({ index }) => index >= to)?.at;
-      const chain = next?.previousChain ?? previousChain;
-      // Retention has not yet reported the snapshot after which the node's own log begins.
-      if (toAt === undefined || peers().members().length === 0) return this.#scrub(nowMs);
-      await this.#fill({ from, to, toAt, chain }, log.identity.clusterId, peers());
-      await this.retain(this.#limits);
-      const { all } = this.#copies;
-      if (this.#gap() === null && all.length > 0)
-        this.#modules.logger.info('older log copied', {
-          firstIndex: all[0]?.firstIndex,
-          bytes: bytesOf(all),
-        });
-      return true;
+    const nowMs = this.#modules.clock.monotonicMs();
+    const gap = peers().members().length > 0 ? this.#gapToFetch(previousChain) : null;
+    const failure = this.#failure?.to === gap?.to ? this.#failure : null;
+    const former = this.#formerDueAtMs <= nowMs ? this.#former.all.at(-1) : undefined;
+    // The entries that the node has missed are the newest, so they are fetched before most of the former log is copied.
+    const isGapNewer = gap !== null && failure === null && gap.from > (former?.firstIndex ?? 0);
+    if (former !== undefined && !isGapNewer) {
+      await this.#copyFormer({ firstIndex, previousChain });
+    } else if (gap !== null && (failure === null || failure.dueAtMs <= nowMs)) {
+      await this.#fill(gap, log.identity.clusterId, peers());
+    } else {
+      return this.#scrub(nowMs);
     }
-    return this.#scrub(nowMs);
+    await this.retain(this.#limits);
+    const { all } = this.#copies;
+    if (this.#gap() === null && all.length > 0 && this.#former.all.length === 0)
+      this.#modules.logger.info('older log copied', {
+        firstIndex: all[0]?.firstIndex,
+        bytes: bytesOf(all),
+      });
+    return true;
+  }
+
+  /** Returns null if there is no gap, or if retention has not yet reported the snapshot at the end of the gap. */
+  #gapToFetch(chainBeforeOwnLog: string): Gap | null {
+    const gap = this.#gap();
+    if (gap === null) return null;
+    const { from, next, to } = gap;
+    const toAt = next?.firstAt ?? this.#snapshots().find(({ index }) => index >= to)?.at;
+    const chain = next?.previousChain ?? chainBeforeOwnLog;
+    return toAt === undefined ? null : { from, to, toAt, chain };
+  }
+
+  async #copyFormer(own: PieceStart): Promise<void> {
+    try {
+      await this.#former?.copyNewest(own, this.#retentionBytes * COPY_PART);
+    } catch (error) {
+      this.#formerDueAtMs = this.#modules.clock.monotonicMs() + FORMER_RETRY_MS;
+      this.#warn(error as Error);
+      await this.#copies.abandon();
+    }
   }
 
   /** Discards the copies that the node's own log overlaps, or whose hash chain the next piece does not continue. */
-  async #discardContradictions(own: Pick<Copy, 'firstIndex' | 'previousChain'>): Promise<void> {
+  async #discardContradictions(own: PieceStart): Promise<void> {
     let next = own;
     for (const copy of this.#copies.all.toReversed()) {
       const isJoined = copy.lastIndex === next.firstIndex - 1;
@@ -264,7 +348,7 @@ export class OlderLog implements OlderLogKeeper {
         if (typeof plan === 'string') continue;
         // Copies before the gap do not count, because they are older, and retention deletes them first.
         const newer = this.#copies.all.filter(({ firstIndex }) => firstIndex > gap.to);
-        if (bytesOf(newer) + plan.bytes > (this.#limits?.bytesMax ?? 0)) {
+        if (bytesOf(newer) + plan.bytes > this.#bytesMax()) {
           this.#unwantedUpTo = Math.max(this.#unwantedUpTo, gap.to);
         } else {
           await this.#checkDisk(plan.bytes);
@@ -312,6 +396,6 @@ export class OlderLog implements OlderLogKeeper {
   }
 }
 
-function bytesOf(copies: readonly Copy[]): number {
-  return copies.reduce((sum, { bytes }) => sum + bytes, 0);
+function bytesOf(pieces: readonly Pick<Copy, 'bytes'>[]): number {
+  return pieces.reduce((sum, { bytes }) => sum + bytes, 0);
 }

@@ -16,11 +16,9 @@ import type { Clock } from '../../../base/ports/system.ts';
 import { readLevel } from '../../../storage/snapshots/leveldb/reader.ts';
 import { readChunk, readManifestBytes } from '../../../storage/snapshots/read.ts';
 import { firstOfSlots } from '../../node/storage/thinning.ts';
-import type { Copies, Copy } from './copies.ts';
+import { COPY_MS, type Copies, type Copy } from './copies.ts';
 import { querySchema, SEGMENTS_MAX, type Plan, type Query } from './queries.ts';
 
-/** A copy covers about this much log time. It covers more if one segment does. */
-const COPY_MS = HOUR_MS;
 /** A copy gets the first snapshot of each period of this length. A member keeps its own older snapshots no closer. */
 const SNAPSHOT_MS = HOUR_MS / 2;
 /** No further chunk is added to an answer of this size. */
@@ -32,7 +30,7 @@ const NOTHING = new Uint8Array(0);
 export interface OwnData {
   readonly dataDirectory: string;
   readonly log: Omit<Log, 'append' | 'prune'>;
-  readonly snapshots: Pick<SnapshotStore, 'chunk' | 'list' | 'manifestBytes'>;
+  readonly snapshots: Pick<SnapshotStore, 'chunk' | 'heads' | 'list' | 'manifestBytes'>;
 }
 
 /** A segment of the node's own log, or a whole copy. */
@@ -137,7 +135,7 @@ export class OlderLogServer {
   /** Calls `use` with the store that has the snapshot `index`. */
   async #withStore(
     index: number,
-    use: (store: Omit<OwnData['snapshots'], 'list'>) => Promise<Uint8Array | null>,
+    use: (store: Pick<SnapshotStore, 'chunk' | 'manifestBytes'>) => Promise<Uint8Array | null>,
   ): Promise<Uint8Array | null> {
     const copy = this.#copies.all.find((each) => each.snapshots.some((it) => it.index === index));
     if (copy === undefined) return use(this.#own.snapshots);

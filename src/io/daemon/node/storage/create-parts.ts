@@ -15,7 +15,7 @@ export function createStorage(
     options,
     {
       ...modules,
-      // Retention uses log time, so that a jump of the wall clock does not drop history.
+      // Ages are measured in log time, because snapshots are stamped with it.
       clock: logTime.clock,
       view: () => machine.view(),
       keptView: () => machine.keptView(),

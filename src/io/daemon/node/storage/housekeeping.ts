@@ -12,6 +12,7 @@ import type { Log } from '../../../../log/log.ts';
 import { reducerVersionOf } from '../../../../projections/fold/state/reducers.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { pagesIn } from '../../../../projections/fold/state/store/paged-table.ts';
+import { recentLeap } from '../../../../projections/fold/state/time/leaps.ts';
 import type { ConfigAt } from '../../../../raft/types.ts';
 import type { NodeObserver, KeptView, View } from '../../../base/ports/node.ts';
 import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
@@ -119,6 +120,8 @@ export class Housekeeping {
   #snapshotIndex: number;
   /** The log time of the latest entry. */
   #at: number;
+  /** The monotonic time at which this process has learned of `#at`. */
+  #learnedAtMs: number;
   /** The number of readings that this process has folded so far, and had folded at the newest snapshot. */
   #readings = 0;
   #readingsSaved = 0;
@@ -143,10 +146,13 @@ export class Housekeeping {
     this.#modules = modules;
     this.#snapshotIndex = snapshotIndex;
     this.#at = at;
+    this.#learnedAtMs = modules.clock.monotonicMs();
     this.#pace = new BackgroundPace(modules.clock);
     this.#isFarBehind = modules.log.lastIndex - snapshotIndex > FOLDED_MAX;
     this.#retention = new Retention(options, {
       ...modules,
+      clock: { now: () => this.#confirmedNow() },
+      state: () => modules.view().state,
       newest: () => this.#snapshotIndex,
       takeSnapshot: () => this.#takeNow(),
     });
@@ -178,11 +184,21 @@ export class Housekeeping {
     return this.#enforcing !== null;
   }
 
+  /**
+   * Returns the log time as far as the applied entries confirm it. A node without a leader takes its log time from its
+   * own wall clock, which may be years ahead. And after a leap, the state has the leap only once its entry is applied.
+   */
+  #confirmedNow(): number {
+    const { clock } = this.#modules;
+    return Math.min(clock.now(), Math.floor(this.#at + clock.monotonicMs() - this.#learnedAtMs));
+  }
+
   #isDueAfter({ index, batch, bytes }: Applied): boolean {
     const isAtMultiple = index % this.#options.snapshotEntries === 0;
     if (batch === null) return isAtMultiple;
     const beginsSpan = this.#beginsSpan(batch.at);
     this.#at = batch.at;
+    this.#learnedAtMs = this.#modules.clock.monotonicMs();
     const readings = readingsIn(batch.commands);
     this.#readings += readings;
     const before = beginsSpan ? 0 : this.#readingsInSpan;
@@ -219,6 +235,7 @@ export class Housekeeping {
   installed(index: number, at: number): void {
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     this.#at = at;
+    this.#learnedAtMs = this.#modules.clock.monotonicMs();
     this.#readingsSaved = this.#readings;
     this.#readingsInSpan = 0;
     this.#bytesInSpan = 0;
@@ -360,15 +377,19 @@ export class Housekeeping {
 
   /**
    * Thins out old snapshots. The retention limits are enforced separately. A received snapshot that is not yet
-   * installed is kept, and does not cause any other snapshot to be dropped.
+   * installed is kept, and does not cause any other snapshot to be dropped. In the grace period after a leap, the
+   * snapshots from before the leap are kept too, because they may only look old.
    */
   async #thin(): Promise<void> {
-    const { log, snapshots } = this.#modules;
+    const { log, snapshots, view } = this.#modules;
     const stock = await snapshots.list();
     const newest = this.#snapshotIndex;
     const own = stock.good.filter(({ index }) => index <= newest);
-    const later = stock.good.flatMap(({ index }) => (index > newest ? [index] : []));
-    await snapshots.drop(droppedFrom(stock, [...keptOf(own, log.firstIndex), ...later]));
+    const leap = recentLeap(view().state.facts, this.#confirmedNow());
+    const spared = stock.good
+      .filter(({ at, index }) => index > newest || (leap !== null && at < leap.until))
+      .map(({ index }) => index);
+    await snapshots.drop(droppedFrom(stock, [...keptOf(own, log.firstIndex), ...spared]));
   }
 
   #compress(): void {

@@ -57,10 +57,8 @@ export type OpenDataResult =
       readonly mustRejoin?: boolean;
     };
 
-export async function openData(
-  options: OpenOptions,
-  modules: OpenModules,
-): Promise<OpenDataResult> {
+export async function openData(options: OpenOptions, given: OpenModules): Promise<OpenDataResult> {
+  const modules: OpenModules = { ...given, log: { ...given.log, keepsFormer: true } };
   const { logger, snapshots } = modules;
   const loaded = await snapshots.load();
   for (const problem of loaded.problems) logger.warn('snapshot damaged', { problem });

@@ -6,16 +6,23 @@
  * - The oldest snapshot is dropped first, then the log up to the next snapshot, so the remaining log can always be
  *   folded.
  * - The age limit never drops an entry that is younger than the limit.
+ * - The age limit drops nothing in the grace period after a leap of log time.
  * - The cost of freeing space does not grow with the size of the snapshot store.
  * - Copies of the older log get only the space that is left. They go first, and never cause input to be refused.
  * - Input is refused while it arrives faster than old history can be dropped.
  */
 
 import type { Log } from '../../../../log/log.ts';
-import type { OlderLogKeeper } from '../../../base/ports/older-log.ts';
+import { hasOverridesInGrace } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
+import { GRACE_MS, recentLeap } from '../../../../projections/fold/state/time/leaps.ts';
+import type { OlderLogKeeper, OlderLogLimits } from '../../../base/ports/older-log.ts';
 import type { KeptSnapshot, SnapshotStore } from '../../../base/ports/snapshots.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { WAITING_PART } from '../proposals/proposals.ts';
+import { expiredAtOf } from './age-limit.ts';
 import { droppedFrom } from './thinning.ts';
 
 export interface RetentionOptions {
@@ -28,7 +35,10 @@ export interface RetentionOptions {
 }
 
 export interface RetentionModules {
-  readonly clock: Clock;
+  /** Gives the log time against which ages are measured. */
+  readonly clock: Pick<Clock, 'now'>;
+  /** Returns the state, which records the leaps of log time. Without it, log time is taken to have no leaps. */
+  readonly state?: () => State;
   readonly logger: Logger;
   readonly log: Log;
   readonly snapshots: SnapshotStore;
@@ -40,6 +50,8 @@ export interface RetentionModules {
   /** Called before the entries up to `index` are dropped. */
   readonly onPrune: (index: number) => void;
 }
+
+type AgeLimit = Pick<OlderLogLimits, 'expiredAt' | 'grace'>;
 
 /**
  * Dropping begins this fraction of the limit before input is refused. More is written before the next check, and a
@@ -111,27 +123,40 @@ export class Retention {
   }
 
   async enforce(): Promise<void> {
-    await this.#enforceAge();
-    await this.#enforceBytes();
+    await this.#enforceBytes(await this.#enforceAge());
   }
 
-  /** Finds the newest snapshot that is older than the age limit, and drops the history before it. */
-  async #enforceAge(): Promise<void> {
+  /**
+   * Finds the newest snapshot that is older than the age limit, and drops the history before it. Returns the age limit
+   * for the copies of the older log.
+   */
+  async #enforceAge(): Promise<AgeLimit> {
     const { clock, log } = this.#modules;
-    const before = clock.now() - this.#options.retentionMs;
+    const [now, state] = [clock.now(), this.#modules.state?.() ?? INITIAL_STATE];
+    const expiredAt = expiredAtOf(state, now, this.#options.retentionMs);
     const snapshots = await this.#usable();
-    const base = snapshots.findLast(({ at }) => at <= before);
-    if (base === undefined) return;
-    const isFirst = base.index === snapshots[0]?.index && base.index < log.firstIndex;
-    if (!isFirst) await this.#beginAt(base.index);
+    const base = snapshots.findLast(({ at }) => at <= expiredAt);
+    const hasOlderSnapshot = base !== undefined && base !== snapshots[0];
+    const leap = recentLeap(state.facts, now);
+    if (leap === null) {
+      if (base !== undefined && (hasOlderSnapshot || base.index >= log.firstIndex))
+        await this.#beginAt(base.index);
+      return { expiredAt, grace: null };
+    }
+    const endsAt = leap.until + GRACE_MS;
+    const savesOwnData =
+      hasOlderSnapshot ||
+      (base !== undefined && this.#logBytesUpTo(base.index) > 0) ||
+      runToCompletion(hasOverridesInGrace(state, endsAt));
+    return { expiredAt, grace: { leftMs: Math.min(GRACE_MS, endsAt - now), savesOwnData } };
   }
 
-  async #enforceBytes(): Promise<void> {
+  async #enforceBytes(ageLimit: AgeLimit): Promise<void> {
     for (let step = 0; step < STEPS_MAX; step++) {
       const excess = (await this.#bytes()) + this.#reserved() - this.#bytesMax;
       await this.#modules.olderLog?.retain({
-        bytesMax: -excess,
-        expiredAt: this.#modules.clock.now() - this.#options.retentionMs,
+        ...ageLimit,
+        bytesMax: this.#bytesMax - this.#snapshotBytes - this.#reserved(),
         snapshots: await this.#usable(),
       });
       if (excess <= 0) {

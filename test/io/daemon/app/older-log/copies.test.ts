@@ -3,9 +3,13 @@
 import { cp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { HOUR_MS } from '../../../../../src/io/base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS } from '../../../../../src/io/base/lib/time/durations.ts';
 import { timeText } from '../../../../../src/io/base/lib/time/time-text.ts';
-import { logWarnings, removalWarnings } from '../../../../../src/io/cli/client/member-history.ts';
+import {
+  leapWarnings,
+  logWarnings,
+  removalWarnings,
+} from '../../../../../src/io/cli/client/member-history.ts';
 import { filesBelow } from '../../../../support/file-damage.ts';
 import { until } from '../../../../system/blackbox/program.ts';
 import { flipped } from '../../../replay/journal/copies/days.ts';
@@ -65,13 +69,13 @@ it('a member that was caught up by a snapshot reports the hole, and fills it', a
   member.freeBytes = 3e6;
   await (await member.catchUp([source])).copied();
   expect(logWarnings([reported('n2', member)])).toEqual([
-    `warning: n2 lacks the log from ${textOf(50)} to ${textOf(100)}`,
+    `warning: n2 lacks the log from ${textOf(60)} to ${textOf(100)}`,
     expect.stringContaining('n2 cannot copy the older log: the disk is nearly full'),
   ]);
 
   member.freeBytes = Infinity;
   await until(() => member.reach.logRanges?.length === 1);
-  expect(await member.copies()).toEqual(['1-50', '51-100']);
+  expect(await member.copies()).toEqual(['1-50', '51-60', '61-100']);
   expect(await member.recorded()).toMatchObject({ runs: ['1-100'], damage: [] });
   expect(logWarnings([reported('n2', member)])).toEqual([]);
 });
@@ -137,6 +141,31 @@ describe('retention', () => {
     await member.restart();
     expect(member.log.firstIndex).toBeGreaterThan(1);
     expect(member.reach.isCopyingLog).toBe(false);
+  });
+
+  it('keeps the copies for a day after a leap of the clock, and warns meanwhile', async () => {
+    const member = await newcomer(await founder(100));
+    const gaps = [{ until: timeOf(100) + 30 * DAY_MS, ms: 30 * DAY_MS }];
+    member.state = { ...member.state, facts: { ...member.state.facts, gaps } };
+    member.laterMs = 30 * DAY_MS + HOUR_MS;
+    await member.retention.enforce();
+    expect(await member.copies()).toEqual(['1-28', '29-100']);
+    expect(leapWarnings([reported('n2', member)])[0]).toContain('are kept for another 23h');
+    expect(warningsOf(member)).toContain('the clock has leapt forward');
+
+    member.laterMs = 31 * DAY_MS;
+    await member.retention.enforce();
+    expect(await member.copies()).toEqual([]);
+    expect(leapWarnings([reported('n2', member)])).toEqual([]);
+  });
+
+  it('does not warn after a long downtime if nothing has expired', async () => {
+    const member = await newcomer(await founder(30), { retentionMs: 14 * DAY_MS });
+    const gaps = [{ until: timeOf(30) + 3 * DAY_MS, ms: 3 * DAY_MS }];
+    member.state = { ...member.state, facts: { ...member.state.facts, gaps } };
+    member.laterMs = 3 * DAY_MS;
+    await member.retention.enforce();
+    expect([leapWarnings([reported('n2', member)]), warningsOf(member)]).toEqual([[], '[]']);
   });
 
   it('deletes copies when the disk is nearly full', async () => {

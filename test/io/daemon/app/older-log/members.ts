@@ -9,7 +9,7 @@ import type { OlderLogPeers } from '../../../../../src/io/base/ports/older-log.t
 import type { SnapshotStore } from '../../../../../src/io/base/ports/snapshots.ts';
 import type { Clock } from '../../../../../src/io/base/ports/system.ts';
 import { OlderLog } from '../../../../../src/io/daemon/app/older-log/older-log.ts';
-import { storeSegment } from '../../../../../src/io/daemon/app/older-log/segment.ts';
+import { storeFormer, storeSegment } from '../../../../../src/io/daemon/app/older-log/segment.ts';
 import { hex } from '../../../../../src/io/daemon/node/storage/restore.ts';
 import { Retention } from '../../../../../src/io/daemon/node/storage/retention.ts';
 import { COMMANDS } from '../../../../../src/io/replay/recording/fold.ts';
@@ -54,6 +54,12 @@ export class Member {
   /** May change each answer on its way to this member. */
   onWire = (bytes: Uint8Array, _what: string): Uint8Array => bytes;
   freeBytes = Infinity;
+  /** Runs before each segment of the former log is stored. */
+  beforeFormer: () => unknown = () => undefined;
+  /** The state that retention sees. */
+  state = NEW_CLUSTER;
+  /** How far log time is ahead of the last entry. */
+  laterMs = 0;
   /** Whether this member answers no other member. */
   isDown = false;
   olderLog!: OlderLog;
@@ -63,7 +69,7 @@ export class Member {
   readonly #snapshots: SnapshotStore;
   readonly #options: Required<MemberOptions>;
   readonly #clock: Clock = {
-    now: () => timeOf(this.log.lastIndex),
+    now: () => timeOf(this.log.lastIndex) + this.laterMs,
     monotonicMs: () => performance.now() * SPEED,
     after: (delayMs, task) => {
       const timer = setTimeout(task, Math.min(delayMs, 1_000) / SPEED);
@@ -91,6 +97,7 @@ export class Member {
         log,
         snapshots,
         olderLog: { retain: (limits) => this.olderLog.retain(limits) },
+        state: () => this.state,
         newest: () => log.lastIndex,
         takeSnapshot: () => Promise.resolve(false),
         onPrune: () => undefined,
@@ -110,7 +117,7 @@ export class Member {
     const disk = await createRealDisk({ directory: `${directory}/log` });
     const opened = await openLog(
       { clusterId: options.clusterId, nodeId: 'n', create: true, segmentBytesMax: 2_000 },
-      { disk, digest: nodeDigest, compressor: brotliCompressor },
+      { disk, digest: nodeDigest, compressor: brotliCompressor, keepsFormer: true },
     );
     const store = await openSnapshotStore({ folder: `${directory}/snapshots` });
     if (!opened.ok || !store.ok) throw new Error('the stores cannot be opened');
@@ -133,6 +140,10 @@ export class Member {
         logger: this.logger,
         diskSpace: () => Promise.resolve({ freeBytes: this.freeBytes, reserveBytes: 1e6 }),
         storeSegment: (order) => storeSegment(order, () => undefined),
+        storeFormer: async (order) => {
+          await this.beforeFormer();
+          return storeFormer(order, () => undefined);
+        },
       },
     );
     const peers: OlderLogPeers = {
