@@ -27,7 +27,7 @@ import {
 import { downWarnings, healthOf } from './member-health.ts';
 import { removalWarnings } from './member-history.ts';
 import { removalOf } from './member-troubles.ts';
-import { fetchStatus } from './status.ts';
+import { fetchStatus } from './status-answer.ts';
 
 interface Flags extends NodeFlags {
   readonly output?: Format;

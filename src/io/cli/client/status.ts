@@ -7,15 +7,13 @@
  */
 
 import { Command } from 'commander';
-import { z } from 'zod';
 import { shardText } from '../../../projections/fold/state/match/ownership.ts';
 import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
 import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { unreachedText } from '../../base/lib/text/failure-text.ts';
-import { memberSchema, nodeStatusSchema } from '../../service/api/status.ts';
-import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
+import type { NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -26,7 +24,7 @@ import {
   outputOption,
   type Column,
 } from '../shared/render-table.ts';
-import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
+import { zoneOption } from '../shared/time-flags.ts';
 import { accountsWarnings, downWarnings, loginNotes, peerWarnings } from './member-health.ts';
 import {
   historyLines,
@@ -43,6 +41,7 @@ import {
   troubleLines,
   upgradeLines,
 } from './member-troubles.ts';
+import { fetchMemberStatus, fetchStatus, type NodeAnswer } from './status-answer.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
 
@@ -197,72 +196,6 @@ function attentionLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): reado
     ...answers.toSorted(byName).flatMap(reloadLines),
   ];
 }
-
-/** Only the fields that this command reads. Members of an earlier build may lack the other fields. */
-const nodeSchema = nodeStatusSchema
-  .unwrap()
-  .pick({
-    name: true,
-    nodeId: true,
-    role: true,
-    shadow: true,
-    term: true,
-    leader: true,
-    ready: true,
-    troubles: true,
-    commitIndex: true,
-    appliedIndex: true,
-    snapshotIndex: true,
-    logBytes: true,
-    logTimeAheadMs: true,
-    history: true,
-    tables: true,
-    active: true,
-    deliveries: true,
-    failedReload: true,
-    failedReloads: true,
-    upgrade: true,
-    attention: true,
-    shard: true,
-    senders: true,
-    replacedDefinitions: true,
-    failedAnnouncements: true,
-    clusterLabel: true,
-    refusedPeers: true,
-    warnings: true,
-    accessWarnings: true,
-  })
-  .partial({
-    active: true,
-    shadow: true,
-    logBytes: true,
-    deliveries: true,
-    failedReload: true,
-    failedReloads: true,
-    upgrade: true,
-  })
-  .extend({
-    members: z
-      .array(
-        memberSchema
-          .unwrap()
-          .pick({
-            name: true,
-            nodeId: true,
-            httpAddress: true,
-            role: true,
-            lag: true,
-            clockOffsetMs: true,
-            silentMs: true,
-            health: true,
-            hasAccounts: true,
-          })
-          .partial({ health: true, role: true, silentMs: true }),
-      )
-      .default([]),
-  });
-
-type NodeAnswer = z.infer<typeof nodeSchema>;
 
 interface Row {
   readonly name: string;
@@ -476,22 +409,3 @@ const SENDER_COLUMNS: readonly Column<NonNullable<NodeAnswer['senders']>[number]
   { title: 'STATE', text: ({ state }) => state },
   { title: 'HEARD', text: ({ heardAt }) => heardAt ?? 'never' },
 ];
-
-/** Asks `member`, which `node` has listed. An outdated or missing address can lead to another listed member. */
-async function fetchMemberStatus(
-  flags: NodeFlags,
-  member: NodeAnswer['members'][number],
-  node: NodeAnswer,
-): Promise<Fetched<NodeAnswer>> {
-  const answer = await fetchStatus(flagsForMember(flags, member));
-  if (!answer.ok || answer.value.nodeId === member.nodeId) return answer;
-  const other = node.members.find(({ nodeId }) => nodeId === answer.value.nodeId);
-  return other === undefined
-    ? answer
-    : { ok: false, message: `its address leads to ${other.name}` };
-}
-
-export async function fetchStatus(flags: NodeFlags): Promise<Fetched<NodeAnswer>> {
-  const answer = await fetchDocument('/tocsin/v1/status', nodeSchema, flags);
-  return answer.ok ? { ...answer, value: withLocalTimes(answer.value, flags) } : answer;
-}

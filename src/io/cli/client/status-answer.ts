@@ -1,0 +1,91 @@
+/** Asks a node or another member for its status, for `tocsin status` and `tocsin members`. */
+
+import { z } from 'zod';
+import { memberSchema, nodeStatusSchema } from '../../service/api/status.ts';
+import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
+import { withLocalTimes } from '../shared/time-flags.ts';
+
+/** Only the fields that this command reads. Members of an earlier build may lack the other fields. */
+const nodeSchema = nodeStatusSchema
+  .unwrap()
+  .pick({
+    name: true,
+    nodeId: true,
+    role: true,
+    shadow: true,
+    term: true,
+    leader: true,
+    ready: true,
+    troubles: true,
+    commitIndex: true,
+    appliedIndex: true,
+    snapshotIndex: true,
+    logBytes: true,
+    logTimeAheadMs: true,
+    history: true,
+    tables: true,
+    active: true,
+    deliveries: true,
+    failedReload: true,
+    failedReloads: true,
+    upgrade: true,
+    attention: true,
+    shard: true,
+    senders: true,
+    replacedDefinitions: true,
+    failedAnnouncements: true,
+    clusterLabel: true,
+    refusedPeers: true,
+    warnings: true,
+    accessWarnings: true,
+  })
+  .partial({
+    active: true,
+    shadow: true,
+    logBytes: true,
+    deliveries: true,
+    failedReload: true,
+    failedReloads: true,
+    upgrade: true,
+  })
+  .extend({
+    members: z
+      .array(
+        memberSchema
+          .unwrap()
+          .pick({
+            name: true,
+            nodeId: true,
+            httpAddress: true,
+            role: true,
+            lag: true,
+            clockOffsetMs: true,
+            silentMs: true,
+            health: true,
+            hasAccounts: true,
+          })
+          .partial({ health: true, role: true, silentMs: true }),
+      )
+      .default([]),
+  });
+
+export type NodeAnswer = z.infer<typeof nodeSchema>;
+
+/** Asks `member`, which `node` has listed. An outdated or missing address can lead to another listed member. */
+export async function fetchMemberStatus(
+  flags: NodeFlags,
+  member: NodeAnswer['members'][number],
+  node: NodeAnswer,
+): Promise<Fetched<NodeAnswer>> {
+  const answer = await fetchStatus(flagsForMember(flags, member));
+  if (!answer.ok || answer.value.nodeId === member.nodeId) return answer;
+  const other = node.members.find(({ nodeId }) => nodeId === answer.value.nodeId);
+  return other === undefined
+    ? answer
+    : { ok: false, message: `its address leads to ${other.name}` };
+}
+
+export async function fetchStatus(flags: NodeFlags): Promise<Fetched<NodeAnswer>> {
+  const answer = await fetchDocument('/tocsin/v1/status', nodeSchema, flags);
+  return answer.ok ? { ...answer, value: withLocalTimes(answer.value, flags) } : answer;
+}
