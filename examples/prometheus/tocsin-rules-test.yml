@@ -155,6 +155,23 @@ tests:
               summary: Only 2 members of Tocsin answer; b is down
               description: A cluster needs a majority of its members. `tocsin status` shows each member.
 
+  - name: a broken machine is named although its member is away
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'up{job="tocsin", instance="b"}', values: '1x30'}
+      - {series: 'up{job="tocsin", instance="c"}', values: '1x30'}
+      - {series: 'up{job="tocsin", instance="d"}', values: '0x30'}
+      - {series: 'tocsin_members{job="tocsin", instance="a"}', values: '4 3x29'}
+    alert_rule_test:
+      - alertname: TocsinMemberMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: tocsin, severity: warning}
+            exp_annotations:
+              summary: Only 3 members of Tocsin answer; d is down
+              description: A cluster needs a majority of its members. `tocsin status` shows each member.
+
   - name: everything that can go wrong in a cluster that answers
     interval: 1m
     input_series:

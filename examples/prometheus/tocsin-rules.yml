@@ -191,7 +191,10 @@ groups:
 
       # --- One more fault stops all notifications --------------------------------------------------
       - alert: TocsinMemberMissing
-        expr: count by (job) (up{job="tocsin"} == 1) < max by (job) (tocsin_members{job="tocsin"})
+        # A member that is away no longer counts in tocsin_members, so a target that is down fires the alert too.
+        expr: >-
+          count by (job) (up{job="tocsin"} == 1) < max by (job) (tocsin_members{job="tocsin"})
+          or count by (job) (up{job="tocsin"} == 1) and on (job) up{job="tocsin"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:

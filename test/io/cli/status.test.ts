@@ -163,7 +163,7 @@ describe('status', () => {
     expect(code).toBe(4);
   });
 
-  test('without a majority, says at once how many members answer, and names the runbook', async () => {
+  test('without a majority, says at once which members are silent, and names the runbook', async () => {
     const members = [1, 2, 3].map((n) => memberRow(`node-${n}`, `a${n}`, '127.0.0.1:1'));
 
     const { code, talk } = await asked(
@@ -171,7 +171,7 @@ describe('status', () => {
     );
 
     expect(talk).toMatch(
-      /1 of 3 voting members answers, and a leader needs 2\. Nobody is notified.*\n.*"The majority is lost"/,
+      /There is no answer from node-2, node-3\. Nobody is notified.*\n.*"The majority is lost"/,
     );
     expect(code).toBe(4);
   });
@@ -180,7 +180,7 @@ describe('status', () => {
     const members = [1, 2, 3].map((n) => memberRow(`node-${n}`, `a${n}`, '127.0.0.1:1'));
     const words = { member: 'node-1', since: '', consequence: 'C.', remedy: 'R.' };
     const troubles = [
-      { kind: 'no-leader', problem: 'It reaches 1 of 3 voters.', ...words },
+      { kind: 'no-leader', problem: 'It has no leader.', ...words },
       { kind: 'refused-sender', problem: 'It refuses 10.0.0.7.', ...words },
     ];
     const none = { count: 0, names: [] };
@@ -196,7 +196,7 @@ describe('status', () => {
 
     const { lines, talk } = await asked(await node(answering({ ...alone, troubles })));
 
-    expect(lines[0]).toBe('It reaches 1 of 3 voters.');
+    expect(lines[0]).toBe('It has no leader.');
     expect(talk).toBe('error: node-1 knows no leader\n');
     // A member of an earlier release reports no troubles.
     expect((await asked(await node(answering(alone)))).talk).toContain('a key that no intake has');

@@ -64,6 +64,7 @@ export interface ClusterOptions {
   readonly snapshotEntries: number;
   /** See `NodeOptions`. */
   readonly catchUpMs?: number;
+  readonly forgetAfterMs?: number;
   readonly segmentBytesMax: number;
   /** The most bytes that a member's log and snapshots may use. By default there is no limit. */
   readonly retentionBytes?: number;
@@ -226,6 +227,7 @@ export class SimulatedCluster {
         snapshotEntries,
         snapshotMs: 60_000,
         catchUpMs: this.#options.catchUpMs ?? 0,
+        forgetAfterMs: this.#options.forgetAfterMs,
         retentionMs: 14 * 86_400_000,
         retentionBytes,
         segmentBytesMax,

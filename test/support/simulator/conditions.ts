@@ -12,7 +12,7 @@ const LOGGED = [
   [/^alerts of checks are deferred/, 'alerts of checks deferred'],
   [/^alerts of checks are no longer deferred/, 'alerts of checks no longer deferred'],
   [/^clock differs/, 'clock too wrong to be leader'],
-  [/^dead member/, 'dead member replaced'],
+  [/^(?:dead member|votes taken)/, 'silent member replaced or demoted'],
   [/^log damaged/, 'log damaged and quarantined'],
   [/^log damaged.*no snapshot that reaches/, 'log given up without its snapshot'],
   [/^data folder is older than/, 'older data directory detected'],

@@ -18,7 +18,7 @@ const EXPECTED = [
   'clock wrong for a long time',
   'command acknowledged',
   'configuration changed',
-  'dead member replaced',
+  'silent member replaced or demoted',
   'end of an alert notified',
   'ended with the newest reducers',
   'entries of a former log kept',

@@ -11,6 +11,7 @@ import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { members } from '../../../src/raft/confchange.ts';
 import { config, route } from '../scenario-config.ts';
+import { NEWEST_BUILD } from './builds.ts';
 import { Checker, LawBroken } from './checker.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { expectNotified } from './end-state.ts';
@@ -21,6 +22,8 @@ const PUSH_EVERY_MS = 20_000;
 const LOOK_EVERY_MS = 500;
 /** An election, a join or a removal takes less than this. */
 const SETTLE_MS = 15_000;
+/** Stands for the seven days after which a member that is away is removed. */
+export const FORGET_AFTER_MS = 240_000;
 
 export class Turnover {
   readonly cluster: SimulatedCluster;
@@ -48,6 +51,7 @@ export class Turnover {
         seed,
         config: config({ route: route({ wait: '0s' }) }),
         snapshotEntries: 60,
+        forgetAfterMs: FORGET_AFTER_MS,
         segmentBytesMax: 1 << 14,
         receivers: { answer: () => ({ status: 200 }) },
       },
@@ -72,13 +76,14 @@ export class Turnover {
     );
   }
 
-  /** Creates a cluster of `size` voters, and returns their machines in a random order. */
-  async form(size: number): Promise<Host[]> {
+  /** Creates a cluster of `size` voters with the `build`, and returns their machines in a random order. */
+  async form(size: number, build = NEWEST_BUILD): Promise<Host[]> {
     const founder = this.#addHost(true);
+    this.cluster.install(founder, build);
     await this.cluster.time.until(this.cluster.boot(founder));
     const hosts = [founder, ...(await this.arrive(size - 1))];
     this.#push();
-    // A silence begins with a member's last frame. Without this pause, it could begin before the last member joined.
+    // Every member gets a report from the leader.
     await this.pass(2_000);
     return hosts
       .map((host) => ({ host, rank: this.#random.next() }))
@@ -108,7 +113,7 @@ export class Turnover {
   /** Ends the processes, as if their machines had died. */
   async kill(...hosts: readonly Host[]): Promise<void> {
     for (const host of hosts) this.cluster.kill(host);
-    // A successor must be known to have joined after this moment, and followers hear each other only now and then.
+    // Every member learns of the silence from the leader's reports.
     await this.pass(3_000);
   }
 
@@ -132,6 +137,11 @@ export class Turnover {
     );
   }
 
+  /** Returns a random time of up to `ms`. */
+  upTo(ms: number): number {
+    return this.#random.next() * ms;
+  }
+
   /** Waits for a leader that a majority follows, and returns its machine. */
   async leader(): Promise<Host> {
     await this.until('there is a leader', () => this.#leader() !== undefined);
@@ -153,13 +163,37 @@ export class Turnover {
     return confState === undefined ? null : members(confState);
   }
 
-  /** Waits until `hosts` are the only members, and all of them vote. */
-  async expectVoters(hosts: readonly Host[], withinMs = SETTLE_MS): Promise<void> {
-    const wanted = idsOf(hosts);
-    const voters = () => this.#leader()?.process?.node.raftStatus().config.confState.voters;
+  /** Waits until `hosts` are the voters, and `learners` the only other members. */
+  async expectVoters(
+    hosts: readonly Host[],
+    withinMs = SETTLE_MS,
+    learners: readonly Host[] = [],
+  ): Promise<void> {
     const areVoters = (): boolean =>
-      this.members()?.join() === wanted && voters()?.join() === wanted;
-    await this.until(`the voters become ${wanted}`, areVoters, withinMs);
+      this.members()?.join() === idsOf([...hosts, ...learners]) &&
+      this.#voters()?.join() === idsOf(hosts);
+    await this.until(`the voters become ${idsOf(hosts)}`, areVoters, withinMs);
+  }
+
+  /** Lets `ms` pass, during which `hosts` must stay the voters. */
+  async expectVotersFor(ms: number, hosts: readonly Host[]): Promise<void> {
+    await this.pass(ms, () => {
+      const found = this.#voters()?.join() ?? idsOf(hosts);
+      if (found === idsOf(hosts)) return false;
+      throw new LawBroken('a vote is taken only to lower the majority', `${found} vote`);
+    });
+  }
+
+  /** Waits until each of `hosts` reports exactly `away` as away, and asks none of these members for history. */
+  async expectAway(away: readonly Host[], hosts: readonly Host[]): Promise<void> {
+    const knowsIt = (host: Host): boolean => {
+      const reported = nodeOf(host)
+        .status()
+        .members.filter((member) => member.away !== undefined);
+      const asked = nodeOf(host).journalPeers().members();
+      return idsOf(reported) === idsOf(away) && !away.some(({ nodeId }) => asked.includes(nodeId));
+    };
+    await this.until(`the members that are away are [${idsOf(away)}]`, () => hosts.every(knowsIt));
   }
 
   /** Lets `ms` pass, during which the number of members must stay `count`. */
@@ -167,7 +201,7 @@ export class Turnover {
     await this.pass(ms, () => {
       const found = this.members();
       if (found === null || found.length === count) return false;
-      throw new LawBroken('only a replaced member is removed', `${found.join()} are not ${count}`);
+      throw new LawBroken('a silent member stays a member', `${found.join()} are not ${count}`);
     });
   }
 
@@ -230,6 +264,10 @@ export class Turnover {
     return host;
   }
 
+  #voters(): readonly string[] | undefined {
+    return this.#leader()?.process?.node.raftStatus().config.confState.voters;
+  }
+
   #leader(): Host | undefined {
     const serving = this.cluster.living().filter((host) => nodeOf(host).isServing());
     return serving.toSorted((a, b) => nodeOf(b).status().term - nodeOf(a).status().term)[0];
@@ -256,7 +294,7 @@ export function nodeOf({ name, process }: Host): Node {
   return process.node;
 }
 
-function idsOf(hosts: readonly Host[]): string {
+function idsOf(hosts: readonly Pick<Host, 'nodeId'>[]): string {
   return hosts
     .map(({ nodeId }) => nodeId)
     .toSorted()

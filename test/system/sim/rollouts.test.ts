@@ -115,6 +115,21 @@ test('two of five members are killed and lose their disks: both are replaced', a
   expect(followers[0]?.node?.raftStatus().config.confState.voters).toEqual(voters);
 });
 
+test('two of five listed members are silent: they lose their votes, but are not away', async () => {
+  const [run, leader, ...followers] = await running(5);
+  const silent = followers.slice(0, 2);
+  const learners = () => leader.node?.status().members.filter(({ role }) => role === 'learner');
+  for (const pod of silent) pod.kill();
+  await run.time.run(65_000);
+
+  expect(learners()?.map(({ away, name }) => [name, away])).toEqual(
+    silent.map(({ name }) => [name, undefined]),
+  );
+  for (const pod of silent) pod.start(pod.list);
+  await run.time.run(10_000);
+  expect(learners()).toEqual([]);
+});
+
 test('a member that the list does not name stays while it runs, and is removed once it is silent', async () => {
   const [run, leader, second = leader, unlisted = leader] = await running(3);
   const names = () => second.node?.status().members.map(({ name }) => name);

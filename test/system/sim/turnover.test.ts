@@ -1,4 +1,4 @@
-/** The membership looks after itself without a list of peers, also beside members of release 0.5.0. */
+/** The membership looks after itself without a list of peers, also beside members of earlier releases. */
 
 import path from 'node:path';
 import { describe, expect, test, type TestContext } from 'vitest';
@@ -11,12 +11,8 @@ import { play, SCENARIO_NAMES, SCENARIOS, type ScenarioName } from './turnover.t
 
 const PATIENCE = { timeout: 600_000 };
 const SEEDS = Array.from({ length: thorough(4, 1) }, (_, i) => SEED + i);
-/** These scenarios simulate ten minutes or more, and so only the long suite has them. */
-const SLOW: readonly ScenarioName[] = [
-  'a reboot after growing removes nobody',
-  'two new machines start just before two old machines stop',
-  'members that joined long before a silence replace nobody',
-];
+/** Only the long suite has these scenarios. */
+const SLOW: readonly ScenarioName[] = ['a long time without a leader forgets nobody'];
 
 test.for(SCENARIO_NAMES.filter((name) => thorough(true, !SLOW.includes(name))))(
   '%s',
@@ -26,9 +22,9 @@ test.for(SCENARIO_NAMES.filter((name) => thorough(true, !SLOW.includes(name))))(
   },
 );
 
-/** The node of 0.5.0 itself, on the simulated disk and network. */
-async function releasedProgram(skip: TestContext['skip']): Promise<Program> {
-  const dist = path.resolve(await releasedBuild('044f716f', skip), '../../..');
+/** The node of a release itself, on the simulated disk and network. */
+async function releasedProgram(skip: TestContext['skip'], commit = '044f716f'): Promise<Program> {
+  const dist = path.resolve(await releasedBuild(commit, skip), '../../..');
   return importFromBuild(dist, [
     'io/daemon/node/node',
     'io/daemon/node/storage/open',
@@ -36,47 +32,59 @@ async function releasedProgram(skip: TestContext['skip']): Promise<Program> {
   ]);
 }
 
-describe('beside members of 0.5.0', () => {
+describe('beside members of 0.6.0', () => {
   test(
-    'their leader keeps two dead voters, and the next leader removes them',
+    'they lose their votes in a partition, and their leader gives the votes back',
     PATIENCE,
     async ({ skip }) => {
-      const released = await releasedProgram(skip);
+      const released = await releasedProgram(skip, '9b162487b');
       const problem = await play(
         async (run) => {
-          const [a, b, ...rest] = await run.form(5);
-          await run.kill(a, b);
-          const arrived = await run.arrive(2);
-          await run.expectMembersFor(70_000, 7);
-          await run.moveLeadershipTo(arrived[1]);
-          await run.expectVoters([...rest, ...arrived], 70_000);
+          const hosts = await run.form(5);
+          const ours = hosts.find(({ program }) => program === undefined)!;
+          const [a, b, c, d] = hosts.filter((host) => host !== ours);
+          await run.moveLeadershipTo(ours);
+          run.cutOff(a, b);
+          await run.expectVoters([ours, c, d], 70_000, [a, b]);
+          await run.moveLeadershipTo(c);
+          await run.expectAway([a, b], [ours]);
+          run.cluster.network.heal();
+          await run.expectVoters(hosts);
         },
         SEED,
-        (name) => (name === 'n7' ? undefined : released),
+        (name) => (name === 'n5' ? undefined : released),
       );
       expect(problem).toBeNull();
     },
   );
 
-  test('they are successors, and stay out once they are replaced', PATIENCE, async ({ skip }) => {
-    const released = await releasedProgram(skip);
-    const problem = await play(
-      async (run) => {
-        const hosts = await run.form(5);
-        const leader = await run.leader();
-        const [a, b, ...rest] = hosts.filter((host) => host !== leader);
-        run.cutOff(a, b);
-        await run.pass(3_000);
-        await run.expectVoters([leader, ...rest, ...(await run.arrive(2))], 70_000);
-        run.cluster.network.heal();
-        await run.expectMembersFor(20_000, 5);
-      },
-      SEED,
-      (name) => (name === 'n1' ? undefined : released),
-    );
-    expect(problem).toBeNull();
-  });
+  test(
+    'their leader keeps two dead voters, and the next leader takes the votes',
+    PATIENCE,
+    async ({ skip }) => {
+      const released = await releasedProgram(skip, '9b162487b');
+      const problem = await play(
+        async (run) => {
+          const hosts = await run.form(5);
+          const ours = hosts.find(({ program }) => program === undefined)!;
+          const [a, b, c, d] = hosts.filter((host) => host !== ours);
+          await run.moveLeadershipTo(c);
+          await run.kill(a, b);
+          await run.expectVotersFor(70_000, hosts);
+          await run.moveLeadershipTo(ours);
+          await run.expectVoters([ours, c, d], 10_000, [a, b]);
+          await run.restart(a);
+          await run.expectVoters([ours, a, c, d], 15_000, [b]);
+        },
+        SEED,
+        (name) => (name === 'n5' ? undefined : released),
+      );
+      expect(problem).toBeNull();
+    },
+  );
+});
 
+describe('beside members of 0.5.0', () => {
   test(
     'their leader takes the vote of a stopping member, and gives it back',
     PATIENCE,

@@ -1,33 +1,63 @@
 /** Scenarios in which machines come and go, and nobody runs a command. The seed chooses the machines and the timing. */
 
+import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { LawBroken } from '../../support/simulator/checker.ts';
 import type { Program } from '../../support/simulator/process.ts';
-import { nodeOf, Turnover } from '../../support/simulator/turnover.ts';
+import { FORGET_AFTER_MS, nodeOf, Turnover } from '../../support/simulator/turnover.ts';
 
 const MINUTE = 60_000;
 
 export const SCENARIOS = {
-  async 'two of five die, and two new names replace them after a minute'(run: Turnover) {
-    const [a, b, ...rest] = await run.form(5);
-    await run.kill(a, b);
-    const diedAtMs = run.cluster.time.nowMs;
-    const arrived = await run.arrive(2);
-    for (const host of arrived) await run.expectReady(host);
-    await run.expectMembersFor(diedAtMs + 55_000 - run.cluster.time.nowMs, 7);
-    await run.expectVoters([...rest, ...arrived], 20_000);
+  async 'a slow reboot among four costs the vote until the member is back'(run: Turnover) {
+    const [a, ...rest] = await run.form(4);
+    await run.kill(a);
+    await run.expectVotersFor(54_000, [a, ...rest]);
+    await run.expectVoters(rest, 10_000, [a]);
+    await run.expectAway([a], rest);
+    await run.restart(a);
+    await run.expectVoters([a, ...rest]);
+    await run.expectAway([], [a, ...rest]);
+    await run.expectReady(a);
   },
 
-  async 'a successor counts once, also for the next leader'(run: Turnover) {
-    const [a, b, ...rest] = await run.form(5);
-    await run.kill(a, b);
-    const [first] = await run.arrive(1);
-    await run.until('one member is removed', () => run.members()?.length === 5, 70_000);
-    await run.moveLeadershipTo(first);
-    await run.expectMembersFor(1.5 * MINUTE, 5);
-    await run.expectVoters([...rest, first, ...(await run.arrive(1))]);
+  async 'a spare comes and goes, and another member may then fail'(run: Turnover) {
+    const [a, b, c] = await run.form(3);
+    await run.stop(c);
+    const [spare] = await run.arrive(1);
+    await run.expectVoters([a, b, spare], 70_000, [c]);
+    await run.restart(c);
+    await run.expectVoters([a, b, c, spare]);
+    await run.stop(spare);
+    await run.expectVoters([a, b, c], 70_000, [spare]);
+    await run.kill(a);
   },
 
-  async 'successors that lead in turns remove their predecessors'(run: Turnover) {
+  async 'five scale in to three, and one of the three reboots'(run: Turnover) {
+    const [a, b, c, ...rest] = await run.form(5);
+    await run.stop(a);
+    await run.pass(run.upTo(20_000));
+    await run.stop(b);
+    await run.expectVoters([c, ...rest], 70_000, [a, b]);
+    await run.kill(c);
+    await run.expectAway([a, b], rest);
+  },
+
+  async 'one of five keeps its vote'(run: Turnover) {
+    const [a, ...rest] = await run.form(5);
+    await run.kill(a);
+    await run.expectVotersFor(1.5 * MINUTE, [a, ...rest]);
+    await run.expectAway([], rest);
+  },
+
+  async 'of six, only one of two silent members loses its vote'(run: Turnover) {
+    const [a, b, ...rest] = await run.form(6);
+    await run.kill(a);
+    await run.kill(b);
+    await run.expectVoters([b, ...rest], 70_000, [a]);
+    await run.expectVotersFor(20_000, [b, ...rest]);
+  },
+
+  async 'new members that lead in turns take the votes of the dead'(run: Turnover) {
     const [a, b, ...rest] = await run.form(5);
     await run.kill(a, b);
     const arrived = await run.arrive(2);
@@ -35,51 +65,104 @@ export const SCENARIOS = {
       await run.moveLeadershipTo(leader);
       await run.pass(10_000);
     }
-    await run.expectVoters([...rest, ...arrived], 20_000);
+    await run.expectVoters([...rest, ...arrived], 20_000, [a, b]);
   },
 
   async 'each old machine is stopped as soon as the last new machine is ready'(run: Turnover) {
-    const arrived = [];
-    for (const old of await run.form(3)) {
-      await run.stop(old);
+    const [old, arrived] = [await run.form(3), []];
+    for (const host of old) {
+      await run.stop(host);
       await run.pass(1_500);
       arrived.push(...(await run.arrive(1)));
       await run.expectReady(arrived.at(-1)!, 70_000);
     }
-    await run.expectVoters(arrived);
+    await run.expectVoters(arrived, 15_000, old);
   },
 
-  async 'a successor that has died replaces nobody'(run: Turnover) {
-    const [a, b] = await run.form(7);
+  async 'a restarted member waits for a vote to spare, and running members stay ready'(
+    run: Turnover,
+  ) {
+    const [a, b, c, d] = await run.form(4);
     await run.kill(a, b);
-    await run.kill(...(await run.arrive(1)));
-    await run.expectMembersFor(1.5 * MINUTE, 8);
+    await run.restart(b);
+    await run.leader();
+    await run.expectReady(c, 3_000);
+    await run.expectReady(b, 90_000);
+    await run.kill(d);
   },
 
-  async 'a reboot after growing removes nobody'(run: Turnover) {
-    const [a, b, c] = await run.form(3);
-    const arrived = await run.arrive(2);
-    await run.pass(10_000);
-    await run.kill(a, b);
-    await run.expectMembersFor(9 * MINUTE, 5);
-    await run.restart(a, b);
-    await run.expectVoters([a, b, c, ...arrived]);
+  async 'a member that stays away is forgotten, and stays out'(run: Turnover) {
+    const [a, b, ...rest] = await run.form(5);
+    run.cutOff(a, b);
+    await run.expectMembersFor(FORGET_AFTER_MS / 2, 5);
+    await run.moveLeadershipTo(rest.find((host) => !nodeOf(host).isServing())!);
+    await run.expectMembersFor(FORGET_AFTER_MS / 2 - 20_000, 5);
+    await run.expectVoters(rest, 30_000);
+    run.cluster.network.heal();
+    await run.expectTrouble('removed', [a, b]);
+    await run.kill(a);
+    await run.restart(a);
+    await run.expectTrouble('removed', [a]);
   },
 
-  async 'two new machines start just before two old machines stop'(run: Turnover) {
-    const [a, b, c] = await run.form(3);
-    const arrived = await run.arrive(2);
-    await run.pass(MINUTE);
+  async 'a long time without a leader forgets nobody'(run: Turnover) {
+    const [a, ...rest] = await run.form(4);
+    await run.kill(a);
+    await run.expectVoters(rest, 70_000, [a]);
+    run.cutOff(rest[0]);
+    run.cutOff(rest[1]);
+    await run.pass(FORGET_AFTER_MS);
+    run.cluster.network.heal();
+    await run.expectMembersFor(30_000, 4);
+    await run.restart(a);
+    await run.expectVoters([a, ...rest]);
+  },
+
+  async 'of two members, a stopped member is never away'(run: Turnover) {
+    const [a, b] = await run.form(2);
     await run.stop(a);
-    await run.stop(b);
-    await run.expectVoters([c, ...arrived], 10.5 * MINUTE);
+    await run.pass(1.5 * MINUTE);
+    await run.expectAway([], [b]);
   },
 
-  async 'members that joined long before a silence replace nobody'(run: Turnover) {
-    const [a, b] = await run.form(5);
-    await run.pass(10.5 * MINUTE);
-    await run.kill(a, b);
-    await run.expectMembersFor(10.5 * MINUTE, 5);
+  async 'an upgrade is finalized without the member that is away'(run: Turnover) {
+    const [a, ...rest] = await run.form(4, NEWEST_BUILD - 1);
+    const before = nodeOf(a).status().upgrade.reducerVersion;
+    await run.kill(a);
+    await run.expectVoters(rest, 70_000, [a]);
+    for (const host of rest) {
+      await run.stop(host);
+      run.cluster.install(host, NEWEST_BUILD);
+      await run.restart(host);
+      await run.expectReady(host);
+    }
+    const isFinalized = (): boolean => nodeOf(rest[0]).status().upgrade.reducerVersion > before;
+    await run.until('the upgrade is finalized', isFinalized, 1.5 * MINUTE);
+  },
+
+  async 'a link that flaps costs no membership'(run: Turnover) {
+    const [a, ...rest] = await run.form(4);
+    for (const downMs of [70_000, run.upTo(MINUTE), 58_000 + run.upTo(5_000), 70_000]) {
+      run.cutOff(a);
+      await run.expectMembersFor(downMs, 4);
+      run.cluster.network.heal();
+      await run.expectMembersFor(1_000 + run.upTo(5_000), 4);
+    }
+    await run.expectVoters([a, ...rest]);
+  },
+
+  async 'a member without a leader names all silent members, and counts no voters'(run: Turnover) {
+    const [a, b, c, d] = await run.form(4);
+    await run.kill(a);
+    await run.expectVoters([b, c, d], 70_000, [a]);
+    await run.kill(b, c);
+    await run.expectTrouble('no-leader', [d], 20_000);
+    const names = [a, b, c].map(({ name }) => name).toSorted();
+    const [{ problem }] = nodeOf(d).troubles();
+    if (problem !== `${d.name} has no leader, and no answer from ${names.join(', ')}.`) {
+      throw new LawBroken('a member without a leader names the silent members', problem);
+    }
+    await run.restart(b);
   },
 
   async 'of two voters, a stopping member hands its vote back'(run: Turnover) {
@@ -90,29 +173,13 @@ export const SCENARIOS = {
     await run.expectVoters([a, b]);
   },
 
-  async 'a silent member stays until three voters remain'(run: Turnover) {
-    const [a, b] = await run.form(2);
-    await run.stop(a);
-    await run.pass(3_000);
-    const first = await run.arrive(1);
-    await run.expectMembersFor(1.5 * MINUTE, 3);
-    await run.expectVoters([b, ...first, ...(await run.arrive(1))]);
-  },
-
-  async 'of an even number of voters, a silent voter is removed without a successor'(
-    run: Turnover,
-  ) {
-    const [a, ...rest] = await run.form(4);
-    await run.kill(a);
-    await run.expectVoters(rest, 70_000);
-  },
-
-  async 'members that are cut off say so, and keep their votes'(run: Turnover) {
+  async 'members that are cut off say so, and vote again afterwards'(run: Turnover) {
     const [a, b, ...rest] = await run.form(5);
     run.cutOff(a, b);
     await run.expectCalmFor(9_500, [a, b, ...rest]);
     await run.expectTrouble('no-leader', [a, b], 6_000);
-    await run.expectCalmFor(1.5 * MINUTE, rest);
+    await run.expectCalmFor(MINUTE, rest);
+    await run.expectVoters(rest, 5_000, [a, b]);
     run.cluster.network.heal();
     await run.expectTrouble(null, [a, b], 5_000);
     await run.expectVoters([a, b, ...rest]);
@@ -126,20 +193,6 @@ export const SCENARIOS = {
     await run.expectTrouble('no-leader', [mute], 20_000);
     run.cluster.network.heal();
     await run.expectTrouble(null, [mute], 5_000);
-  },
-
-  async 'members that were replaced while they were cut off stay out, and say so'(run: Turnover) {
-    const [a, b, ...rest] = await run.form(5);
-    run.cutOff(a, b);
-    await run.pass(6_000);
-    const voters = [...rest, ...(await run.arrive(2))];
-    await run.expectVoters(voters, 70_000);
-    run.cluster.network.heal();
-    await run.expectTrouble('removed', [a, b]);
-    await run.kill(a);
-    await run.restart(a);
-    await run.expectTrouble('removed', [a]);
-    await run.expectMembersFor(20_000, 5);
   },
 
   async 'a member that asks to join just after its removal stays out'(run: Turnover) {

@@ -90,12 +90,22 @@ export interface MemberStatus {
   readonly lag: number | null;
   /** The milliseconds since the leader last received a message from the member. Null if unknown. */
   readonly silentMs: number | null;
+  /** Present while the member is away: it has no vote, and nothing waits for it. */
+  readonly away?: Absence;
   /** How far the member's clock is ahead of this node's clock. Null if it has sent no recent frame. */
   readonly clockOffsetMs: number | null;
   /** The member's latest report of its fitness to lead. Null if there is none. */
   readonly fitness: FitnessReport | null;
   /** Present if the member runs with `--accounts`. That is unknown while `fitness` is null. */
   readonly hasAccounts?: true;
+}
+
+/** The times of a member that is away, in epoch milliseconds. */
+export interface Absence {
+  /** When the member fell silent. */
+  readonly since: number;
+  /** When the cluster removes the member, unless it has returned. */
+  readonly forgetAt: number;
 }
 
 /** How well a member could work as the leader, by its own measurements. */

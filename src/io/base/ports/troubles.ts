@@ -16,6 +16,10 @@ export type TroubleKind = (typeof TROUBLE_KINDS)[number];
 /** A node that has had no leader for this long has the trouble `no-leader`. An election takes much less. */
 export const LEADERLESS_MS = 10_000;
 
+/** The remedy for a node that has no leader, and no answer from some members. */
+export const START_SILENT_MEMBERS =
+  'Start the silent members, first the member that stopped last. If they run, repair the network. Only if they are lost for good, restart one member with --standalone: see "The majority is lost" in docs/guides/runbooks.md.';
+
 export interface Trouble {
   readonly kind: TroubleKind;
   /** When the trouble began, in epoch milliseconds. */

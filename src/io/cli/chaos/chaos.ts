@@ -164,7 +164,7 @@ one resolved alert and one series. The report says whether every acknowledged pr
 whether the logs replay to the same state, and how much of your traffic arrived.
 
 The fault replace runs only if --faults names it. It destroys a member and its data, and starts a
-member with a new name on the same ports. It lasts until the cluster has removed the old member,
+member with a new name on the same ports. It lasts until the old member has lost its vote,
 which takes about a minute, and may make the run longer than --for.
 
 With --faults none, a change of leader counts as a failure, because only the load can have caused

@@ -166,7 +166,7 @@ export class Cluster {
   }
 
   /**
-   * Waits until every member is ready, and reports that the present members are the only members and all vote. Returns
+   * Waits until every member is ready, and reports that the running members vote, and all others are away. Returns
    * false after `limitMs`, or if `signal` is aborted.
    */
   untilWhole(limitMs: number, signal: AbortSignal): Promise<boolean> {
@@ -174,8 +174,8 @@ export class Cluster {
       role !== 'learner' && this.members.some((member) => member.name === name);
     const isWhole = (status: MemberStatus | null): boolean =>
       status?.ready === true &&
-      status.members.length === this.members.length &&
-      status.members.every(isVoter);
+      status.members.filter(isVoter).length === this.members.length &&
+      status.members.every((member) => isVoter(member) || member.away !== undefined);
     return until(async () => (await this.#statuses()).every(isWhole), limitMs, signal);
   }
 
@@ -221,7 +221,7 @@ export class Cluster {
     return Promise.all(this.members.map((member) => this.statusOf(member)));
   }
 
-  /** A successor may stay unready until its predecessor is removed, and an interrupted run must not wait for that. */
+  /** A successor may stay unready until its predecessor has lost its vote, and an interrupted run must not wait for that. */
   #isWorking({ leader, members, ready }: MemberStatus): boolean {
     return ready || (leader !== null && members.length > this.members.length);
   }

@@ -65,7 +65,7 @@ const APART_MS = { min: 1_000, max: 8_000 };
  * time.
  */
 const READY_LIMIT_MS = 15_000;
-/** How long a replacement waits for the membership. A cluster removes a dead member after a minute of silence. */
+/** How long a replacement waits for the membership. A dead member loses its vote after a minute of silence. */
 const WHOLE_LIMIT_MS = 180_000;
 
 /** With fewer members, the loss of one member is the loss of the majority. */
@@ -152,8 +152,7 @@ export class FaultMaker {
   }
 
   /**
-   * The fault lasts until the cluster has removed the destroyed member. Until then that member still counts as a voter,
-   * so a second fault could take the majority.
+   * The fault lasts until the destroyed member has lost its vote. Until then, a second fault could take the majority.
    */
   async #replace(victim: Member, deadMs: number): Promise<void> {
     await victim.kill();
@@ -162,7 +161,7 @@ export class FaultMaker {
     await (this.#keepsLogs ? rename(data, data + DESTROYED_SUFFIX) : rm(data, { recursive: true }));
     await this.#pause(deadMs);
     successor.start();
-    this.#report(`start ${successor.name}, and wait until the cluster removes ${victim.name}`);
+    this.#report(`start ${successor.name}, and wait until ${victim.name} has lost its vote`);
     const isDone = await this.#untilWhole(this.#interrupt);
     this.#report(
       `${successor.name} has ${isDone ? 'replaced' : 'not finished replacing'} ${victim.name}`,

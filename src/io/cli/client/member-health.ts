@@ -1,5 +1,6 @@
 /** Derives the health of members, and warnings about them, for `tocsin status` and `tocsin members list`. */
 
+import { isMissed } from '../../base/lib/text/failure-tolerance.ts';
 import { mixedAccountsWarnings } from '../../base/lib/text/mixed-accounts.ts';
 import type { NodeStatusAnswer } from '../../service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
@@ -12,6 +13,7 @@ export interface Reported {
   readonly role?: string | undefined;
   readonly health?: Health | undefined;
   readonly silentMs?: number | null | undefined;
+  readonly away?: NodeStatusAnswer['members'][number]['away'];
 }
 
 /**
@@ -27,7 +29,7 @@ export function healthOf({ health, role, silentMs = null }: Reported): Health {
 
 export function downWarnings(members: readonly Reported[]): readonly string[] {
   return members
-    .filter((member) => healthOf(member) === 'down')
+    .filter((member) => isMissed({ ...member, health: healthOf(member) }))
     .map(({ name }) => `warning: member ${cellText(name)} is down`);
 }
 

@@ -1,6 +1,7 @@
 /** Words the troubles of members, the state of the majority, and a pending upgrade, for `status` and `members list`. */
 
 import { toleranceSentence, votersOf } from '../../base/lib/text/failure-tolerance.ts';
+import { START_SILENT_MEMBERS } from '../../base/ports/troubles.ts';
 import type { NodeStatusAnswer, TroubleAnswer, UpgradeAnswer } from '../../service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 import { healthOf, type Reported } from './member-health.ts';
@@ -11,6 +12,9 @@ interface Status extends Pick<
 > {
   readonly members: readonly (Reported & { readonly nodeId: string })[];
 }
+
+const ELECTION_REMEDY =
+  'An election takes a few seconds. If no leader follows, check the network between the peer ports.';
 
 /** Returns a paragraph for each trouble of `nodes`. Members whose troubles differ only in their own name share one. */
 export function troubleLines(nodes: readonly Pick<Status, 'troubles'>[]): readonly string[] {
@@ -53,26 +57,20 @@ export function leaderlessLines(
   const leader = answers.find(({ role }) => role === 'leader');
   if (leader !== undefined)
     return [error, `  ${cellText(leader.name)} leads the cluster without it.`];
-  const { majority, voters } = votersOf(node.members);
   const isExplained =
     printsTroubles && node.troubles?.some(({ kind }) => kind === 'no-leader') === true;
-  if (isExplained || voters.length === 0) return [error];
-  const running = voters.filter(({ nodeId }) =>
-    answers.some((each) => each.nodeId === nodeId),
-  ).length;
-  const count = `${running} of ${voters.length} voting members ${running === 1 ? 'answers' : 'answer'}`;
-  const remedy =
-    running < majority
-      ? 'Start the missing members. If they are lost for good, see "The majority is lost" in docs/guides/runbooks.md.'
-      : 'An election takes a few seconds. If no leader follows, check the network between the peer ports.';
-  return [
-    error,
-    `  ${count}, and a leader needs ${majority}. Nobody is notified until there is a leader.`,
-    `  ${remedy}`,
-  ];
+  if (isExplained || votersOf(node.members).voters.length === 0) return [error];
+  // Count no voters, because a node without a leader may have missed a change of the voters.
+  const silent = node.members.filter(({ nodeId }) => !answers.some((its) => its.nodeId === nodeId));
+  const names = cellText(silent.map(({ name }) => name).join(', '));
+  const [cause, remedy] =
+    silent.length > 0
+      ? [`There is no answer from ${names}.`, START_SILENT_MEMBERS]
+      : ['All members answer.', ELECTION_REMEDY];
+  return [error, `  ${cause} Nobody is notified until there is a leader.`, `  ${remedy}`];
 }
 
-/** Returns the paragraph that says how many more members may fail. It is empty without a leader. */
+/** Returns the paragraph that says how many more members may fail, and who is away. It is empty without a leader. */
 export function toleranceLines({ leader, members }: Status): readonly string[] {
   if (leader === null || members.length === 0) return [];
   const known = members.map((member) => ({ ...member, health: healthOf(member) }));
@@ -82,7 +80,12 @@ export function toleranceLines({ leader, members }: Status): readonly string[] {
     members.length === 1
       ? `${cellText(leader)} works alone.`
       : `${up} of ${voters.length} voting members ${up === 1 ? 'is' : 'are'} up.`;
-  return ['', `${count} ${toleranceSentence(known)}`];
+  const absences = members.flatMap(({ away, name }) =>
+    away === undefined
+      ? []
+      : `${cellText(name)} is away since ${away.since}, and has no vote. Unless it returns, it is forgotten at ${away.forgetAt}.`,
+  );
+  return ['', `${count} ${toleranceSentence(known)}`, ...absences];
 }
 
 export function upgradeLines(upgrade: UpgradeAnswer | undefined): readonly string[] {

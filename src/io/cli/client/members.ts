@@ -103,7 +103,11 @@ const HEALTH_NOTES = { up: '', down: ', down', unknown: ', health unknown' } as 
 
 const COLUMNS: readonly Column<Member>[] = [
   { title: 'NAME', text: ({ name }) => name },
-  { title: 'ROLE', text: ({ health, role }) => role + HEALTH_NOTES[health] },
+  {
+    title: 'ROLE',
+    text: ({ away, health, role }) => role + (away === undefined ? HEALTH_NOTES[health] : ', away'),
+    csvText: ({ health, role }) => role + HEALTH_NOTES[health],
+  },
   { title: 'LAG', text: ({ lag }) => String(lag ?? '') },
   {
     title: 'HEARD',

@@ -62,6 +62,7 @@ const nodeSchema = nodeStatusSchema
             clockOffsetMs: true,
             silentMs: true,
             health: true,
+            away: true,
             hasAccounts: true,
           })
           .partial({ health: true, role: true, silentMs: true }),

@@ -13,7 +13,7 @@ import { replacementWarnings } from '../../../projections/views/replacement-warn
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { unreachedText } from '../../base/lib/text/failure-text.ts';
-import type { NodeFlags } from '../shared/ask-node.ts';
+import type { Fetched, NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -47,6 +47,8 @@ import { urgentAlertLines } from './urgent-alerts.ts';
 
 const STATUS_FORMATS = ['table', 'json'] as const;
 
+const AWAY: Fetched<never> = { ok: false, message: 'it is away' };
+
 export interface StatusFlags extends NodeFlags {
   readonly output: (typeof STATUS_FORMATS)[number];
 }
@@ -78,7 +80,8 @@ The table has one row for each member. Some of its columns:
   ALERTS    the number of firing alerts
   SILENCES  the number of active silences
 
-Below the table, a line says how many more members may fail.
+Below the table, a line says how many more members may fail. Each member that is away has a line
+that says when the cluster will forget it.
 
 A second table says how far back each member's log and journal reach. HOLES counts the ranges that
 are missing within the journal, and a warning gives their times. With --backup-dir, LAST BACKUP
@@ -105,7 +108,11 @@ export async function status(
   const asked = await Promise.all(
     others.map(async (member) => ({
       member,
-      answer: await fetchMemberStatus(flags, member, node),
+      // A machine that is switched off would delay the command until the timeout. Without a leader, it may be needed.
+      answer:
+        member.away !== undefined && node.leader !== null
+          ? AWAY
+          : await fetchMemberStatus(flags, member, node),
     })),
   );
   const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.value] : []))];
@@ -151,7 +158,14 @@ export async function status(
     await out.lines([JSON.stringify(json, null, 2)]);
   } else {
     const silent = asked.flatMap(({ member, answer: its }) =>
-      its.ok ? [] : [{ ...member, why: its.isUnauthorized ? 'needs login' : 'no answer' }],
+      its.ok
+        ? []
+        : [
+            {
+              ...member,
+              why: its.isUnauthorized ? 'needs login' : its === AWAY ? 'away' : 'no answer',
+            },
+          ],
     );
     const rows = [
       ...answers.map((each): Row => ({ name: each.name, node: each, seen })),

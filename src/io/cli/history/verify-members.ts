@@ -26,7 +26,14 @@ const statusSchema = nodeStatusSchema
   .unwrap()
   .pick({ name: true, nodeId: true, clusterId: true, firstIndex: true, appliedIndex: true })
   .extend({
-    members: z.array(z.object({ name: z.string(), nodeId: z.string(), httpAddress: z.string() })),
+    members: z.array(
+      z.object({
+        name: z.string(),
+        nodeId: z.string(),
+        httpAddress: z.string(),
+        away: z.unknown().optional(),
+      }),
+    ),
   });
 
 /** The first line of `tocsin snapshot show -o jsonl`. Release 0.5.0 has `chain` only at the index of a snapshot. */
@@ -77,7 +84,7 @@ export async function verifyMembers(
   return exit;
 }
 
-/** Returns a row for each URL of a list, or for each member of the cluster if there is only one URL. */
+/** Returns a row for each URL of a list, or for each member that is not away if there is only one URL. */
 async function findMembers(flags: NodeFlags): Promise<readonly Row[]> {
   const timeout = Math.min(flags.timeout, PROBE_MS_MAX);
   const ask = async (url: string, expected?: { name: string; nodeId: string }) => {
@@ -95,7 +102,10 @@ async function findMembers(flags: NodeFlags): Promise<readonly Row[]> {
     }
     const { members, ...status } = answer.value;
     const row: Row = { ...status, url, state: 'not compared', problem: null, hashes: [] };
-    return { row, others: members.filter(({ nodeId }) => nodeId !== status.nodeId) };
+    return {
+      row,
+      others: members.filter(({ away, nodeId }) => nodeId !== status.nodeId && away === undefined),
+    };
   };
   if (typeof flags.url !== 'string') {
     const rows = await Promise.all(flags.url.all.map(async (url) => (await ask(url)).row));

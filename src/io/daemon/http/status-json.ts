@@ -7,7 +7,7 @@ import { FINALIZE_COMMAND } from '../../../projections/fold/state/fold-rules.ts'
 import { failureTolerance } from '../../base/lib/text/failure-tolerance.ts';
 import { mixedAccountsWarnings } from '../../base/lib/text/mixed-accounts.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
-import type { MonitorReport } from '../../base/ports/status.ts';
+import type { MemberStatus, MonitorReport } from '../../base/ports/status.ts';
 import type { Trouble } from '../../base/ports/troubles.ts';
 import type { NodeStatusAnswer } from '../../service/api/status.ts';
 import { replacedDefinitions } from '../../service/queries/replaced-definitions.ts';
@@ -24,10 +24,13 @@ export function statusJson(
     failingSince: timeOrNull(since),
     lastResult: detail,
   }));
-  const warnings = mixedAccountsWarnings(status.members.filter(({ fitness }) => fitness !== null));
+  const warnings = mixedAccountsWarnings(
+    status.members.filter(({ away, fitness }) => fitness !== null && away === undefined),
+  );
   const { state, at } = node.view();
   return {
     ...status,
+    members: membersJson(status.members),
     ready: node.ready(),
     ...troublesJson(troubles(), status.name),
     ...(warnings.length === 0 ? {} : { warnings }),
@@ -56,6 +59,13 @@ export function statusJson(
       notifications: state.notifications.size,
     },
   };
+}
+
+export function membersJson(members: readonly MemberStatus[]): NodeStatusAnswer['members'] {
+  return members.map(({ away, ...member }) => ({
+    ...member,
+    ...(away && { away: { since: timeText(away.since), forgetAt: timeText(away.forgetAt) } }),
+  }));
 }
 
 /** Returns the key `troubles` of an answer, or no key if there are no troubles. */

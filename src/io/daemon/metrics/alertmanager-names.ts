@@ -10,6 +10,7 @@ import { Histogram } from 'prom-client';
 import { withoutPeople, type Route } from '../../../commands/config/config.ts';
 import { subscriptionOfReceiver } from '../../../commands/config/subscriptions.ts';
 import type { Transition } from '../../../projections/fold/state/transitions.ts';
+import { isMissed } from '../../base/lib/text/failure-tolerance.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import { samplesBy, type MetricSet, type ReadGauges } from './metric-set.ts';
 import type { StateCounts } from './state-counts.ts';
@@ -150,8 +151,8 @@ export function alertmanagerGauges(
       () => node.status().members.filter(({ health }) => health !== 'down').length,
     ],
     alertmanager_cluster_failed_peers: [
-      'Members that this node considers down.',
-      () => node.status().members.filter(({ health }) => health === 'down').length,
+      'Members that this node considers down, except the members that are away.',
+      () => node.status().members.filter(isMissed).length,
     ],
     alertmanager_cluster_enabled: ['Always 1: a single node is a cluster of one.', () => 1],
     alertmanager_config_hash: [

@@ -43,9 +43,15 @@ export function nodeGauges(
       () => node.status().snapshotIndex,
     ],
     tocsin_members: [
-      'Members of the cluster. It is 0 on a removed member.',
+      'Members of the cluster, except the members that are away. It is 0 on a removed member.',
       () =>
-        node.troubles().some(({ kind }) => kind === 'removed') ? 0 : node.status().members.length,
+        node.troubles().some(({ kind }) => kind === 'removed')
+          ? 0
+          : node.status().members.filter(({ away }) => away === undefined).length,
+    ],
+    tocsin_members_away: [
+      'Members that are away: they are silent, have no vote, and are removed after seven days.',
+      () => node.status().members.filter(({ away }) => away !== undefined).length,
     ],
     tocsin_reducer_version: [
       'The reducer version in force.',

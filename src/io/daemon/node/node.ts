@@ -245,6 +245,7 @@ export class Node implements NodeHandle, PeerReceiver {
         name: this.#options.name,
         ...this.#options.addresses(),
         contactOf: (node) => this.#parts.health.contactOf(node),
+        absenceOf: (node) => this.#parts.silent.absenceOf(node),
         clockOffsetMs: (node) => this.#parts.peers.clockOffsetMs(node),
         fitness: { ...this.#parts.fitness.own(), ageMs: 0 },
         hasAccounts: (node) =>

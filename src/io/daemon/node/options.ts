@@ -15,6 +15,7 @@ import type { SnapshotStore } from '../../base/ports/snapshots.ts';
 import type { Vitals } from '../../base/ports/status.ts';
 import type { Clock, Logger, Random } from '../../base/ports/system.ts';
 import type { Transport } from '../../base/ports/transport.ts';
+import type { SilentMembersOptions } from './cluster/silent-members.ts';
 import type { UpgradeOptions } from './cluster/upgrade.ts';
 import type { HousekeepingOptions } from './storage/housekeeping.ts';
 
@@ -42,7 +43,7 @@ export interface NodeConfiguration {
   readonly onAnnounced?: (state: State) => void;
 }
 
-export interface NodeOptions extends HousekeepingOptions, UpgradeOptions {
+export interface NodeOptions extends HousekeepingOptions, SilentMembersOptions, UpgradeOptions {
   readonly name: string;
   /** How long this process keeps entries for an absent member, unless load or retention ends that sooner. The default is 0. */
   readonly catchUpMs?: number;

@@ -20,6 +20,7 @@ import type { Membership } from './cluster/membership.ts';
 import type { PollerWatch } from './cluster/poller-watch.ts';
 import type { Readiness } from './cluster/readiness.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
+import type { SilentMembers } from './cluster/silent-members.ts';
 import type { UnlistedMembers } from './cluster/unlisted-members.ts';
 import type { Upgrade } from './cluster/upgrade.ts';
 import type { LinearizableReads } from './consensus/linearizable-reads.ts';
@@ -95,6 +96,7 @@ export interface NodeParts {
   readonly rollbackCheck: RollbackCheck;
   readonly fitness: FitnessWatch;
   readonly health: MemberHealth;
+  readonly silent: SilentMembers;
   readonly announcement: Announcement;
   readonly departures: Departures;
   readonly unlisted: UnlistedMembers;

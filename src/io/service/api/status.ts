@@ -46,6 +46,15 @@ export const memberSchema = z.lazy(() =>
       .number()
       .nullable()
       .describe('Milliseconds since the leader last received a message from the member.'),
+    away: z
+      .object({
+        since: z.string().describe('When the member fell silent.'),
+        forgetAt: z
+          .string()
+          .describe('When the cluster removes the member, unless it has returned.'),
+      })
+      .optional()
+      .describe('Present while the member is away: it has no vote, and nothing waits for it.'),
     clockOffsetMs: z
       .number()
       .nullable()

@@ -1,5 +1,6 @@
 /** Bugs in the rules by which the membership looks after itself. Each names the scenario that catches it. */
 
+import path from 'node:path';
 import { firstSeedOf, type ScenarioName } from '../turnover.ts';
 import type { Mutant } from './mutants.ts';
 
@@ -8,72 +9,96 @@ function mutant(
   scenario: ScenarioName,
   [file, was, becomes]: readonly [file: string, was: string, becomes: string],
 ): Mutant {
-  const edits = [{ file: `src/io/daemon/node/cluster/${file}`, was, becomes }];
+  const edits = [{ file: path.posix.join('src/io/daemon/node/cluster', file), was, becomes }];
   return { name, attack: 'turnover', firstSeed: firstSeedOf(scenario), edits };
 }
 
+const REBOOT = 'a slow reboot among four costs the vote until the member is back';
+const RESTART = 'a restarted member waits for a vote to spare, and running members stay ready';
+const FORGOTTEN = 'a member that stays away is forgotten, and stays out';
+
 export const TURNOVER_MUTANTS: readonly Mutant[] = [
-  mutant(
-    'a successor replaces nobody',
-    'two of five die, and two new names replace them after a minute',
-    ['replaced.ts', 'if (hasList) return null;', 'return null;'],
-  ),
-  mutant(
-    'a successor does not wait for a minute of silence',
-    'two of five die, and two new names replace them after a minute',
-    ['replaced.ts', 'const DEAD_MS = 60_000', 'const DEAD_MS = 30_000'],
-  ),
-  mutant('a successor counts twice', 'a successor counts once, also for the next leader', [
-    'replaced.ts',
-    'if (removed) changes.push({ at: removedAt, by: -1 });',
+  mutant('a silent voter keeps its vote', REBOOT, [
+    'membership.ts',
+    'this.#demote(this.#modules.silent.votersToDemote(), DEMOTED) ??',
     '',
+  ]),
+  mutant('a vote is taken after half a minute', REBOOT, [
+    'silent-members.ts',
+    'const AWAY_MS = 60_000',
+    'const AWAY_MS = 30_000',
+  ]),
+  mutant('a member that returns gets no vote', REBOOT, [
+    'membership.ts',
+    'this.#giveVotesBack() ??',
+    '',
+  ]),
+  mutant('a member that is away is asked for history', REBOOT, [
+    '../storage/journal-frames.ts',
+    '!silent.isAway(node)',
+    'silent !== null',
+  ]),
+  mutant('an even number of voters may remain', 'one of five keeps its vote', [
+    'silent-members.ts',
+    'fewest % 2 === 1 ? fewest : fewest + 1',
+    'fewest',
   ]),
   mutant(
     'a new leader forgets a silence that it has not heard begin',
-    'successors that lead in turns remove their predecessors',
+    'new members that lead in turns take the votes of the dead',
     ['member-health.ts', ', this.#reportedHeardAtMs(node)', ''],
   ),
-  mutant(
-    'a successor is ready while the next stop would cost the majority',
-    'each old machine is stopped as soon as the last new machine is ready',
-    ['readiness.ts', 'const SUCCESSOR_WAIT_MS = 90_000', 'const SUCCESSOR_WAIT_MS = 0'],
-  ),
-  mutant('a dead successor counts', 'a successor that has died replaces nobody', [
-    'replaced.ts',
-    'config.voters.includes(node) && silentTicks(node) < SILENT_TICKS',
-    'config.voters.includes(node)',
+  mutant('a starting node is ready while the next stop would cost the majority', RESTART, [
+    'readiness.ts',
+    'const SPARE_WAIT_MS = 90_000',
+    'const SPARE_WAIT_MS = 0',
   ]),
-  mutant('an early successor waits for only a minute', 'a reboot after growing removes nobody', [
-    'replaced.ts',
-    'deadMs: 600_000',
-    'deadMs: 60_000',
+  mutant('a starting node trusts a leader that knows of no silence', RESTART, [
+    'readiness.ts',
+    'heardAtMs(node) === null || ',
+    '',
+  ]),
+  mutant('a running member waits for a vote to spare', RESTART, [
+    'readiness.ts',
+    'this.#spareProblem() === null ? 0 : SPARE_WAIT_MS',
+    'SPARE_WAIT_MS',
+  ]),
+  mutant('a member that stays away is never forgotten', FORGOTTEN, [
+    'silent-members.ts',
+    'AWAY_MS : this.#forgetAfterMs',
+    'AWAY_MS : Infinity',
+  ]),
+  mutant('a member is forgotten as soon as it is away', FORGOTTEN, [
+    'silent-members.ts',
+    'away.length > AWAY_MAX',
+    'away.length > 0',
+  ]),
+  mutant('a new leader forgets a member at once', 'a long time without a leader forgets nobody', [
+    'silent-members.ts',
+    'forget: 600',
+    'forget: 0',
   ]),
   mutant(
-    'an early successor does not count',
-    'two new machines start just before two old machines stop',
-    ['replaced.ts', 'aheadMs: 600_000', 'aheadMs: 0'],
+    'a member is away beside a single voter',
+    'of two members, a stopped member is never away',
+    ['silent-members.ts', 'const VOTERS_MIN = 3', 'const VOTERS_MIN = 1'],
   ),
   mutant(
-    'every member that ever joined is a successor',
-    'members that joined long before a silence replace nobody',
-    ['replaced.ts', 'aheadMs: 600_000', 'aheadMs: Infinity'],
+    'an upgrade waits for a member that is away',
+    'an upgrade is finalized without the member that is away',
+    ['create-parts.ts', '.filter((node) => !silent.isAway(node))', ''],
+  ),
+  mutant(
+    'a member without a leader trusts its list of voters',
+    'a member without a leader names all silent members, and counts no voters',
+    ['isolation.ts', 'cluster.others()', 'cluster.otherVoters()'],
   ),
   mutant(
     'one of two voters stops with its vote',
     'of two voters, a stopping member hands its vote back',
     ['create-rollout.ts', 'cluster.voters().length === 2', 'false'],
   ),
-  mutant('a successor may leave two voters', 'a silent member stays until three voters remain', [
-    'replaced.ts',
-    'const VOTERS_MIN = 3',
-    'const VOTERS_MIN = 2',
-  ]),
-  mutant(
-    'an even number of voters keeps a dead voter',
-    'of an even number of voters, a silent voter is removed without a successor',
-    ['replaced.ts', ' ?? replacedByParity(roster)', ''],
-  ),
-  mutant('an election is a trouble', 'members that are cut off say so, and keep their votes', [
+  mutant('an election is a trouble', 'members that are cut off say so, and vote again afterwards', [
     'isolation.ts',
     '- atMs < LEADERLESS_MS',
     '- atMs < 1_000',
@@ -87,11 +112,11 @@ export const TURNOVER_MUTANTS: readonly Mutant[] = [
       'true',
     ],
   ),
-  mutant(
-    'a removed member ignores its refusal',
-    'members that were replaced while they were cut off stay out, and say so',
-    ['isolation.ts', 'this.#isRefused || this.#hasAppliedRemoval()', 'this.#hasAppliedRemoval()'],
-  ),
+  mutant('a removed member ignores its refusal', FORGOTTEN, [
+    'isolation.ts',
+    'this.#isRefused || this.#hasAppliedRemoval()',
+    'this.#hasAppliedRemoval()',
+  ]),
   mutant(
     'a member is admitted again until its row is marked',
     'a member that asks to join just after its removal stays out',

@@ -3,6 +3,12 @@
 interface Member {
   readonly role?: string | undefined;
   readonly health?: string | undefined;
+  readonly away?: object | undefined;
+}
+
+/** Whether a member is down, and missed. A member that is away is not missed. */
+export function isMissed({ away, health }: Member): boolean {
+  return health === 'down' && away === undefined;
 }
 
 /** Counts the voting members, and how many of them a leader needs. */
@@ -24,9 +30,9 @@ export function toleranceSentence(members: readonly Member[]): string {
   if (members.length === 1) return 'If it fails, notifications stop: add two more members.';
   const spare = failureTolerance(members);
   const none = 'No more members may fail: without a majority, nobody is notified.';
-  // With more than three voters, the cluster has a vote to spare again once the failed voters are removed.
+  // With more than three voters, the cluster has a vote to spare again once the failed voters have lost their votes.
   if (spare === 0 && votersOf(members).voters.length > 3) {
-    return `${none} Start the members that are down, or remove them with tocsin members remove.`;
+    return `${none} After a minute of silence, members that are down lose their votes, and another member may then fail.`;
   }
   if (spare === 0) return none;
   return `${spare} more ${spare === 1 ? 'member' : 'members'} may fail.`;

@@ -8,6 +8,7 @@
 
 import { failingCount } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
 import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
+import { isMissed } from '../../../base/lib/text/failure-tolerance.ts';
 import type {
   AppliedTransition,
   AppliedTransitions,
@@ -227,7 +228,9 @@ export class EventFeed {
     const { leader, members } = this.#modules.node.status();
     return [
       leader,
-      ...members.map(({ health, nodeId, role }) => `${nodeId} ${role} ${health}`),
+      ...members.map(
+        ({ away, health, nodeId, role }) => `${nodeId} ${role} ${away ? 'away' : health}`,
+      ),
     ].join('\n');
   }
 
@@ -241,7 +244,7 @@ export class EventFeed {
       member: name,
       clusterId,
       leader,
-      down: members.filter(({ health }) => health === 'down').map((member) => member.name),
+      down: members.filter(isMissed).map((member) => member.name),
       ...troublesJson(this.#modules.troubles(), name),
       alerts: state.alerts.size,
       groups: state.groups.size,

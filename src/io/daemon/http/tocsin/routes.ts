@@ -63,7 +63,7 @@ import {
 import { serveOn } from '../serve.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
-import { failedReloadJson, statusJson } from '../status-json.ts';
+import { failedReloadJson, membersJson, statusJson } from '../status-json.ts';
 import { ackRoutes } from './acks.ts';
 import { getAudit } from './audit.ts';
 import { backupRoute } from './backup.ts';
@@ -144,7 +144,7 @@ export function tocsinRoutes(
   serve(API.administration.configurations, (c) =>
     c.json(configurations(modules.node.view().state)),
   );
-  serve(API.status.members, (c) => c.json(modules.node.status().members));
+  serve(API.status.members, (c) => c.json(membersJson(modules.node.status().members)));
   serve(API.administration.removeMember, removeMember);
   serve(API.administration.transferLeadership, transferLeadership);
   serve(API.administration.finalize, finalizeUpgrade);

@@ -8,6 +8,7 @@ import { LostData } from './lost-data.ts';
 import { MemberHealth } from './member-health.ts';
 import { Membership } from './membership.ts';
 import { RollbackCheck } from './rollback-check.ts';
+import { SilentMembers } from './silent-members.ts';
 import { Upgrade } from './upgrade.ts';
 
 export function createCluster(
@@ -26,20 +27,41 @@ export function createCluster(
   >,
 ): Pick<
   NodeParts,
-  'upgrade' | 'membership' | 'lostData' | 'rollbackCheck' | 'fitness' | 'health' | 'announcement'
+  | 'upgrade'
+  | 'membership'
+  | 'lostData'
+  | 'rollbackCheck'
+  | 'fitness'
+  | 'health'
+  | 'silent'
+  | 'announcement'
 > {
   const { build, modules, onFailure, options, parts, proposeOwn, sendControl, start, state, step } =
     context;
   const { clock, log, transport } = modules;
   const { nodeId } = log.identity;
   const { incarnation, name } = options;
+  const health = new MemberHealth(options.tickMs, {
+    clock,
+    raft: () => raft.status(),
+    heardAtMs: (node) => peers.heardAtMs(node),
+    framesLevel: (node) => transport.framesLevel(node),
+    send: sendControl,
+  });
+  const hasList = (): boolean => modules.peerList?.()?.isWanted === true;
+  const silent = new SilentMembers(options, {
+    clock,
+    raft: () => raft.status(),
+    silenceMs: (node) => health.silenceMs(node),
+    hasList,
+  });
   const upgrade = new Upgrade(options, {
     ...modules,
     nodeId,
     build,
     state,
     ready: () => parts().leadership.isReady(),
-    others: () => cluster.others(),
+    others: () => cluster.others().filter((node) => !silent.isAway(node)),
     nameOf: (node) => cluster.nameOf(node),
     framesLevel: (node) => transport.framesLevel(node),
     send: sendControl,
@@ -59,9 +81,9 @@ export function createCluster(
       setPeers: (addresses) => transport.setPeers(addresses),
       onOthers: () => cluster.notifyMembers(),
       isLeaving: (node) => parts().departures.isLeaving(node),
-      hasList: () => modules.peerList?.()?.isWanted === true,
-      longestSilenceMs: (node) => parts().health.contactOf(node).silentMs ?? 0,
-      now: () => parts().logTime.time(machine.appliedAt).at,
+      hasList,
+      silent,
+      isUp: (node) => health.contactOf(node).health === 'up',
       switchReducers: () => upgrade.switchIfDue(),
     },
   );
@@ -96,13 +118,6 @@ export function createCluster(
     send: sendControl,
     transfer: (to) => parts().leadership.transfer(to),
   });
-  const health = new MemberHealth(options.tickMs, {
-    clock,
-    raft: () => raft.status(),
-    heardAtMs: (node) => peers.heardAtMs(node),
-    framesLevel: (node) => transport.framesLevel(node),
-    send: sendControl,
-  });
   const announcement = new Announcement(options, {
     nodeId,
     build,
@@ -112,5 +127,5 @@ export function createCluster(
     isHarmless: (config) => isHarmless(config, state(), options.configuration.refusalOf),
     propose: (commands) => admission.admit(commands),
   });
-  return { upgrade, membership, lostData, rollbackCheck, fitness, health, announcement };
+  return { upgrade, membership, lostData, rollbackCheck, fitness, health, silent, announcement };
 }

@@ -24,6 +24,7 @@ export function createRollout(
     list: () => peerList?.() ?? null,
     raft: () => raft.status(),
     contactOf: (node: NodeId) => health.contactOf(node),
+    heardAtMs: (node: NodeId) => peers.heardAtMs(node),
     framesLevel: (node: NodeId) => transport.framesLevel(node),
   };
   const departures = new Departures(options, {
@@ -38,7 +39,6 @@ export function createRollout(
     },
     isLeading: () => parts().leadership.isLeading(),
     isHalted: lifecycle.isHalted,
-    heardAtMs: (node) => peers.heardAtMs(node),
     send: sendControl,
     transfer: (to) => parts().leadership.transfer(to),
     demote: (nodes) => membership.demote(nodes),
@@ -49,6 +49,7 @@ export function createRollout(
   });
   const readiness = new Readiness(options.name, {
     ...shared,
+    clock,
     state,
     committed: () => cluster.configApplied().confState,
     isCurrent: () => parts().leadership.isReady(),
@@ -56,7 +57,6 @@ export function createRollout(
     isLeaving: (node) => departures.isLeaving(node),
     ticksSinceNotice: () => departures.ticksSinceNotice(),
     isAwaitingJournal: () => modules.isAwaitingJournal?.() ?? false,
-    now: () => parts().logTime.time(parts().machine.appliedAt).at,
     unlisted: (config) => unlisted.due(config),
   });
   const isolation = new Isolation(options.name, {
@@ -65,7 +65,6 @@ export function createRollout(
     cluster,
     state,
     isHeard: () => health.isHeardByLeader(),
-    heardAtMs: (node) => peers.heardAtMs(node),
   });
   const pollers = new PollerWatch({
     ...shared,

@@ -10,12 +10,12 @@ import { get } from '../../../../projections/fold/state/store/table.ts';
 import { members } from '../../../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { Clock } from '../../../base/ports/system.ts';
-import { LEADERLESS_MS, type Trouble } from '../../../base/ports/troubles.ts';
+import { LEADERLESS_MS, START_SILENT_MEMBERS, type Trouble } from '../../../base/ports/troubles.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 export interface IsolationModules {
   readonly clock: Pick<Clock, 'monotonicMs' | 'now'>;
-  readonly cluster: Pick<ClusterView, 'configApplied' | 'nameOf'>;
+  readonly cluster: Pick<ClusterView, 'configApplied' | 'nameOf' | 'others'>;
   readonly state: () => State;
   readonly raft: () => RaftStatus;
   /** Whether this node leads, or its leader hears it. */
@@ -101,27 +101,25 @@ export class Isolation {
     };
   }
 
+  /**
+   * Counts no voters, because this node may have missed a change of the voters. After an orderly stop of all members,
+   * for example, only the member that stopped last has a vote.
+   */
   #leaderless(): Omit<Trouble, 'since'> {
-    const { clock, cluster, heardAtMs, raft } = this.#modules;
-    const { config, id } = raft();
-    const { voters } = config.confState;
+    const { clock, cluster, heardAtMs } = this.#modules;
     const isSilent = (node: NodeId): boolean =>
-      node !== id && clock.monotonicMs() - (heardAtMs(node) ?? -Infinity) > ANSWERS_WITHIN_MS;
-    const silent = voters.filter(isSilent).map((node) => cluster.nameOf(node));
-    const reached = voters.length - silent.length;
-    const problem =
-      silent.length === 0
-        ? `${this.#name} has no leader.`
-        : `${this.#name} has no leader. It reaches ${reached} of ${voters.length} voters, and has no answer from ${silent.toSorted().join(', ')}.`;
-    const hasMajority = silent.length === 0 || reached > voters.length / 2;
+      clock.monotonicMs() - (heardAtMs(node) ?? -Infinity) > ANSWERS_WITHIN_MS;
+    const silent = cluster.others().filter(isSilent);
+    const names = silent.map((node) => cluster.nameOf(node)).toSorted();
     return {
       kind: 'no-leader',
-      problem,
+      problem: `${this.#name} has no leader${names.length === 0 ? '' : `, and no answer from ${names.join(', ')}`}.`,
       consequence:
         'It cannot evaluate input. Nobody is notified, unless a majority of the voters works without it.',
-      remedy: hasMajority
-        ? 'Check that it can connect to the peer port of every other member, and every other member to its peer port. Its log has the errors.'
-        : 'If the missing members run, repair the network. Otherwise start them. Only if they are lost for good, restart one member with --standalone: see "The majority is lost" in docs/guides/runbooks.md.',
+      remedy:
+        names.length === 0
+          ? 'Check that it can connect to the peer port of every other member, and every other member to its peer port. Its log has the errors.'
+          : START_SILENT_MEMBERS,
     };
   }
 }

@@ -84,6 +84,12 @@ export class MemberHealth {
     return { health: isUp ? 'up' : 'unknown', lag, silentMs };
   }
 
+  /** Returns for how long `node` is known to have been silent. During an election, that is what this node knew before. */
+  silenceMs(node: NodeId): number {
+    if (node === this.#modules.raft().id) return 0;
+    return this.contactOf(node).silentMs ?? this.#sinceHeardMs(node);
+  }
+
   /**
    * Whether this node leads, or its leader reports that it is not down. To know a leader is not enough, because a
    * firewall may let frames through in only one direction.
@@ -104,16 +110,20 @@ export class MemberHealth {
     return Object.entries(peers).map(([node, { match, ticksSinceContact }]): Progress => {
       const silentMs = Math.round(ticksSinceContact * this.#tickMs);
       const lag = Math.max(0, lastIndex - match);
-      if (match > 0) return { node, lag, silentMs };
-      // Raft counts the silence only from the election. Use the last frame too, so that an election does not make a
-      // dead member look alive.
-      const heard = [this.#modules.heardAtMs(node), this.#reportedHeardAtMs(node)];
-      const known = heard.filter((atMs) => atMs !== null);
-      const longestMs =
-        known.length === 0 ? silentMs : Math.max(silentMs, this.#sinceMs(Math.max(...known)));
-      const isAnswering = longestMs <= FIRST_ANSWER_TICKS * this.#tickMs;
-      return { node, lag: isAnswering ? lag : null, silentMs: longestMs };
+      if (match > 0 && ticksSinceContact <= DOWN_TICKS) return { node, lag, silentMs };
+      // Raft counts the silence only from the election, and in ticks, which fall behind on a busy machine. Use the last
+      // frame too, so that an election does not make a dead member look alive.
+      const longestMs = Math.max(silentMs, this.#sinceHeardMs(node));
+      const knowsLag = match > 0 || longestMs <= FIRST_ANSWER_TICKS * this.#tickMs;
+      return { node, lag: knowsLag ? lag : null, silentMs: longestMs };
     });
+  }
+
+  /** Returns the time since this node or the last leader that reported has heard `node`. It is 0 if neither has. */
+  #sinceHeardMs(node: NodeId): number {
+    const heard = [this.#modules.heardAtMs(node), this.#reportedHeardAtMs(node)];
+    const known = heard.filter((atMs) => atMs !== null);
+    return known.length === 0 ? 0 : this.#sinceMs(Math.max(...known));
   }
 
   /** Returns when the previous leader last heard `node`. A new member may never have heard a dead member itself. */

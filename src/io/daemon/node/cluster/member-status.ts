@@ -5,7 +5,7 @@ import { compareStrings } from '../../../../projections/fold/state/store/compare
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isVoter, members } from '../../../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { FitnessReport, MemberStatus, Role } from '../../../base/ports/status.ts';
+import type { Absence, FitnessReport, MemberStatus, Role } from '../../../base/ports/status.ts';
 import type { Contact } from './member-health.ts';
 
 /** What this node knows about itself and its peers apart from the log. */
@@ -15,6 +15,7 @@ export interface Self {
   readonly http: string;
   readonly peer: string;
   readonly contactOf: (node: NodeId) => Contact;
+  readonly absenceOf: (node: NodeId) => Absence | null;
   readonly clockOffsetMs: (node: NodeId) => number | null;
   /** The fitness of this node. `fitnessOf` returns the reports of the other members. */
   readonly fitness: FitnessReport;
@@ -33,6 +34,7 @@ export function memberStatuses(
   const statuses = [...ids].map((nodeId): MemberStatus => {
     const row = get(state.members, nodeId);
     const isSelf = nodeId === self.nodeId;
+    const away = self.absenceOf(nodeId);
     return {
       nodeId,
       name: isSelf ? self.name : (row?.name ?? nodeId),
@@ -40,6 +42,8 @@ export function memberStatuses(
       httpAddress: isSelf ? self.http : (row?.http ?? ''),
       role: roleIn(raft, nodeId),
       ...self.contactOf(nodeId),
+      // During an election, no leader reports on the health of the member.
+      ...(away !== null && { away, health: 'down' }),
       clockOffsetMs: isSelf ? 0 : self.clockOffsetMs(nodeId),
       fitness: isSelf ? self.fitness : self.fitnessOf(nodeId),
       ...(self.hasAccounts(nodeId) && { hasAccounts: true }),

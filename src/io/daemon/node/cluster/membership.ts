@@ -5,7 +5,7 @@
  * Guarantees:
  * - A node id is admitted once, and never again after its removal.
  * - No two running members have the same name.
- * - Only a dead member that was replaced is removed without a request.
+ * - Without a request, a member is removed only if a new node has its name, or if it has been away for a week.
  * - A member is removed only while a majority of the remaining voters is reachable.
  */
 
@@ -23,7 +23,7 @@ import type { PeerAddress } from '../../../base/ports/transport.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
 import { isRecorded, recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import { removalRefusal } from './isolation.ts';
-import { findReplaced, SILENT_TICKS } from './replaced.ts';
+import type { SilentMembers } from './silent-members.ts';
 
 export interface MembershipModules {
   readonly clock: Pick<Clock, 'after'>;
@@ -45,10 +45,8 @@ export interface MembershipModules {
   readonly isLeaving: (node: NodeId) => boolean;
   /** Whether this node has a peer list that defines the desired membership. */
   readonly hasList: () => boolean;
-  /** On the leader: returns for how many milliseconds `node` has been silent, also before the election. */
-  readonly longestSilenceMs: (node: NodeId) => number;
-  /** Returns the current log time. */
-  readonly now: () => number;
+  readonly silent: Pick<SilentMembers, 'isAway' | 'memberToForget' | 'votersToDemote'>;
+  readonly isUp: (node: NodeId) => boolean;
 }
 
 interface Self {
@@ -80,6 +78,8 @@ const REFS_PER_PROCESS = 2 ** 10;
 const ASK_TICKS = 80;
 /** The most address hints that are kept. No cluster has this many members. */
 const HINTS_MAX = 256;
+/** A member that has sent no frame for this long may be replaced by a node with the same name. */
+const SILENT_TICKS = 50;
 /** Replaces {@link SILENT_TICKS} for a member that has announced that it is stopping. */
 const LEFT_TICKS = 5;
 /** A member that has sent no frame for this long does not count as alive when another member is removed. */
@@ -90,6 +90,9 @@ const DRAIN_MS = 1_500;
 const ROUND_TICKS = 10;
 
 const REPLACED = 'dead member removed: a new member has replaced it';
+const FORGOTTEN = 'silent member removed: it has been away for too long';
+const DEMOTED = 'votes taken from silent members: they vote again once they have caught up';
+const HANDED_BACK = 'votes handed back: members are stopping or absent';
 const UNLISTED = 'silent member removed: the list of peers does not name it';
 
 export class Membership {
@@ -147,7 +150,7 @@ export class Membership {
   /** Updates the transport's peers. Call whenever the Raft configuration or the table of members may have changed. */
   refreshPeers(): void {
     const { onOthers, setPeers } = this.#modules;
-    const others = this.others();
+    const others = this.others().filter((peer) => !this.#hasLostAddress(peer));
     // Include removed members in the comparison. A removed member may still be connected, and `setPeers` disconnects
     // it.
     const removed = [...entries(this.#modules.state().members)].filter(([, row]) => row.removed);
@@ -163,6 +166,13 @@ export class Membership {
     return members(this.#modules.raft().config.confState)
       .filter((node) => node !== this.#id)
       .map((nodeId) => ({ nodeId, address: this.#addressOf(nodeId) }));
+  }
+
+  /** Whether a running member has the address of `peer`, which is away. That member would refuse each connection. */
+  #hasLostAddress({ address, nodeId }: PeerAddress): boolean {
+    const { isUp, raft, silent } = this.#modules;
+    const isThere = (node: NodeId): boolean => isUp(node) && this.#addressOf(node) === address;
+    return silent.isAway(nodeId) && members(raft().config.confState).some(isThere);
   }
 
   #addressOf(node: NodeId): string {
@@ -186,6 +196,7 @@ export class Membership {
     }
     if (this.#tick < this.#nextRoundAt) return;
     this.#nextRoundAt = this.#tick + ROUND_TICKS;
+    if (this.#modules.raft().config.confState.learners.length > 0) this.refreshPeers();
     this.#runMaintenance();
   }
 
@@ -209,16 +220,18 @@ export class Membership {
 
   /** On the leader: demotes `nodes` to learners. They are promoted again only after they have restarted. */
   demote(nodes: readonly NodeId[]): void {
+    const work = this.#isBusy ? null : this.#demote(nodes, HANDED_BACK);
+    if (work !== null) this.#busyWith(work);
+  }
+
+  #demote(nodes: readonly NodeId[], message: string): Promise<void> | null {
     const { logger, raft } = this.#modules;
-    if (this.#isBusy || nodes.length === 0) return;
+    if (nodes.length === 0) return null;
     const changes = nodes.map((node) => ({ op: 'learner', node }) as const);
-    this.#busyWith(
-      this.#change(changes, raft().config.index).then(({ code }) => {
-        if (code !== 'ok') return;
-        const names = nodes.map((node) => this.#nameOf(node) || node);
-        logger.info('votes handed back: members are stopping or absent', { names });
-      }),
-    );
+    const names = nodes.map((node) => this.#nameOf(node) || node);
+    return this.#change(changes, raft().config.index).then(({ code }) => {
+      if (code === 'ok') logger.info(message, { names });
+    });
   }
 
   #handleRequest(request: MembershipRequest): Promise<MembershipAnswer> {
@@ -418,7 +431,9 @@ export class Membership {
       this.#giveVotesBack() ??
       this.#forgetRemoved() ??
       this.#modules.switchReducers() ??
-      this.#dropReplaced();
+      this.#dropReplaced() ??
+      this.#demote(this.#modules.silent.votersToDemote(), DEMOTED) ??
+      this.#dropAway();
     if (work !== null) this.#busyWith(work);
   }
 
@@ -454,19 +469,20 @@ export class Membership {
     return null;
   }
 
+  /** Removes a silent member whose name a running voter now has. */
   #dropReplaced(): Promise<unknown> | null {
-    const { hasList, longestSilenceMs, now, raft, state } = this.#modules;
-    const node = findReplaced({
-      config: raft().config.confState,
-      rows: new Map(entries(state().members)),
-      silentTicks: (each) => this.#silentTicks(each),
-      longestSilenceMs,
-      now: now(),
-      hasList: hasList(),
-      isGone: (each) => this.#isGone(each),
-      mayRemove: (each) => this.#problemOfRemoving(each) === null,
-    });
-    return node === null ? null : this.#removeDead(node, REPLACED, actorOf('node', this.#name));
+    const config = this.#modules.raft().config.confState;
+    const running = config.voters.filter((voter) => !this.#isGone(voter));
+    const names = running.map((voter) => this.#nameOf(voter)).filter((name) => name !== '');
+    const node = members(config)
+      .filter((each) => this.#isGone(each) && names.includes(this.#nameOf(each)))
+      .find((each) => this.#problemOfRemoving(each) === null);
+    return node ? this.#removeDead(node, REPLACED, actorOf('node', this.#name)) : null;
+  }
+
+  #dropAway(): Promise<unknown> | null {
+    const node = this.#modules.silent.memberToForget();
+    return node ? this.#removeDead(node, FORGOTTEN, actorOf('node', this.#name)) : null;
   }
 }
 

@@ -4,7 +4,7 @@
  * A node becomes ready only when all of these hold:
  * - It is a voter in a committed Raft configuration.
  * - The dead members that have its name, or that its peer list no longer names, have been removed.
- * - If it is a successor, the cluster can lose another voter, or has had long enough to remove the predecessor.
+ * - The cluster is not about to regain a vote to spare, by taking the votes of silent members.
  * - Listed nodes of other clusters have had time to notice its cluster.
  * - If it has joined without data, it has copied the journal, or has tried for long enough.
  *
@@ -16,10 +16,12 @@ import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isJoint, members } from '../../../../raft/confchange.ts';
 import type { ConfState, NodeId, RaftStatus } from '../../../../raft/types.ts';
 import type { PeerListView } from '../../../base/ports/peer-list.ts';
+import type { Clock } from '../../../base/ports/system.ts';
 import type { Contact } from './member-health.ts';
-import { VOTERS_MIN } from './replaced.ts';
+import { VOTERS_MIN } from './silent-members.ts';
 
 export interface ReadinessModules {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly state: () => State;
   readonly raft: () => RaftStatus;
   /** Returns the Raft configuration as of the last applied entry. */
@@ -28,6 +30,8 @@ export interface ReadinessModules {
   /** Whether the state is recent enough for reads. */
   readonly isCurrent: () => boolean;
   readonly contactOf: (node: NodeId) => Contact;
+  /** Returns when the last frame from `node` arrived. Null before its first frame. */
+  readonly heardAtMs: (node: NodeId) => number | null;
   readonly nameOf: (node: NodeId) => string;
   /** Whether `node` has begun to stop. It may be this node. */
   readonly isLeaving: (node: NodeId) => boolean;
@@ -36,8 +40,6 @@ export interface ReadinessModules {
   /** Returns the silent members that the peer list no longer names. */
   readonly unlisted: (config: ConfState) => readonly NodeId[];
   readonly isAwaitingJournal: () => boolean;
-  /** Returns the current log time. */
-  readonly now: () => number;
 }
 
 /** How long a node stays ready without a leader while a stopping leader transfers leadership. */
@@ -48,8 +50,8 @@ const STOP_TICKS_MAX = 100;
 const SILENT_MS = 2_000;
 /** A voter that the leader has missed for this long may just have been stopped. */
 const MISSED_MS = 1_000;
-/** A successor waits at most this long after its join for the removal of its predecessor, which takes a minute. */
-const SUCCESSOR_WAIT_MS = 90_000;
+/** A node that has just caught up waits at most this long for silent members to lose their votes, which takes a minute. */
+const SPARE_WAIT_MS = 90_000;
 
 export class Readiness {
   readonly #name: string;
@@ -60,6 +62,8 @@ export class Readiness {
    */
   #wasReady = false;
   #ticksNotCurrent = 0;
+  /** Until when this node waits for a vote to spare, in monotonic milliseconds. Infinite until it first votes. */
+  #waitsUntilMs = Infinity;
 
   constructor(name: string, modules: ReadinessModules) {
     this.#name = name;
@@ -67,7 +71,13 @@ export class Readiness {
   }
 
   tick(): void {
-    this.#ticksNotCurrent = this.#modules.isCurrent() ? 0 : this.#ticksNotCurrent + 1;
+    const { clock, isCurrent } = this.#modules;
+    this.#ticksNotCurrent = isCurrent() ? 0 : this.#ticksNotCurrent + 1;
+    const nowMs = clock.monotonicMs();
+    if (nowMs >= this.#waitsUntilMs || !isCurrent() || this.#voteProblem() !== null) return;
+    // End the wait here too. A node that nobody has asked yet must stay ready when a member fails later.
+    const waitMs = this.#spareProblem() === null ? 0 : SPARE_WAIT_MS;
+    this.#waitsUntilMs = Math.min(this.#waitsUntilMs, nowMs + waitMs);
   }
 
   /**
@@ -155,26 +165,27 @@ export class Readiness {
       return `the member that this node replaces (node ${replaced}) has not been removed yet`;
     }
     const dropped = unlisted(config);
-    if (dropped.length === 0) return this.#predecessors(config);
+    if (dropped.length === 0) return this.#spareProblem();
     const names = dropped.map(nameOf).join(', ');
     return `members that the list of peers does not name have not been removed yet: ${names}`;
   }
 
   /**
-   * Returns a reason while this node has just joined, and silent voters leave no vote to spare. Of three members, one
-   * is dead and has a successor: until the dead member is removed, a stop of the next member would leave two of four.
+   * Returns a reason while silent voters leave no vote to spare. With over three voters, the cluster has one again once
+   * these members have lost their votes. Until then, a stop of the next member would leave two of four, or two of five.
    */
-  #predecessors({ voters }: ConfState): string | null {
-    const { contactOf, list, nameOf, now, raft, state } = this.#modules;
+  #spareProblem(): string | null {
+    const { clock, committed, contactOf, heardAtMs, nameOf, raft } = this.#modules;
+    const { voters, votersOutgoing } = committed();
     const { id, leader } = raft();
-    const joinedAt = get(state().members, id)?.since ?? -Infinity;
-    if (list()?.isWanted === true || now() - joinedAt >= SUCCESSOR_WAIT_MS) return null;
-    const silent = voters.filter(
-      (node) =>
-        node !== id && node !== leader && (contactOf(node).silentMs ?? Infinity) > MISSED_MS,
-    );
+    if (clock.monotonicMs() >= this.#waitsUntilMs) return null;
+    if (votersOutgoing.length > 0) return 'a change of the voters is in progress';
+    // Ask for a frame to this node too, because a leader that has just started knows of no earlier silence.
+    const isSilent = (node: NodeId): boolean =>
+      heardAtMs(node) === null || (contactOf(node).silentMs ?? Infinity) > MISSED_MS;
+    const silent = voters.filter((node) => node !== id && node !== leader && isSilent(node));
     const canLoseOne = voters.length - silent.length - 1 > voters.length / 2;
     if (canLoseOne || voters.length <= VOTERS_MIN) return null;
-    return `no further member may stop until the silent members are removed: ${silent.map(nameOf).join(', ')}`;
+    return `no further member may stop until these members answer, or lose their votes after a minute: ${silent.map(nameOf).join(', ')}`;
   }
 }

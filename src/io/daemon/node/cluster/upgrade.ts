@@ -4,7 +4,7 @@
  *
  * The version changes only while the running process of every member reports that it supports the new version. The log
  * cannot prove that, because a member that was downgraded announces this only later. For an automatic switch, each
- * member must also have run its release for its `--finalize-after`.
+ * member must also have run its release for its `--finalize-after`. A member that is away is not waited for.
  */
 
 import { actorOf, type Actor } from '../../../../commands/actor.ts';
@@ -37,6 +37,7 @@ export interface UpgradeModules {
   readonly state: () => State;
   /** Whether this node's state is up to date. */
   readonly ready: () => boolean;
+  /** Returns the other members, except the members that are away. */
   readonly others: () => readonly NodeId[];
   readonly nameOf: (node: NodeId) => string;
   readonly framesLevel: (node: NodeId) => number | null;

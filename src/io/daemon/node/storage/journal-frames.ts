@@ -20,6 +20,7 @@ import type { Clock } from '../../../base/ports/system.ts';
 import type { Transport } from '../../../base/ports/transport.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { MemberHealth } from '../cluster/member-health.ts';
+import type { SilentMembers } from '../cluster/silent-members.ts';
 import type { Peers } from '../consensus/peers.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';
 import { JOURNAL_LEVEL, OLDER_LOG_LEVEL, type Frame } from '../consensus/wire.ts';
@@ -40,6 +41,7 @@ export interface JournalFramesModules {
   readonly lifecycle: { readonly isRunning: () => boolean };
   readonly peers: Pick<Peers, 'send'>;
   readonly raft: Pick<RaftDriver, 'status'>;
+  readonly silent: Pick<SilentMembers, 'isAway'>;
   readonly transport: Pick<Transport, 'framesLevel'>;
   readonly serveJournal?: ServeJournal;
   readonly olderLog?: Pick<OlderLogKeeper, 'serve'>;
@@ -58,12 +60,14 @@ export class JournalFrames implements JournalPeers, OlderLogPeers {
   }
 
   members(): readonly NodeId[] {
-    const { cluster, raft } = this.#modules;
+    const { cluster, raft, silent } = this.#modules;
     const { config, leader } = raft.status();
     const rankOf = (node: NodeId): number => (this.#canRead(node) ? Number(node === leader) : 2);
     // A node that is still catching up may not know this node yet. It would drop each request, and this node would wait.
     const caughtUp = cluster.others().filter((node) => !config.confState.promote.includes(node));
-    return caughtUp.toSorted((a, b) => rankOf(a) - rankOf(b));
+    return caughtUp
+      .filter((node) => !silent.isAway(node))
+      .toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 
   async ask(member: NodeId, request: JournalRequest): Promise<JournalPiece | null> {

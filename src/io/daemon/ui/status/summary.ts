@@ -2,6 +2,7 @@
 
 import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
+import { isMissed } from '../../../base/lib/text/failure-tolerance.ts';
 import type { Trouble } from '../../../base/ports/troubles.ts';
 import type { PageFacts } from '../../../base/ports/ui.ts';
 import { html, type Markup, type Part } from '../../../base/template/markup.ts';
@@ -37,9 +38,9 @@ export function summary(counts: Counts, facts: PageFacts): Markup {
   </section>`;
 }
 
-/** The names of the members that are down. */
+/** The names of the members that are down, and not away. */
 export function downNames({ status }: PageFacts): readonly string[] {
-  return status.members.filter(({ health }) => health === 'down').map(({ name }) => name);
+  return status.members.filter(isMissed).map(({ name }) => name);
 }
 
 function troubleWarning({ consequence, problem, remedy }: Trouble): Markup {

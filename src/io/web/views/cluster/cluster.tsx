@@ -3,7 +3,7 @@
  * active configuration.
  */
 
-import { toleranceSentence, votersOf } from '../../../base/lib/text/failure-tolerance.ts';
+import { isMissed, toleranceSentence, votersOf } from '../../../base/lib/text/failure-tolerance.ts';
 import type { NodeStatusAnswer } from '../../../service/api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Fact } from '../../components/fact.tsx';
@@ -61,7 +61,7 @@ function Health({ leader, members, ready, role, shadow, troubles }: NodeStatusAn
   const answering = voters.filter(({ health }) => health === 'up').length;
   const unknown = voters.filter(({ health }) => health !== 'up' && health !== 'down');
   const isBad = leader === null || !ready;
-  const isWeak = members.some(({ health }) => health === 'down');
+  const isWeak = members.some(isMissed);
   const removal = troubles?.find(({ kind }) => kind === 'removed')?.problem;
   const hasUnknownHealth = unknown.length > 0;
   const tone = isBad

@@ -10,7 +10,7 @@ import { showMessage } from '../../components/messages.tsx';
 import { showError } from '../../components/show-error.ts';
 import { Table, type Column } from '../../components/table.tsx';
 import { send } from '../../core/request.ts';
-import { spanText } from '../../core/time.ts';
+import { dateTimeText, spanText } from '../../core/time.ts';
 
 type Member = NodeStatusAnswer['members'][number];
 
@@ -184,7 +184,14 @@ const ROLE_MARKS: Readonly<Record<Member['role'], MarkProps>> = {
   learner: { tone: 'warn', icon: 'pending', children: 'catching up' },
 };
 
-function Role({ health, role, silentMs }: Member) {
+function Role({ away, health, role, silentMs }: Member) {
+  if (away !== undefined) {
+    return (
+      <Mark tone="calm" icon="pending">
+        {silentMs === null ? 'away' : `away for ${spanText(silentMs)}`}
+      </Mark>
+    );
+  }
   if (health === 'down') {
     return (
       <Mark tone="bad" icon="warning">
@@ -222,7 +229,11 @@ interface ProblemsProps extends Member {
   readonly hasFailedReload: boolean;
 }
 
-function Problems({ clockOffsetMs, fitness, hasFailedReload, health }: ProblemsProps) {
+function Problems({ away, clockOffsetMs, fitness, hasFailedReload, health }: ProblemsProps) {
+  if (away !== undefined) {
+    const when = dateTimeText(Date.parse(away.forgetAt));
+    return <span class="soft">has no vote; forgotten on {when}, unless it returns</span>;
+  }
   if (health === 'down') return <span class="wrong">does not answer</span>;
   const problems = [
     ...(hasFailedReload ? ['its last reload has failed'] : []),
