@@ -16,6 +16,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFailed, onTestFinished } from 'vitest';
 import { DAEMON_NODE_FLAGS } from '../../support/node-flags.ts';
+import { freePort } from '../../support/ports.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 const MAIN = path.join(ROOT, 'dist/io/bundle/main.js');
@@ -165,7 +166,7 @@ export class Daemon {
   /** Sends carbon lines as `nc` does: connects, writes, closes. */
   async carbon(lines: string): Promise<void> {
     const { host, port } = hostPort(this.addresses.carbon);
-    // A node that has been without a leader opens its port a moment after it is ready again.
+    // A member opens its port only when it has a leader.
     await until(async () => {
       const socket = connect(port, host).end(lines);
       const failure = await once(socket, 'close').then(
@@ -207,8 +208,10 @@ export interface StartOptions {
 }
 
 /** Starts a daemon on free ports and waits for its `listening` line. */
-export function start(options: StartOptions): Promise<Daemon> {
-  return listening(spawnDaemon(options), options.dataDir);
+export async function start(options: StartOptions): Promise<Daemon> {
+  // A member keeps its carbon port closed at first. Meanwhile the system could give a port that it has chosen to another process.
+  const flags = ['--carbon', `127.0.0.1:${await freePort()}`, ...(options.flags ?? [])];
+  return listening(spawnDaemon({ ...options, flags }), options.dataDir);
 }
 
 /** Starts a node with the command line of Alertmanager. */

@@ -2,11 +2,13 @@
 
 import { auditEvents } from '../../../projections/fold/state/audit.ts';
 import { shardOf } from '../../../projections/fold/state/match/ownership.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
 import type { NodeHandle } from '../../base/ports/node.ts';
 import type { Logger } from '../../base/ports/system.ts';
 import { listenCarbon, type CarbonListener } from '../../connectors/monitors/carbon/carbon.ts';
-import { turnAwayInTrouble } from '../../connectors/monitors/carbon/turn-away.ts';
+import {
+  turnAwayInTrouble,
+  type FirstOpening,
+} from '../../connectors/monitors/carbon/turn-away.ts';
 import type { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
 import type { ConfigFile } from './config/config-file.ts';
 import type { DaemonOptions, HostPort } from './options.ts';
@@ -26,6 +28,7 @@ const REMOVAL = { events: 8, withinMs: 10_000 } as const;
 
 export interface CarbonModules {
   readonly node: NodeHandle;
+  readonly firstOpening: FirstOpening | null;
   readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
   readonly cleanups: Cleanups;
@@ -38,7 +41,7 @@ export async function bindCarbon(
     DaemonOptions,
     'carbon' | 'lateAfterMs' | 'memoryLimitBytes' | 'moreHttp' | 'pickle'
   >,
-  { cleanups, config, ingestCounters, logger, node }: CarbonModules,
+  { cleanups, config, firstOpening, ingestCounters, logger, node }: CarbonModules,
 ): Promise<{ readonly carbon: string; readonly pickle?: string }> {
   const modules = { clock: senderClock(node, realClock), ingest: node, ingestCounters, logger };
   const { carbon, lateAfterMs, pickle } = options;
@@ -48,14 +51,6 @@ export async function bindCarbon(
   // Wait until the node has applied its configuration file. Otherwise readings would be folded before the checks that
   // should evaluate them exist.
   const canEvaluate = (): boolean => node.ready() && config.isSettledIn(node.view().state, nodeId);
-  const isNewAndBehind = (): boolean => {
-    // A node that has been a member before finds its own row in its data.
-    if (get(node.view().state.members, nodeId) !== undefined || canEvaluate()) return false;
-    const { clusterId, leader, members, role } = node.status();
-    // A node that was just admitted knows no leader yet, and no voter. A node that loads its data has no cluster id yet.
-    const isAdmitted = clusterId !== '' && members.every((member) => member.role === 'learner');
-    return isAdmitted || (leader !== null && role !== 'leader');
-  };
   const isBeingRemoved = (): boolean =>
     auditEvents(node.view().state, { before: Infinity, limit: REMOVAL.events }).some(
       ({ action, at, subject }) =>
@@ -66,7 +61,13 @@ export async function bindCarbon(
         node.status().members.length > 1,
     );
   const started = await listenCarbon(
-    { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
+    {
+      ...carbon,
+      lateAfterMs,
+      connectionsMax,
+      waitingBytesMax,
+      startsClosed: firstOpening !== null,
+    },
     {
       ...modules,
       machineClock: realClock,
@@ -88,7 +89,7 @@ export async function bindCarbon(
     clock: realClock,
     logger,
     isBeingRemoved,
-    isNewAndBehind,
+    firstOpening,
     troubles: () => node.troubles(),
   };
   cleanups.add('turning senders away', turnAwayInTrouble(started.listener, watching));

@@ -201,6 +201,7 @@ class Daemon {
       refusedPeers: () => peerList.guard.refusals(),
       etcdTroubles: () => discovery?.troubles() ?? [],
       joiner: storage.clusterId === null && !joiner.isAlone ? joiner : null,
+      isAlone: joiner.isAlone,
     });
     const watching = { node: slot, clock: realClock, logger: this.#logger, ...untilEnd };
     const history = keepHistory(this.#options, watching, this.#configThread);
@@ -433,6 +434,7 @@ class Daemon {
       instruments: this.#instruments,
       logger: this.#logger,
       node,
+      firstOpening: node.firstOpening,
       config,
       notifiers: this.#notifiers.byType,
       externalUrl: () => this.#externalUrl(),

@@ -20,7 +20,7 @@ import type { DaemonOptions } from './options.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 
-export interface InputModules extends Pick<CarbonModules, 'config'> {
+export interface InputModules extends Pick<CarbonModules, 'config' | 'firstOpening'> {
   readonly addresses: NodeAddresses;
   readonly cleanups: Cleanups;
   readonly instruments: Instruments;
@@ -33,10 +33,11 @@ export interface InputModules extends Pick<CarbonModules, 'config'> {
 /** Returns a function that gives the status of the running monitors. */
 export async function startInputs(
   options: DaemonOptions,
-  { addresses, cleanups, config, externalUrl, instruments, logger, node, notifiers }: InputModules,
+  modules: InputModules,
 ): Promise<() => readonly MonitorReport[]> {
+  const { addresses, cleanups, externalUrl, instruments, logger, node, notifiers } = modules;
   const { ingestCounters, metrics } = instruments;
-  const bound = await bindCarbon(options, { node, ingestCounters, logger, cleanups, config });
+  const bound = await bindCarbon(options, { ...modules, ingestCounters });
   Object.assign(addresses.bound, bound);
   metrics.watch(node);
   metrics.watchDrops(() => ingestCounters.dropped);

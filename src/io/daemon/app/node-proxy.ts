@@ -22,6 +22,7 @@ import type {
 } from '../../base/ports/node.ts';
 import type { NodeStatus, RefusedPeer } from '../../base/ports/status.ts';
 import { LEADERLESS_MS, type Trouble } from '../../base/ports/troubles.ts';
+import type { FirstOpening } from '../../connectors/monitors/carbon/turn-away.ts';
 
 /** What is known about a node that does not belong to a cluster yet. */
 export interface PendingNode {
@@ -39,6 +40,8 @@ export interface PendingNode {
   readonly etcdTroubles: () => readonly Trouble[];
   /** The search of a node without data for its cluster. Null if the node is only loading its data. */
   readonly joiner: { readonly lastRejection: string | null } | null;
+  /** Whether the node knows no other member, and has no flag by which it could find one. */
+  readonly isAlone: boolean;
 }
 
 export class NodeProxy implements NodeHandle {
@@ -46,9 +49,17 @@ export class NodeProxy implements NodeHandle {
   readonly #listeners = new Set<AppliedListener>();
   #node: NodeHandle | null = null;
   #held: Promise<void> | null = null;
+  #isListening: boolean;
 
   constructor(pending: PendingNode) {
     this.#pending = pending;
+    this.#isListening = pending.isAlone;
+  }
+
+  /** Says when the TCP ports for readings open. Null if they are open from the start. */
+  get firstOpening(): FirstOpening | null {
+    if (this.#pending.isAlone) return null;
+    return { isDue: () => this.#isCaughtUp(), onTried: () => (this.#isListening = true) };
   }
 
   /** Sets the node. Called once. */
@@ -115,6 +126,10 @@ export class NodeProxy implements NodeHandle {
   }
 
   ready(): boolean {
+    return this.#isListening && this.#isCaughtUp();
+  }
+
+  #isCaughtUp(): boolean {
     return this.#held === null && (this.#node?.ready() ?? false);
   }
 
@@ -124,7 +139,11 @@ export class NodeProxy implements NodeHandle {
       const reason = refused === undefined ? '' : `; ${refused.address}: ${refused.problem}`;
       return `no leader is known: this ${OUTSIDE}${reason}`;
     }
-    return this.#held === null ? this.#node.unreadiness() : 'earlier state is still being imported';
+    if (this.#held !== null) return 'earlier state is still being imported';
+    return (
+      this.#node.unreadiness() ??
+      (this.#isListening ? null : 'the ports for readings are not open yet')
+    );
   }
 
   troubles(): readonly Trouble[] {

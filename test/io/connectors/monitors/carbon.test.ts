@@ -297,8 +297,10 @@ describe('the carbon ports of a node in trouble', () => {
     const troubles = () =>
       [...kinds].map((kind) => ({ kind, since: 0, problem: '', consequence: '', remedy: '' }));
     const clock = new StandingClock();
-    const node = { isNewAndBehind: false };
-    const modules = { clock, logger: made.logger, isNewAndBehind: () => node.isNewAndBehind };
+    const node = { isCaughtUp: false, isReady: false };
+    const opening = { isDue: () => node.isCaughtUp, onTried: () => (node.isReady = true) };
+    const firstOpening = args[0]?.startsClosed ? opening : null;
+    const modules = { clock, logger: made.logger, firstOpening };
     const endWatch = turnAwayInTrouble(made.carbon, {
       ...modules,
       troubles,
@@ -339,16 +341,24 @@ describe('the carbon ports of a node in trouble', () => {
     },
   );
 
-  it('close ten seconds after the start of a new member, until it has caught up', async () => {
-    const { logger, look, node, port } = await watched();
-    node.isNewAndBehind = true;
-    for (let second = 1; second < 10; second++) await look();
-    expect(logger.lines).toEqual([]);
-    await look().then(look);
-    await expect(connect(port)).rejects.toThrow('ECONNREFUSED');
-    node.isNewAndBehind = false;
+  it('of a member of several start closed, and open once it has caught up', async () => {
+    const { ingest, look, node, picklePort, port } = await watched({ startsClosed: true });
+    for (const act of [() => undefined, look]) {
+      await act();
+      await expect(connect(port)).rejects.toThrow('ECONNREFUSED');
+      await expect(connect(picklePort)).rejects.toThrow('ECONNREFUSED');
+    }
+    await sendDatagram(port, 'datagram 1');
+    expect(node.isReady).toBe(false);
+
+    node.isCaughtUp = true;
     await look();
-    await connect(port);
+    expect(node.isReady).toBe(true);
+    node.isCaughtUp = false;
+    await look();
+    (await connect(port)).end('line 1\n');
+    (await connect(picklePort)).end(frameOf(item('frame')));
+    await ingest.until(3);
   });
 
   it('stay open during all other troubles', async () => {

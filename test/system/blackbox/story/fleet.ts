@@ -11,7 +11,15 @@ import type { NodeStatusAnswer } from '../../../../src/io/service/api/status.ts'
 import { Etcd } from '../../../io/daemon/discovery/etcd.ts';
 import { freePort, freePorts } from '../../../support/ports.ts';
 import { send, startRelay, written } from '../cluster/sharded.ts';
-import { configFile, scratch, start, type Daemon, type Receiver } from '../program.ts';
+import {
+  configFile,
+  refused,
+  scratch,
+  start,
+  type Daemon,
+  type Receiver,
+  type StartOptions,
+} from '../program.ts';
 import { waitFor } from './waiting.ts';
 
 export interface Machine {
@@ -76,17 +84,30 @@ export class Fleet {
 
   /** Ends these machines for good, at once. */
   async destroy(machines: readonly Machine[], signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
-    await Promise.all(machines.map(({ daemon }) => daemon.kill(signal)));
-    for (const machine of machines) {
-      this.running.splice(this.running.indexOf(machine), 1);
-      this.#freeCarbonPorts.push(machine.carbonPort);
-    }
+    await this.switchOff(machines, signal);
+    this.#freeCarbonPorts.push(...machines.map(({ carbonPort }) => carbonPort));
   }
 
   /** Restarts a machine with its usual command line, and these further flags. */
   async restart(machine: Machine, ...flags: readonly string[]): Promise<void> {
     expect(await machine.daemon.kill('SIGTERM')).toBe(0);
     machine.daemon = await this.#start(machine, flags);
+  }
+
+  /** Stops these machines, which keep their disks and their addresses. */
+  async switchOff(machines: readonly Machine[], signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    await Promise.all(machines.map(({ daemon }) => daemon.kill(signal)));
+    for (const machine of machines) this.running.splice(this.running.indexOf(machine), 1);
+  }
+
+  async switchOn(machine: Machine): Promise<void> {
+    machine.daemon = await this.#start(machine);
+    this.running.push(machine);
+  }
+
+  /** Starts a machine that the cluster will refuse, and waits until its process has ended. */
+  bootInVain(machine: Machine) {
+    return refused(this.#optionsOf(machine));
   }
 
   /** Holds all traffic between this machine and the other machines. The relay and etcd still reach it. */
@@ -118,13 +139,18 @@ export class Fleet {
     return [leader!, ...this.running.filter((machine) => machine !== leader)];
   }
 
-  /** Waits until every running machine is ready, and knows the running machines as the only members, and as voters. */
+  /** Waits until every running machine is ready, and knows that the running machines vote, and all others are away. */
   async untilOnlyVoters(): Promise<void> {
-    const wanted = this.running.map(({ name }) => name).join();
+    const wanted = this.running
+      .map(({ name }) => name)
+      .toSorted()
+      .join();
     await waitFor(`${wanted} are ready, and the only voters`, async () => {
       for (const machine of this.running) {
         const { members } = await statusOf(machine);
-        const seen = members.map(({ name, role }) => (role === 'learner' ? `(${name})` : name));
+        const seen = members
+          .filter(({ away }) => away === undefined)
+          .map(({ name, role }) => (role === 'learner' ? `(${name})` : name));
         if (seen.toSorted().join() !== wanted) return `${machine.name} knows ${seen.join()}`;
         const ready = await fetch(machine.daemon.url('/-/ready'));
         const reason = await ready.text();
@@ -164,6 +190,10 @@ export class Fleet {
   }
 
   #start(place: Omit<Machine, 'daemon'>, more: readonly string[] = []): Promise<Daemon> {
+    return start(this.#optionsOf(place, more));
+  }
+
+  #optionsOf(place: Omit<Machine, 'daemon'>, more: readonly string[] = []): StartOptions {
     const { carbonPort, name, peerPort } = place;
     const flags = [
       ['--etcd', this.#etcd.url],
@@ -172,7 +202,7 @@ export class Fleet {
       ['--peer', `${HIDDEN_HOST}:${peerPort}`, '--advertise', '127.0.0.1'],
       more,
     ].flat();
-    return start({ config: this.#config, dataDir: path.join(this.#folder, name), name, flags });
+    return { config: this.#config, dataDir: path.join(this.#folder, name), name, flags };
   }
 }
 

@@ -9,12 +9,27 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { thorough } from '../../../support/thorough.ts';
 import { hasTool, NEEDS_LINUX } from '../../../support/tools.ts';
-import { Receiver } from '../program.ts';
-import { Fleet, statusOf, untilRefusesReadings } from './fleet.ts';
+import { Receiver, tocsin } from '../program.ts';
+import { Fleet, statusOf, untilRefusesReadings, type Machine } from './fleet.ts';
 import { Ledger } from './ledger.ts';
 
 const IS_FULL = thorough(true, false);
 const canRun = NEEDS_LINUX === '' && hasTool('etcd') && hasTool('carbon-c-relay');
+
+/** Checks what the tools and the metrics of `asked` say about the one member that is away. */
+async function expectShownAway({ name }: Machine, { daemon }: Machine): Promise<void> {
+  const url = ['--url', daemon.url('')];
+  const status = await tocsin('status', ...url);
+  expect(status.stdout).toContain('3 of 3 voting members are up. 1 more member may fail.');
+  expect(status.stdout).toMatch(new RegExp(`${name} is away since 2.* it is forgotten at 2`));
+  expect(status.stderr).not.toContain(name);
+  expect((await tocsin('members', 'list', ...url)).stdout).toContain(`${name}  learner, away`);
+  expect(await tocsin('verify', ...url)).toMatchObject({ code: 0 });
+  const metrics = await (await fetch(daemon.url('/metrics'))).text();
+  expect(metrics).toContain('\ntocsin_members 3\n');
+  expect(metrics).toContain('\ntocsin_members_away 1\n');
+  expect(metrics).toContain('\nalertmanager_cluster_failed_peers 0\n');
+}
 
 it.runIf(canRun)(
   `machines come and go, and every breach pages once${NEEDS_LINUX}`,
@@ -35,16 +50,54 @@ it.runIf(canRun)(
       expect(ledger.pagedTwice()).toEqual([]);
     };
 
+    /** The breaches must page while the machine is off. */
+    const rebootLeader = async (): Promise<void> => {
+      const [leader] = await fleet.leaderFirst();
+      await fleet.switchOff([leader], 'SIGTERM');
+      ledger.beginStep(`${leader.name} is off`);
+      await ledger.untilAllPaged();
+      await fleet.switchOn(leader);
+    };
+
     await fleet.provision(3);
     await fleet.untilOnlyVoters();
     const { clusterId } = await statusOf(fleet.running[0]!);
 
-    await step('three nodes have assembled, and grow to five', 5, () => fleet.provision(2));
+    if (IS_FULL) {
+      await step('a spare covers for a machine in repair', 4, async () => {
+        const [inRepair] = await fleet.leaderFirst();
+        await fleet.switchOff([inRepair], 'SIGTERM');
+        await fleet.provision(1);
+        await fleet.untilOnlyVoters();
+        await fleet.switchOn(inRepair);
+      });
 
-    await step('the leader and a follower die, and two new names arrive', 5, async () => {
-      await fleet.destroy((await fleet.leaderFirst()).slice(0, 2), 'SIGKILL');
-      await fleet.provision(2);
+      await step('the spare goes, and another machine fails', 3, async () => {
+        await fleet.destroy([fleet.running.at(-2)!], 'SIGTERM');
+        await fleet.untilOnlyVoters();
+        await rebootLeader();
+      });
+    }
+
+    await step('three nodes grow to four', 4, () => fleet.provision(1));
+
+    await step('one of four reboots for over a minute', 4, async () => {
+      const [slow] = await fleet.leaderFirst();
+      await fleet.switchOff([slow], 'SIGTERM');
+      await fleet.untilOnlyVoters();
+      await expectShownAway(slow, fleet.running[0]!);
+      await fleet.switchOn(slow);
     });
+
+    await step('four nodes grow to five', 5, () => fleet.provision(1));
+
+    await step('five scale in to three, and one of the three reboots', 3, async () => {
+      await fleet.destroy((await fleet.leaderFirst()).slice(0, 2), 'SIGTERM');
+      await fleet.untilOnlyVoters();
+      await rebootLeader();
+    });
+
+    await step('three nodes grow to five', 5, () => fleet.provision(2));
 
     await step('the leader is cut off, and returns', 5, async () => {
       const [leader] = await fleet.leaderFirst();
@@ -52,7 +105,7 @@ it.runIf(canRun)(
       await untilRefusesReadings(leader);
       // The relay has turned away, so the series of that machine page while it is still cut off.
       await ledger.untilAllPaged();
-      // It stays a member although it is silent for over a minute, because it has no successor.
+      // One of five keeps its vote, although it is silent for over a minute.
       if (IS_FULL) await sleep(70_000);
       fleet.healNetwork();
     });
@@ -63,6 +116,11 @@ it.runIf(canRun)(
     });
 
     if (IS_FULL) {
+      await step('the leader and a follower die, and two new names arrive', 5, async () => {
+        await fleet.destroy((await fleet.leaderFirst()).slice(0, 2), 'SIGKILL');
+        await fleet.provision(2);
+      });
+
       const old = [...fleet.running];
 
       await step('two old machines stop, and then two new machines start', 5, async () => {
@@ -95,9 +153,18 @@ it.runIf(canRun)(
     const applied = (await Promise.all(fleet.running.map(statusOf))).map((s) => s.appliedIndex);
     const survivor = fleet.running[applied.indexOf(Math.max(...applied))]!;
     const others = fleet.running.filter((machine) => machine !== survivor);
-    await fleet.destroy(others, 'SIGTERM');
+    await fleet.switchOff(others, 'SIGTERM');
     await fleet.restart(survivor, '--standalone');
     await fleet.untilOnlyVoters();
+
+    await step('an old machine boots again and again, and is refused', 1, async () => {
+      for (let boot = 0; boot < thorough(10, 2); boot++) {
+        const { code, stderr } = await fleet.bootInVain(others[0]!);
+        expect(code).toBe(1);
+        // The relay still lists the machine, and would give it a share of the readings.
+        expect(stderr).not.toMatch(/ports open|readings dropped/);
+      }
+    });
 
     await step('new machines find the survivor through etcd', thorough(5, 3), async () => {
       await ledger.untilAllPaged();

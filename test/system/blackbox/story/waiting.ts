@@ -2,10 +2,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { thorough } from '../../../support/thorough.ts';
 
-/** To wait this long means that the story hangs. In the full form, one membership rule alone waits ten minutes. */
-const WAIT_MS_MAX = thorough(900_000, 600_000);
+/** To wait this long means that the story hangs. A membership rule alone waits a minute. */
+const WAIT_MS_MAX = 600_000;
 /** The story mostly waits, so it looks rarely, and leaves the processor to the members. */
 const LOOK_MS = 250;
 

@@ -44,6 +44,8 @@ export interface CarbonOptions {
   readonly waitingBytesMax?: number;
   /** A reading whose timestamp is older than this is dropped as late. The default, 0, means no limit. */
   readonly lateAfterMs?: number;
+  /** Whether the TCP ports are only tried, and then stay closed until `reopenTcp`. */
+  readonly startsClosed?: boolean;
 }
 
 export interface CarbonModules {
@@ -124,7 +126,9 @@ export async function listenCarbon(
     ports.push({ server: pickle, at: boundTo(pickle), protocol: 'pickle' });
     pickle.on('connection', () => arrived.connections++);
     accept(pickle, (socket) => framesOf(socket, options, readers, work));
-    return { ok: true, address: addressText(pickle) };
+    const address = addressText(pickle);
+    if (options.startsClosed === true) pickle.close();
+    return { ok: true, address };
   };
   readDatagrams(udp, options, readers, modules);
   /** Closes the TCP ports, once the connections that wait in the kernel are accepted. */
@@ -156,6 +160,7 @@ export async function listenCarbon(
     readers.batch.flush();
   };
   const address = addressText(server);
+  if (options.startsClosed === true) server.close();
   return { ok: true, listener: { address, listenPickle, closeTcp, reopenTcp, stop } };
 }
 
