@@ -49,7 +49,7 @@ export async function measureFailover(
 }
 
 /** Kills, and tries at both others until one of them says that it is committed. */
-async function killAndWrite(leader: Member, rest: readonly Member[]): Promise<number> {
+export async function killAndWrite(leader: Member, rest: readonly Member[]): Promise<number> {
   const pools = rest.map((member) => new Pool(member.url, { connections: 1 }));
   const startedAtMs = performance.now();
   const gone = kill(leader.child);
