@@ -139,9 +139,10 @@ function startBackups(
     backupFor(view, clusterId, { dataDirectory, flush: (waitMs) => journal.flush(waitMs) });
   if (backupDirectory === undefined) return { backup, backups: null };
   const process = new BackupProcess(programs.backup, realClock);
+  const isAwaitingJournal = (): boolean => journal.isAwaited();
   const backups = new ScheduledBackups(
     { directory: path.resolve(backupDirectory), dataDirectory, retentionBytes },
-    { node, backup, process, clock: realClock, logger },
+    { node, backup, process, isAwaitingJournal, clock: realClock, logger },
   );
   cleanups.add('scheduled backups', () => backups.stop());
   metrics.watchBackups(backups);

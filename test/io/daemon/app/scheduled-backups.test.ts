@@ -30,7 +30,7 @@ async function machine() {
   /** Starts a node at the wall clock time `now`. The code of the backup process runs in this process. */
   async function start(now: number, { isReady = true, retentionBytes = 1e6 } = {}) {
     const clock = new HandClock(now);
-    const node = { isReady, isDamaging: false, leapMs: 0 };
+    const node = { isReady, isAwaitingJournal: false, isDamaging: false, leapMs: 0 };
     let running: Promise<unknown> | null = null;
     const backups = new ScheduledBackups(
       { directory, dataDirectory, retentionBytes },
@@ -40,6 +40,7 @@ async function machine() {
           keptView: () => VIEW,
           status: () => ({ clusterId: 'cluster', nodeId: 'node', name: 'n1' }),
         },
+        isAwaitingJournal: () => node.isAwaitingJournal,
         *backup(view, clusterId) {
           yield* [...backupOf(view, clusterId)].slice(0, node.isDamaging ? -1 : undefined);
         },
@@ -95,6 +96,19 @@ describe('the schedule', () => {
     expect(backups.lastSuccess()?.ageMs).toBeCloseTo(23 * HOUR_MS, -4);
     await pass(HOUR_MS);
     expect(await numbers()).toEqual([1, 2]);
+  });
+
+  it('waits until a new member has copied the journal, so that the backup has the history', async () => {
+    const { numbers, start } = await machine();
+    const { node, pass } = await start(MONDAY, { isReady: false });
+
+    Object.assign(node, { isReady: true, isAwaitingJournal: true });
+    await pass(MINUTE_MS);
+    expect(await numbers()).toEqual([]);
+
+    node.isAwaitingJournal = false;
+    await pass(1_000);
+    expect(await numbers()).toEqual([1]);
   });
 
   it('neither skips a backup nor adds one after a restart', async () => {

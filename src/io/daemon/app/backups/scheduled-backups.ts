@@ -18,6 +18,8 @@ import type { BackupReport, WriteOrder } from './protocol.ts';
 export interface ScheduledBackupsModules {
   readonly node: Pick<NodeHandle, 'keptView' | 'ready' | 'status'>;
   readonly backup: HttpModules['backup'];
+  /** Whether the node has joined without data, and still copies the journal. A backup would lack that history. */
+  readonly isAwaitingJournal: () => boolean;
   readonly process: Pick<BackupProcess, 'run' | 'stop'>;
   readonly clock: Pick<Clock, 'after' | 'monotonicMs' | 'now'>;
   readonly logger: Logger;
@@ -79,8 +81,8 @@ export class ScheduledBackups {
 
   /** Lists the directory, or writes a backup. Returns the time until the next step. */
   async #step(): Promise<number> {
-    const { clock, logger, node, process } = this.#modules;
-    if (this.#isListed && !node.ready()) return READY_CHECK_MS;
+    const { clock, isAwaitingJournal, logger, node, process } = this.#modules;
+    if (this.#isListed && (!node.ready() || isAwaitingJournal())) return READY_CHECK_MS;
     const { clusterId, name, nodeId } = node.status();
     if (clusterId === '') return READY_CHECK_MS;
     const owner = { ...this.#options, clusterId, nodeId };

@@ -28,7 +28,7 @@ interface Options {
 interface Modules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly journal: Pick<NodeJournal, 'fetchFromMembers' | 'flush' | 'status'>;
+  readonly journal: Pick<NodeJournal, 'fetchFromMembers' | 'flush' | 'isAwaited' | 'status'>;
   readonly peers: () => JournalPeers;
 }
 
@@ -42,9 +42,10 @@ export function shareJournal(
     fetchHole(hole, { bytesMax, clusterId, dataDirectory, logger, peers: peers() });
   const server = new JournalServer({ dataDirectory, flush: () => journal.flush() }, clock);
   const waitEndMs = clock.monotonicMs() + COPY_WAIT_MS_MAX;
+  journal.isAwaited = () =>
+    isJoining && clock.monotonicMs() < waitEndMs && journal.status().isRepairPending;
   return {
     serveJournal: (member, request) => server.serve(member, request),
-    isAwaitingJournal: () =>
-      isJoining && clock.monotonicMs() < waitEndMs && journal.status().isRepairPending,
+    isAwaitingJournal: journal.isAwaited,
   };
 }
