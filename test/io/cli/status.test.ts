@@ -107,6 +107,16 @@ describe('status', () => {
     expect(code).toBe(0);
   });
 
+  test('gives the times of a member that is away in UTC in JSON, also with --tz', async () => {
+    const away = { since: '2026-01-05T00:00:00.000Z', forgetAt: '2026-01-12T00:00:00.000Z' };
+    const members = [...NODE.members, { ...memberRow('node-2', 'a2', '127.0.0.1:1'), away }];
+    const url = await node(answering({ ...NODE, members }));
+
+    const { lines } = await asked(url, { output: 'json', tz: 'Asia/Tokyo' });
+
+    expect(JSON.parse(lines.join('\n')).cluster).toMatchObject([{ name: 'node-2', away }]);
+  });
+
   test('a node of an earlier build: no count of what fires, and a warning from its times of contact', async () => {
     const members = [{ ...memberRow('node-3', 'a3', '127.0.0.1:1'), silentMs: 9_000 }];
     const url = await node(answering({ ...NODE, active: undefined, members }));

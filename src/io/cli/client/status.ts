@@ -98,10 +98,12 @@ Examples:
 
 /** Requests and prints the status, and returns the exit code. */
 export async function status(
-  { output: format, ...flags }: StatusFlags,
+  allFlags: StatusFlags,
   { stdout, stderr }: Terminals,
 ): Promise<ExitCode> {
-  const answer = await fetchStatus(flags);
+  const { output: format, ...flags } = allFlags;
+  // Pass the format too, so that the members' times stay in UTC for JSON.
+  const answer = await fetchStatus(allFlags);
   if (!answer.ok) return new Output(stderr).fail(EXIT.unavailable, answer.message);
   const node = answer.value;
   const others = node.members.filter(({ nodeId }) => nodeId !== node.nodeId);
