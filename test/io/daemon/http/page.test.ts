@@ -48,6 +48,19 @@ describe('GET /status', () => {
     );
   });
 
+  it('shows a member that is away as away, and not as down', async () => {
+    const { get, node } = await openHarness();
+    const status = node.status();
+    const away = { since: NOON, forgetAt: NOON + 1 };
+    const member = { ...status.members[0], name: 'old', health: 'down', silentMs: 90_000, away };
+    node.status = () => ({ ...status, members: [...status.members, member] });
+
+    const { text } = await get('/status');
+
+    expect(text).toContain('○ away for 1 m 30 s');
+    expect(text).not.toContain('✗ down');
+  });
+
   it('shows the fitness of a member, and the receivers that it cannot reach', async () => {
     const harness = await openHarness();
     expect((await harness.get('/status')).text).toContain('not known');

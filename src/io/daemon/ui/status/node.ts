@@ -58,9 +58,11 @@ function memberRow(member: MemberStatus): Markup {
   </tr>`;
 }
 
-function healthText({ health, silentMs }: MemberStatus): Part {
+function healthText({ away, health, silentMs }: MemberStatus): Part {
+  const duration = silentMs === null ? '' : ` for ${twoUnitsText(silentMs)}`;
+  if (away !== undefined) return `○ away${duration}`;
   if (health !== 'down') return health === 'up' ? '● up' : '? unknown';
-  return html`<strong>✗ down${silentMs === null ? '' : ` for ${twoUnitsText(silentMs)}`}</strong>`;
+  return html`<strong>✗ down${duration}</strong>`;
 }
 
 /** Describes the fitness of a member. Fitness decides whether leadership moves to that member. */
