@@ -51,7 +51,11 @@ export class FormerLog {
     const found = await log.formerSegments();
     const firsts = found.map((segment) => segment.firstIndex);
     const lasts = lastIndexes(firsts, log.firstIndex - 1);
-    this.all = found.map((segment, i) => ({ ...segment, lastIndex: lasts[i] ?? 0 }));
+    this.all = found.map((segment, i) => {
+      // A segment ends before the next copy. Otherwise retention would delete the newer copies together with the segment.
+      const next = this.#modules.copies.all.find((copy) => copy.firstIndex > segment.firstIndex);
+      return { ...segment, lastIndex: Math.min(lasts[i] ?? 0, (next?.firstIndex ?? Infinity) - 1) };
+    });
     this.#listedBefore = firstIndex;
   }
 

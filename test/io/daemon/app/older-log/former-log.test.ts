@@ -1,9 +1,10 @@
 /** After a snapshot from the leader, a member keeps the committed entries of its log, and fetches only the gap. */
 
-import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../../../../../src/io/base/lib/time/durations.ts';
 import { COMMANDS } from '../../../../../src/io/replay/recording/fold.ts';
+import { copiesIn } from '../../../../../src/io/replay/recording/older-log.ts';
 import { encodeBatch } from '../../../../../src/log/codec.ts';
 import { scratch, until } from '../../../../system/blackbox/program.ts';
 import { flipped } from '../../../replay/journal/copies/days.ts';
@@ -111,6 +112,24 @@ describe('after a crash', () => {
     expect(await (await resumed(member)).copies()).toEqual(copies);
     expect(await member.recorded()).toMatchObject({ runs: ['1-100'], damage: [] });
   });
+});
+
+it('after a restart in the middle of the copy, the size limit deletes a former segment, and not the newer copies', async () => {
+  const member = await stoppedAfterSnapshot(await founder(100), await withoutPast(110));
+  const [saved, [oldest]] = [await scratch(), await formerFiles(member)];
+  await cp(`${member.directory}/log`, saved, { recursive: true });
+  const [first, ...newer] = await copiesIn((await resumed(member)).directory);
+  await member.olderLog.close();
+  await rm(first.folder, { recursive: true });
+  await cp(`${saved}/${oldest}`, `${member.directory}/log/${oldest}`);
+  await member.restart();
+  await member.olderLog.close();
+
+  const bytesMax = member.log.bytes + member.reach.olderLogBytes;
+  await member.olderLog.retain({ bytesMax, expiredAt: 0, grace: null, snapshots: [] });
+
+  expect(await formerFiles(member)).toEqual([]);
+  expect([newer.length, await copiesIn(member.directory)]).toEqual([1, newer]);
 });
 
 it('an error delays the copy, and deletes nothing', async () => {
