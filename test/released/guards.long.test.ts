@@ -30,7 +30,6 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it acts only on alerts that withEndOwedTo has marked, under its own guard of this rule',
   'alikeEnvironments in switchVersion (2)':
     'it converts holds, which begin with version 10, so a switch to an earlier version than 11 finds none',
-  'alikeMachines in switchVersion': 'it decides only a switch to version 12, which no release has',
   'alikeMachines in switchVersion (2)':
     'it converts holds, which an earlier switch converts anyway, or does not find',
   'alikeMachines in tickHolds':
