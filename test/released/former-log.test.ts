@@ -65,7 +65,7 @@ it(
       (await inProcess('status', '--url', member.url(''))).stderr.includes('n2 lacks the log'),
     );
     expect(await member.kill('SIGTERM')).toBe(0);
-    expect(await inProcess('verify', dataDir, '--no-replay')).toMatchObject({ code: 0 });
+    expect(await inProcess('verify', dataDir)).toMatchObject({ code: 0 });
 
     // And the release verifies the copy, and reads it too.
     member = await startLate(old);

@@ -109,6 +109,11 @@ class Comparison {
   readonly #counted: ReadonlyMap<number, number>;
   /** How many breaches the file lacks so far; null until the replay has reached one of the file's counts. */
   #leftOut: number | null = null;
+  /**
+   * Whether all alerts are still to be compared. The journal records a push that only refreshes an alert together with
+   * the next entry that it records. So where the replay begins, the file may still have the alert from before that push.
+   */
+  #areAlertsUncompared = false;
 
   constructor(file: JournalFile, chunks: readonly Chunk[]) {
     this.#file = file;
@@ -130,6 +135,10 @@ class Comparison {
       const entry = pendingEntryOf({ ...folded, before, after }, seriesId);
       const recorder = (this.#recorder ??= this.#begin(before, index - 1));
       this.#compare(index, recorder.record(entry, detail), batch.at);
+      if (entry.change !== null && this.#areAlertsUncompared) {
+        this.#areAlertsUncompared = false;
+        this.#compareTables(index, [EMPTY_STATE, EMPTY_STATE]);
+      }
       this.entries++;
     }
     this.#lastAt = batch.at;
@@ -144,6 +153,7 @@ class Comparison {
     );
     this.#storedUpTo(index);
     this.#leftOut = this.#counted.get(index) ?? null;
+    this.#areAlertsUncompared = true;
     this.#compareTables(index, [EMPTY_STATE, EMPTY_STATE]);
     return recorder;
   }
@@ -182,6 +192,7 @@ class Comparison {
         this.difference ??= `the table ${name} after entry ${index}`;
     }
     for (const name of KEYED_TABLES) {
+      if (name === 'alerts' && this.#areAlertsUncompared) continue;
       const key = differingRow(
         name,
         [before[0][name], stored[name]],
