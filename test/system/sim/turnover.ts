@@ -157,7 +157,7 @@ export const SCENARIOS = {
     await run.expectVoters([b, c, d], 70_000, [a]);
     await run.kill(b, c);
     await run.expectTrouble('no-leader', [d], 20_000);
-    const names = [a, b, c].map(({ name }) => name).toSorted();
+    const names = [a, b, c].map(({ name }): string => name).toSorted();
     const [{ problem }] = nodeOf(d).troubles();
     if (problem !== `${d.name} has no leader, and no answer from ${names.join(', ')}.`) {
       throw new LawBroken('a member without a leader names the silent members', problem);

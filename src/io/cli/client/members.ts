@@ -105,7 +105,8 @@ const COLUMNS: readonly Column<Member>[] = [
   { title: 'NAME', text: ({ name }) => name },
   {
     title: 'ROLE',
-    text: ({ away, health, role }) => role + (away === undefined ? HEALTH_NOTES[health] : ', away'),
+    text: ({ away, health, role }) =>
+      role + HEALTH_NOTES[health] + (away === undefined ? '' : ', away'),
     csvText: ({ health, role }) => role + HEALTH_NOTES[health],
   },
   { title: 'LAG', text: ({ lag }) => String(lag ?? '') },

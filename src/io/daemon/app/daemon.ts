@@ -39,6 +39,7 @@ import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
 import { optionsToHeal } from './data/healing.ts';
 import { hasPendingImports, runImports } from './data/imports.ts';
+import { isOnlyMember } from './data/node-file.ts';
 import { forceNewCluster, lastRecovery, recordRecovery, recoverByList } from './data/standalone.ts';
 import { openStorage, type Storage } from './data/storage.ts';
 import { startInputs } from './inputs.ts';
@@ -201,7 +202,7 @@ class Daemon {
       refusedPeers: () => peerList.guard.refusals(),
       etcdTroubles: () => discovery?.troubles() ?? [],
       joiner: storage.clusterId === null && !joiner.isAlone ? joiner : null,
-      isAlone: joiner.isAlone,
+      isAlone: joiner.isAlone || isOnlyMember(storage.file.facts),
     });
     const watching = { node: slot, clock: realClock, logger: this.#logger, ...untilEnd };
     const history = keepHistory(this.#options, watching, this.#configThread);

@@ -40,7 +40,7 @@ export interface PendingNode {
   readonly etcdTroubles: () => readonly Trouble[];
   /** The search of a node without data for its cluster. Null if the node is only loading its data. */
   readonly joiner: { readonly lastRejection: string | null } | null;
-  /** Whether the node knows no other member, and has no flag by which it could find one. */
+  /** Whether the node is the only member of its cluster, or is about to create one. */
   readonly isAlone: boolean;
 }
 

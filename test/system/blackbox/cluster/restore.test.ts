@@ -57,6 +57,10 @@ describe('a restored node', { timeout: PATIENCE_MS }, () => {
       await push(working, 'After');
       const { clusterId } = await statusOf(working[0]);
       await restore(site, 'n2');
+      // A start without flags can ask nobody. It must not spare later starts the question, nor take the listed members over.
+      const unflagged = await start(options(2));
+      await until(() => isReady(unflagged));
+      await unflagged.kill('SIGTERM');
 
       for (const flags of [listed, ['--join', peers[1]]]) {
         expect(await refused(options(2, ...flags))).toMatchObject({
@@ -76,6 +80,21 @@ describe('a restored node', { timeout: PATIENCE_MS }, () => {
       expect(working.flatMap(({ log }) => log).join()).not.toContain('merging');
     },
   );
+
+  it('that has started without flags is a normal member once a node has joined it', async () => {
+    const [site, peers] = [await Site.open(), await addresses(2)];
+    await backUp(site, await site.start('lost'));
+    await restore(site, 'n0');
+    const founder = await site.start('n0', '--peer', peers[0]);
+    const joined = await site.start('n1', '--peer', peers[1], '--join', peers[0]);
+    await together([founder, joined]);
+
+    await founder.kill('SIGTERM');
+    const again = await site.start('n0', '--peer', peers[0], '--join', peers[1]);
+
+    await together([again, joined]);
+    expect(await alertNames(again)).toEqual(['Before']);
+  });
 
   it('is not started again by the Debian unit after it has refused', async () => {
     const unit = await readFile('packaging/debian/tocsin.service', 'utf8');

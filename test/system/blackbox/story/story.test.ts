@@ -23,7 +23,9 @@ async function expectShownAway({ name }: Machine, { daemon }: Machine): Promise<
   expect(status.stdout).toContain('3 of 3 voting members are up. 1 more member may fail.');
   expect(status.stdout).toMatch(new RegExp(`${name} is away since 2.* it is forgotten at 2`));
   expect(status.stderr).not.toContain(name);
-  expect((await tocsin('members', 'list', ...url)).stdout).toContain(`${name}  learner, away`);
+  expect((await tocsin('members', 'list', ...url)).stdout).toContain(
+    `${name}  learner, down, away`,
+  );
   expect(await tocsin('verify', ...url)).toMatchObject({ code: 0 });
   const metrics = await (await fetch(daemon.url('/metrics'))).text();
   expect(metrics).toContain('\ntocsin_members 3\n');

@@ -78,7 +78,8 @@ export function createJoiner(
     { ...system, discovery, peerList },
   );
   const beforeStart = async (signal: AbortSignal): Promise<Verdict | null> => {
-    if (storage.file.facts.isRestored === true) {
+    // A start without any address can ask nobody, so a later start must still ask.
+    if (storage.file.facts.isRestored === true && !joiner.isAlone) {
       const { http: httpAddress, peer: peerAddress } = addresses.advertised();
       const undecided = { clusterId: '', hasLeader: false, isRemoved: false };
       discovery?.announce({ nodeId, name, peerAddress, httpAddress }, () => undecided);

@@ -58,6 +58,11 @@ const schema = z.object({
 
 export type NodeFacts = Omit<z.infer<typeof schema>, 'format'>;
 
+/** Whether the node has created its cluster, and knows no other member. A restored node may still be refused. */
+export function isOnlyMember({ clusterId, founds, isRestored, others }: NodeFacts): boolean {
+  return clusterId !== null && founds && others.length === 0 && isRestored !== true;
+}
+
 export interface NodeFilePaths {
   /** The data directory. */
   readonly directory: string;
@@ -131,7 +136,11 @@ export class NodeFile {
   /** Stores the other members, which are needed when the log is damaged. */
   async remember(others: readonly PeerAddress[]): Promise<void> {
     if (JSON.stringify(others) === JSON.stringify(this.#facts.others)) return;
-    await this.change({ others: others.map(({ nodeId, address }) => ({ nodeId, address })) });
+    await this.change({
+      others: others.map(({ nodeId, address }) => ({ nodeId, address })),
+      // A restored cluster that other nodes have joined is founded.
+      ...(this.#facts.isRestored === true && { isRestored: false }),
+    });
   }
 }
 

@@ -69,11 +69,13 @@ export function diskStartupError(error: unknown, directory: string): StartupErro
  * an unreadable file. Otherwise null.
  */
 function strangeFileError(error: NodeJS.ErrnoException, directory: string): StartupError | null {
-  const { message, path: place, syscall } = error;
+  const { code, message, path: place, syscall } = error;
   if (syscall === undefined || place === undefined) return null;
   if (!path.resolve(place).startsWith(path.resolve(directory))) return null;
   const hint =
-    'Restore the files that Tocsin wrote there, or choose another directory with --data-dir.';
+    code === 'EACCES'
+      ? `The node's user must own all files there. If root has written them, run as root: chown -R USER ${directory}`
+      : 'Restore the files that Tocsin wrote there, or choose another directory with --data-dir.';
   return new StartupError(`${place} cannot be used: ${message}. ${hint}`, EXIT.corrupt);
 }
 

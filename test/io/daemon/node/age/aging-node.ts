@@ -7,7 +7,7 @@ import path from 'node:path';
 import type { Command } from '../../../../../src/commands/command.ts';
 import { SeededRandom } from '../../../../../src/io/base/lib/seeded-random.ts';
 import type { SnapshotStore } from '../../../../../src/io/base/ports/snapshots.ts';
-import type { Clock, Logger } from '../../../../../src/io/base/ports/system.ts';
+import type { Logger } from '../../../../../src/io/base/ports/system.ts';
 import { dayBytesOf, journalBytesOf } from '../../../../../src/io/daemon/app/journal/limits.ts';
 import { applyRetention, bytesOf } from '../../../../../src/io/daemon/app/journal/retention.ts';
 import { DEFAULT_RETENTION } from '../../../../../src/io/daemon/app/options.ts';
@@ -74,7 +74,7 @@ export class AgingNode implements StoryLog {
     this.#retention = new Retention(
       { snapshotEntries: Infinity, retentionMs, retentionBytes },
       {
-        clock: { now: () => this.#at } as Clock,
+        clock: { now: () => this.#at },
         logger: SILENT,
         log,
         snapshots,
