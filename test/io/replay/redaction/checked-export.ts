@@ -13,7 +13,7 @@ import { replayOf } from './replayed.ts';
 const PRIVATE = /privat|7654321/i;
 /** The texts of the histories that are no names: free text, addresses, keys, phone numbers and errors. */
 const SECRET =
-  /privat words|127\.0\.0\.1|7654321|privat-(?:key|link|id)|@example|\/\/privat|\/privat\.yml|privat:1|busy for|: privat"|"privat"/;
+  /privat words|127\.0\.0\.1|7654321|privat-(?:key|link|id)|@example|\/\/privat|\/privat\.yml|privat:1|busy for privat|: privat"|"privat"/;
 
 interface ExportSketch {
   /** The index of the first entry to export. */
