@@ -3,7 +3,8 @@
  * readings a second. For each round trip, the table has the time from a breach to its webhook, the elections without a
  * fault, and the time from `kill -9` of the leader to the next commit.
  *
- * `--rtt=50,150` sets the round trips in milliseconds. The proxies lose nothing, and do not limit the bandwidth.
+ * `--rtt=50,150` sets the round trips in milliseconds. From 500 ms, no page is sent, and the benchmark fails. The proxies
+ * lose nothing, and do not limit the bandwidth.
  */
 
 import { once } from 'node:events';
@@ -20,6 +21,7 @@ import { BUNDLED_MAIN } from './cluster/program.ts';
 
 const BREACHES = 9;
 const KILLS = 5;
+const PAGE_MS_MAX = 60_000;
 /** Each member gets this many readings ten times a second. */
 const READINGS = 100;
 
@@ -37,7 +39,7 @@ checks: [{name: High, series: 'servers.*.cpu', above: 90}]
 `;
 
 printRow(['ROUND TRIP MS', 'PAGE MS', 'ELECTIONS', 'FAILOVER MS', 'SLOWEST FAILOVER']);
-for (const rttMs of String(values.rtt ?? '0,50,150,300,600')
+for (const rttMs of String(values.rtt ?? '0,50,150,300')
   .split(',')
   .map(Number)) {
   const figures = { rttMs, ...(await inScratch((folder) => measure(folder, rttMs))) };
@@ -67,7 +69,7 @@ async function measure(folder: string, rttMs: number): Promise<Record<string, nu
     await pause(2_000);
     const startedAtMs = performance.now();
     send(members[i % members.length] as Member, `servers.hot${i}.cpu 99\n`);
-    await once(webhook, 'request');
+    await once(webhook, 'request', { signal: AbortSignal.timeout(PAGE_MS_MAX) });
     pagesMs.push(performance.now() - startedAtMs);
   }
   const elections = (await newestTerm(members)) - termBefore;

@@ -148,6 +148,24 @@ describe('status', () => {
     ]);
   });
 
+  test('warns of notifications that keep waiting although their channel does not fail', async () => {
+    const owed = (integration: string, owedSince: string | null) => {
+      const never = { failingSince: null, lastAt: null, nextTryAt: null };
+      return { ...never, integration, failures: 0, lastResult: '', owed: 1, owedSince };
+    };
+    const deliveries = [
+      owed('late/webhook[0]', '2026-01-04T23:59:59.000Z'),
+      owed('recent/webhook[0]', '2026-01-05T00:00:01.000Z'),
+      owed('idle/webhook[0]', null),
+    ];
+
+    const { talk } = await asked(await node(answering({ ...NODE, deliveries })));
+
+    expect(talk).toMatch(
+      /^warning: notifications for late\/webhook\[0\] have waited for over a minute/,
+    );
+  });
+
   test('a terminal shows a refused reload, then the warnings, and then the members', async () => {
     const failedReload = { at: NODE.appliedAt, result: 'refused', problems: ['a typo'] };
     const none = { count: 0, names: [] };

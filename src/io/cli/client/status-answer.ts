@@ -19,6 +19,7 @@ const nodeSchema = nodeStatusSchema
     troubles: true,
     commitIndex: true,
     appliedIndex: true,
+    appliedAt: true,
     snapshotIndex: true,
     logBytes: true,
     logTimeAheadMs: true,
@@ -41,6 +42,7 @@ const nodeSchema = nodeStatusSchema
   })
   .partial({
     active: true,
+    appliedAt: true,
     shadow: true,
     logBytes: true,
     deliveries: true,

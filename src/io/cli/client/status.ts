@@ -13,6 +13,7 @@ import { replacementWarnings } from '../../../projections/views/replacement-warn
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { unreachedText } from '../../base/lib/text/failure-text.ts';
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { Fetched, NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -141,6 +142,7 @@ export async function status(
     ...sizeWarnings(answers.toSorted(byName)),
     ...logTimeWarnings(seen),
     ...leapWarnings(answers),
+    ...waitingWarnings(seen),
     ...attentionWarnings(seen),
     ...answers.toSorted(byName).flatMap(unknownKeyWarnings),
     ...replacedWarnings(seen),
@@ -329,6 +331,23 @@ function failedLines(
   return [
     `${name}: the last reload of --${file} was ${what} at ${at ?? '?'}: ${effect}`,
     ...why.map((line) => `  ${line}`),
+  ];
+}
+
+/** A channel does not count as failing if Tocsin itself is the cause, such as a leader that its members answer too slowly. */
+function waitingWarnings({ appliedAt, deliveries = [] }: NodeAnswer): readonly string[] {
+  const late = deliveries.filter(
+    ({ failingSince, owedSince }) =>
+      failingSince === null &&
+      Date.parse(appliedAt ?? '') - Date.parse(owedSince ?? '') > MINUTE_MS,
+  );
+  if (late.length === 0) return [];
+  const names = namesText({
+    count: late.length,
+    names: late.slice(0, 3).map((each) => each.integration),
+  });
+  return [
+    `warning: notifications for ${names} have waited for over a minute: the leader's log has the reason of each failed attempt`,
   ];
 }
 
