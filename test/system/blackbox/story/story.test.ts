@@ -16,7 +16,7 @@ import { Ledger } from './ledger.ts';
 const IS_FULL = thorough(true, false);
 const canRun = NEEDS_LINUX === '' && hasTool('etcd') && hasTool('carbon-c-relay');
 
-/** Checks what the tools and the metrics of `asked` say about the one member that is away. */
+/** Checks what the tools and the metrics of `asked` say about a member that is away. */
 async function expectShownAway({ name }: Machine, { daemon }: Machine): Promise<void> {
   const url = ['--url', daemon.url('')];
   const status = await tocsin('status', ...url);
@@ -29,7 +29,8 @@ async function expectShownAway({ name }: Machine, { daemon }: Machine): Promise<
   expect(await tocsin('verify', ...url)).toMatchObject({ code: 0 });
   const metrics = await (await fetch(daemon.url('/metrics'))).text();
   expect(metrics).toContain('\ntocsin_members 3\n');
-  expect(metrics).toContain('\ntocsin_members_away 1\n');
+  // In the full form, the spare is away too.
+  expect(metrics).toContain(`\ntocsin_members_away ${thorough(2, 1)}\n`);
   expect(metrics).toContain('\nalertmanager_cluster_failed_peers 0\n');
 }
 
