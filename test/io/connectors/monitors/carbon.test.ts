@@ -361,6 +361,14 @@ describe('the carbon ports of a node in trouble', () => {
     await ingest.until(3);
   });
 
+  it.each([false, true])('cannot share one address, with startsClosed %s', async (startsClosed) => {
+    const { carbon, port } = await listener({ startsClosed });
+    expect(await carbon.listenPickle({ host: '127.0.0.1', port })).toMatchObject({
+      ok: false,
+      code: 'EADDRINUSE',
+    });
+  });
+
   it('stay open during all other troubles', async () => {
     const { ingest, kinds, logger, look, port } = await watched();
     for (const kind of TROUBLE_KINDS)

@@ -109,6 +109,7 @@ export async function listenCarbon(
   const bound = await bindBoth(options);
   if (!bound.ok) return bound;
   const { server, udp } = bound;
+  const address = addressText(server);
   const { accept, connections } = senders(options, readers, modules);
   const ports: TcpPort[] = [{ server, at: boundTo(server), protocol: 'TCP' }];
   const arrived = { connections: 0, datagrams: 0 };
@@ -122,13 +123,18 @@ export async function listenCarbon(
     } catch (error) {
       return refusalOf(host, port, 'pickle', error);
     }
+    // If the port for lines has started closed, the system lets both protocols have one address.
+    if (addressText(pickle) === address) {
+      pickle.close();
+      return refusalOf(host, port, 'pickle', { code: 'EADDRINUSE' });
+    }
     const work = new PickleWork();
     ports.push({ server: pickle, at: boundTo(pickle), protocol: 'pickle' });
     pickle.on('connection', () => arrived.connections++);
     accept(pickle, (socket) => framesOf(socket, options, readers, work));
-    const address = addressText(pickle);
+    const started = { ok: true, address: addressText(pickle) } as const;
     if (options.startsClosed === true) pickle.close();
-    return { ok: true, address };
+    return started;
   };
   readDatagrams(udp, options, readers, modules);
   /** Closes the TCP ports, once the connections that wait in the kernel are accepted. */
@@ -159,7 +165,6 @@ export async function listenCarbon(
     turns.finish();
     readers.batch.flush();
   };
-  const address = addressText(server);
   if (options.startsClosed === true) server.close();
   return { ok: true, listener: { address, listenPickle, closeTcp, reopenTcp, stop } };
 }
