@@ -81,8 +81,8 @@ export class OlderLog implements OlderLogKeeper {
   readonly #stopping = new AbortController();
   #node: { own: OwnData; peers: () => OlderLogPeers; server: OlderLogServer } | null = null;
   #former: FormerLog | null = null;
-  /** The former log is not copied before this monotonic time. */
-  #formerDueAtMs = 0;
+  /** Null unless the latest attempt to copy the former log has failed. */
+  #formerFailure: { readonly problem: string; readonly dueAtMs: number } | null = null;
   #rounds: Promise<void> = Promise.resolve();
   /** Null until the node's retention has run for the first time. */
   #limits: OlderLogLimits | null = null;
@@ -139,13 +139,14 @@ export class OlderLog implements OlderLogKeeper {
     const failure = this.#failure?.to === this.#gap()?.to ? this.#failure : null;
     const hasOthers = (this.#node?.peers().members().length ?? 0) > 0;
     const hasFormer = (this.#former?.all.length ?? 0) > 0;
+    const problem = (hasFormer ? this.#formerFailure?.problem : null) ?? failure?.problem;
     return {
       logFrom: timeOrNull(all.find(({ firstAt }) => firstAt > 0)?.firstAt ?? ownFromAt),
       ...(log && this.#limits && { logRanges: this.#ranges(log, ownFromAt) }),
       olderLogBytes: bytesOf(this.#pieces()),
       isCopyingLog: hasFormer || (hasOthers && this.#gap() !== null && failure === null),
       ...(this.#graceLeftMs !== null && { keptAfterLeapMs: this.#graceLeftMs }),
-      ...(failure?.problem && { logCopyProblem: failure.problem }),
+      ...(problem && { logCopyProblem: problem }),
     };
   }
 
@@ -266,7 +267,8 @@ export class OlderLog implements OlderLogKeeper {
     const nowMs = this.#modules.clock.monotonicMs();
     const gap = peers().members().length > 0 ? this.#gapToFetch(previousChain) : null;
     const failure = this.#failure?.to === gap?.to ? this.#failure : null;
-    const former = this.#formerDueAtMs <= nowMs ? this.#former.all.at(-1) : undefined;
+    const isFormerDue = (this.#formerFailure?.dueAtMs ?? 0) <= nowMs;
+    const former = isFormerDue ? this.#former.all.at(-1) : undefined;
     // The entries that the node has missed are the newest, so they are fetched before most of the former log is copied.
     const isGapNewer = gap !== null && failure === null && gap.from > (former?.firstIndex ?? 0);
     if (former !== undefined && !isGapNewer) {
@@ -299,8 +301,10 @@ export class OlderLog implements OlderLogKeeper {
   async #copyFormer(own: PieceStart): Promise<void> {
     try {
       await this.#former?.copyNewest(own, this.#retentionBytes * COPY_PART);
+      this.#formerFailure = null;
     } catch (error) {
-      this.#formerDueAtMs = this.#modules.clock.monotonicMs() + FORMER_RETRY_MS;
+      const dueAtMs = this.#modules.clock.monotonicMs() + FORMER_RETRY_MS;
+      this.#formerFailure = { problem: (error as Error).message, dueAtMs };
       this.#warn(error as Error);
       await this.#copies.abandon();
     }

@@ -132,13 +132,15 @@ it('after a restart in the middle of the copy, the size limit deletes a former s
   expect([newer.length, await copiesIn(member.directory)]).toEqual([1, newer]);
 });
 
-it('an error delays the copy, and deletes nothing', async () => {
+it('an error delays the copy, is reported until the copy works, and deletes nothing', async () => {
   const member = await founder(30);
   member.beforeFormer = () => Promise.reject(new Error('no space left on device'));
   await member.catchUp([await withoutPast(40)]);
   await until(() => JSON.stringify(member.logger.lines).includes('no space left'));
+  expect(member.reach.logCopyProblem).toBe('no space left on device');
   member.beforeFormer = () => undefined;
   expect(await (await member.copied()).recorded()).toMatchObject({ runs: ['1-30'], damage: [] });
+  expect(member.reach.logCopyProblem).toBeUndefined();
 });
 
 it('a damaged segment is fetched from another member', async () => {
