@@ -67,7 +67,9 @@ it('a new member is ready once it has the days that it keeps', { timeout: 600_00
   );
   expect(await run('backup', `${folder}/second`)).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining('warning: the backup has no history of the entries 11 to 20'),
+    stderr: expect.stringContaining(
+      `warning: the backup has no history of the entries 11 to 20, from ${timeOfDay(1)} to ${timeOfDay(2)}\n`,
+    ),
   });
   expect(await run('members', 'remove', 'n2')).toMatchObject({ code: 0, stderr: 'done\n' });
   await together([n1, n3]);

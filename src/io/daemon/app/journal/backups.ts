@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { syncDirectory } from '../../../base/lib/durable-files.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { KeptView, View } from '../../../base/ports/node.ts';
 import {
   closedCopy,
@@ -51,11 +52,12 @@ async function* journalUpTo(
       yield leftOut(`${file.path}: ${(error as Error).message}`);
     }
   }
-  for (const { file, from, to } of stretchesOf(copied)) {
+  for (const { file, from, fromAt, to, toAt } of stretchesOf(copied)) {
     // The entries before the oldest file have expired.
     if (file !== null || from > index || (from === 1 && to < index)) continue;
-    const text = `the backup has no history of the entries ${from} to ${Math.min(to, index)}`;
-    yield { kind: 'warning', text };
+    const entries = `the entries ${from} to ${Math.min(to, index)}`;
+    const times = `${from === 1 ? 'up' : `from ${timeText(fromAt)}`} to ${timeText(Math.min(toAt, at))}`;
+    yield { kind: 'warning', text: `the backup has no history of ${entries}, ${times}` };
   }
 }
 
