@@ -1,7 +1,7 @@
 /**
  * Measures what the ordinary load costs: 3,000 readings a second from 2,000 hosts. See footprint/load.ts.
  *
- * - `cluster`: three members of this build, and then three members of the last release.
+ * - `cluster`: three members of this build, beside three members of the last release.
  * - `limit`: the bytes that a node writes on a directory at its size limit, and on a copy with twice that limit.
  *
  * `--only=PART` runs one part. `--minutes=N` sets the measured time. The default of 10 includes exactly one snapshot.
@@ -40,8 +40,11 @@ if ((values.only ?? 'limit') === 'limit') await inScratch(compareAtLimit);
 
 async function compareWithRelease(): Promise<void> {
   const theirMain = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
-  const ours = await costOfCluster(BUNDLED_MAIN, measureMs);
-  const theirs = theirMain === null ? null : await costOfCluster(theirMain, measureMs);
+  // The speed of a virtual machine drifts within minutes, so both clusters are measured at the same time.
+  const [ours, theirs] = await Promise.all([
+    costOfCluster(BUNDLED_MAIN, measureMs),
+    theirMain === null ? null : costOfCluster(theirMain, measureMs),
+  ]);
   const row = (what: string, key: keyof Cost, digits: number): void => {
     const ratio = theirs === null ? '' : (ours[key] / theirs[key]).toFixed(2);
     printRow(what, ours[key].toFixed(digits), theirs?.[key].toFixed(digits) ?? '', ratio);
