@@ -68,6 +68,8 @@ export class OrdinaryLoad {
   readonly #members: readonly Member[];
   readonly #sockets: Socket[] = [];
   readonly #values = new HostValues();
+  /** When the first round after the past rounds is due, by the wall clock and by `performance.now()`. */
+  readonly #began = { at: Date.now(), atMs: performance.now() };
   #isStopped = false;
 
   private constructor(members: readonly Member[]) {
@@ -79,8 +81,11 @@ export class OrdinaryLoad {
     const load = new OrdinaryLoad(members);
     await load.#connect();
     await load.#fillWindows();
-    void load.#repeat(INTERVAL_MS / HOSTS, (turn) =>
-      load.#write(turn % HOSTS, Math.floor(turn / HOSTS), Date.now()),
+    // The hosts catch up on the time that the filling took. A gap would make every window irregular for five minutes.
+    void load.#repeat(
+      INTERVAL_MS / HOSTS,
+      (turn) => load.#write(turn % HOSTS, PAST_ROUNDS + Math.floor(turn / HOSTS)),
+      load.#began.atMs,
     );
     void load.#repeat(MINUTE_MS, () => load.#pushAlerts());
     load.#probe(receiver);
@@ -109,19 +114,19 @@ export class OrdinaryLoad {
     const [member] = this.#members as [Member];
     const applied = (): Promise<number> => member.metric('tocsin_observations_applied_total');
     const dropped = (): Promise<number> => member.metric('tocsin_observations_dropped_total');
-    const [before, beginsAt] = [await applied(), Date.now() - PAST_ROUNDS * INTERVAL_MS];
+    const before = await applied();
     for (let round = 0; round < PAST_ROUNDS; round++) {
-      for (let host = 0; host < HOSTS; host++) {
-        this.#write(host, round, beginsAt + (round + host / HOSTS) * INTERVAL_MS);
-      }
+      for (let host = 0; host < HOSTS; host++) this.#write(host, round);
       const sent = (round + 1) * HOSTS * METRICS.length;
       await until(async () => (await applied()) >= before + sent || (await dropped()) > 0, 100);
       if ((await dropped()) > 0) throw new Error(`${member.name} has dropped readings`);
     }
   }
 
-  #write(host: number, round: number, atMs: number): void {
-    const seconds = Math.floor(atMs / SECOND_MS);
+  /** Writes a host's readings of a round. Their timestamp is the time at which they are due. */
+  #write(host: number, round: number): void {
+    const dueAt = this.#began.at + (round - PAST_ROUNDS + host / HOSTS) * INTERVAL_MS;
+    const seconds = Math.floor(dueAt / SECOND_MS);
     let lines = '';
     for (const [i, value] of this.#values.next(host, round).entries())
       lines += `hosts.host-${host}.${METRICS[i]} ${value} ${seconds}\n`;
@@ -158,8 +163,11 @@ export class OrdinaryLoad {
   }
 
   /** Runs `act` at a fixed rate until the load stops. After a late turn, the next turns catch up. */
-  async #repeat(everyMs: number, act: (turn: number) => void | Promise<void>): Promise<void> {
-    const beganMs = performance.now();
+  async #repeat(
+    everyMs: number,
+    act: (turn: number) => void | Promise<void>,
+    beganMs = performance.now(),
+  ): Promise<void> {
     for (let turn = 0; !this.#isStopped; turn++) {
       await act(turn);
       const restMs = beganMs + (turn + 1) * everyMs - performance.now();
