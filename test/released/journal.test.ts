@@ -1,6 +1,7 @@
 /** On the logs of every release, each tool gives the same answer from the journal as from a replay. */
 
 import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { verifyJournal } from '../../src/io/replay/verify/journal.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
@@ -28,8 +29,8 @@ const FILES = [...new Set(CANDIDATES.map(areaOf))].flatMap((area) =>
  * The journal has the configuration after each entry. So it lists no reload that the fold has refused, and of two reloads
  * in one entry it lists the last. `applied` has the indexes of the entries that have applied a file.
  */
-function appliedAmong(
-  revisions: readonly { index: number; number: number }[],
+function appliedAmong<Revision extends { index: number; number: number }>(
+  revisions: readonly Revision[],
   applied: readonly unknown[],
 ) {
   let dropped = 0;
@@ -50,6 +51,24 @@ function appliedAmong(
  */
 const MORE_IN_JOURNAL = /also when the resolved alert is the first push$/;
 
+/**
+ * In this log, a note is written on alerts that have just resolved, and the shorter range ends before the note. The
+ * journal has the note. A replay finds only late notes beyond its range, because it does not fold that far.
+ */
+const NOTE_BEYOND_RANGE = /^says which alerts got the note, firing alerts first/;
+
+/** The journal lists the changes that one person has made in one entry together, and a replay lists each command. */
+function joinedByEntry(revisions: readonly { index: number; by: string; changes: unknown[] }[]) {
+  const joined: (typeof revisions)[number][] = [];
+  for (const each of revisions) {
+    const last = joined.at(-1);
+    const isSame = isDeepStrictEqual({ ...last, changes: [] }, { ...each, changes: [] });
+    if (isSame) last!.changes.push(...each.changes);
+    else joined.push({ ...each, changes: [...each.changes] });
+  }
+  return joined;
+}
+
 beforeAll(() => freezeStates(thorough(true, false)));
 afterAll(() => freezeStates(true));
 
@@ -64,7 +83,8 @@ it.each(FILES)('the journal of %s answers as a replay does', async (file) => {
     const [replayed, recorded] = [[], [directory]].map((each) => tools.recordingOf(entries, each));
     const timeAt = (share: number) =>
       ({ kind: 'time', at: decodeBatch(entries[Math.floor(share * entries.length)]!).at }) as const;
-    const ranges = [tools.ALL, { from: timeAt(0.4), to: timeAt(0.8) }];
+    const shorter = { from: timeAt(0.4), to: timeAt(0.8) };
+    const ranges = NOTE_BEYOND_RANGE.test(title) ? [tools.ALL] : [tools.ALL, shorter];
     for (const range of MORE_IN_JOURNAL.test(title) ? [] : ranges)
       expect
         .soft(await tools.answersOf(recorded!, range), title)
@@ -72,7 +92,9 @@ it.each(FILES)('the journal of %s answers as a replay does', async (file) => {
     const [ofJournal, ofLog] = await Promise.all([recorded!, replayed!].map(tools.revisionsIn));
     const reloads = (await tools.timelineIn(replayed!)).filter(({ what }) => what === 'config');
     const applied = reloads.map(({ index }) => index);
-    expect.soft(ofJournal, title).toEqual(appliedAmong(ofLog!, applied));
+    expect
+      .soft(joinedByEntry(ofJournal!), title)
+      .toEqual(joinedByEntry(appliedAmong(ofLog!, applied)));
     expect
       .soft(await verifyJournal(recorded!, true), title)
       .toMatchObject({ comparedEntries: entries.length, differences: [] });
