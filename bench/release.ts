@@ -26,7 +26,9 @@ const RELEASE =
   process.argv.find((arg) => arg.startsWith('--against='))?.slice('--against='.length) ??
   '9b162487b';
 const SERIES = 100_000;
-const MEASURE_MS = 3_000;
+/** V8 still compiles during the first seconds of a flood, so a short flood gives ratios from 0.5 to 1.5. */
+const FLOOD_MS = 12_000;
+const PUSHES_MS = 3_000;
 /** The time of one failover depends on a random election timeout, so each run takes the median of several. */
 const KILLS = 5;
 const PAIRS = Number(
@@ -137,10 +139,10 @@ async function compare(theirMain: string): Promise<void> {
 
 function measure(main: string): Promise<Run> {
   return withCluster(main, async (cluster) => {
-    const { cores, readingsPerSecond } = await measureReadings(cluster, SERIES, MEASURE_MS);
+    const { cores, readingsPerSecond } = await measureReadings(cluster, SERIES, FLOOD_MS);
     const cpuNs = ((cores.leader + cores.followers) * 1e9) / readingsPerSecond;
     const urls = cluster.members.map(({ url }) => url);
-    return { perSecond: readingsPerSecond, cpuNs, ...(await measurePushes(urls, MEASURE_MS)) };
+    return { perSecond: readingsPerSecond, cpuNs, ...(await measurePushes(urls, PUSHES_MS)) };
   });
 }
 
