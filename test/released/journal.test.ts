@@ -57,7 +57,9 @@ const MORE_IN_JOURNAL = /also when the resolved alert is the first push$/;
  */
 const NOTE_BEYOND_RANGE = /^says which alerts got the note, firing alerts first/;
 
-/** The journal lists the changes that one person has made in one entry together, and a replay lists each command. */
+/** In this log, one entry has several changes by one person. The journal lists them together, and a replay one by one. */
+const CHANGES_IN_ONE_ENTRY = /^an account ends even if one entry makes it/;
+
 function joinedByEntry(revisions: readonly { index: number; by: string; changes: unknown[] }[]) {
   const joined: (typeof revisions)[number][] = [];
   for (const each of revisions) {
@@ -92,9 +94,10 @@ it.each(FILES)('the journal of %s answers as a replay does', async (file) => {
     const [ofJournal, ofLog] = await Promise.all([recorded!, replayed!].map(tools.revisionsIn));
     const reloads = (await tools.timelineIn(replayed!)).filter(({ what }) => what === 'config');
     const applied = reloads.map(({ index }) => index);
+    const expected = appliedAmong(ofLog!, applied);
     expect
-      .soft(joinedByEntry(ofJournal!), title)
-      .toEqual(joinedByEntry(appliedAmong(ofLog!, applied)));
+      .soft(ofJournal, title)
+      .toEqual(CHANGES_IN_ONE_ENTRY.test(title) ? joinedByEntry(expected) : expected);
     expect
       .soft(await verifyJournal(recorded!, true), title)
       .toMatchObject({ comparedEntries: entries.length, differences: [] });
