@@ -26,7 +26,7 @@ const RELEASE =
   process.argv.find((arg) => arg.startsWith('--against='))?.slice('--against='.length) ??
   '9b162487b';
 const SERIES = 100_000;
-/** V8 still compiles during the first seconds of a flood, so a short flood gives ratios from 0.5 to 1.5. */
+/** The cost of a reading varies widely in the first seconds, so a flood of three seconds gives ratios from 0.5 to 1.5. */
 const FLOOD_MS = 12_000;
 const PUSHES_MS = 3_000;
 /** The time of one failover depends on a random election timeout, so each run takes the median of several. */
