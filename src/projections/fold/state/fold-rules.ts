@@ -25,6 +25,22 @@ export const FOLD_RULES = {
    * the time that the corrected clock gives.
    */
   leapGrace: { since: 13 },
+
+  // Intakes
+  /** A trigger for a sender's group of alerts is a new problem if it lists an alert that the last trigger lacked. */
+  senderGroupMembers: { since: 13 },
+
+  // Access
+  /** The sign-in links that an admin has made end when that person stops being an admin. */
+  linksEndWithRole: { since: 13 },
+  /** The state records that a member has run with `--accounts`, so that a member without that flag stays closed. */
+  accountsRemembered: { since: 13 },
+  /** A session's cookie has a name of its own over HTTPS. A member of an earlier release would not read that name. */
+  secureCookieName: { since: 13 },
+
+  // Storage
+  /** A closed segment of the log may be packed by series. A member of an earlier release cannot read such a file. */
+  segmentsBySeries: { since: 13 },
 } as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
 
 export type FoldRule = keyof typeof FOLD_RULES;
