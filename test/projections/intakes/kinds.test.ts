@@ -1,55 +1,14 @@
 /** Each kind of message of each known sender and format, from the body to the page. Ana acknowledges every page. */
 
 import { describe, expect, it } from 'vitest';
-import { fingerprint } from '../../../src/commands/labels.ts';
-import { translate } from '../../../src/io/connectors/intakes/translate.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
-import { intakesOf, openAlertKey } from '../../../src/projections/fold/state/config/intakes.ts';
-import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
-import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
-import { get } from '../../../src/projections/fold/state/store/table.ts';
-import { RULES, translated } from '../../io/connectors/intakes/fixtures.ts';
+import { translated } from '../../io/connectors/intakes/fixtures.ts';
 import * as sent from '../../io/connectors/intakes/kind-bodies.ts';
-import { edited, Site } from '../reload/site.ts';
-import { BASE, ZABBIX } from './tools.ts';
+import { Site } from '../reload/site.ts';
+import { FILE, play, type Step } from './play.ts';
 
 const { checkmk, consoleEvent, datadog, legacyGrafana, pagerDuty, resourceHealth, serviceHealth } =
   sent;
-
-/** Ana is always on call. */
-const FILE = `${edited(BASE, ['people: [ana, cem]', 'people: [ana]'])}intakes: [${ZABBIX}]\n`;
-
-/** A message, and its outcome: whether it pages, and how many alerts are then open. */
-type Step = readonly [message: sent.Sent, outcome: `${'pages' | 'quiet'} ${number}`];
-
-/** Sends each message 40 minutes after the previous message, and expects its outcome. */
-function play(site: Site, steps: readonly Step[]): void {
-  const outcomes = steps.map(([message]) => {
-    const { now, state } = site.wait('40m');
-    const intake = intakesOf(state).get('zabbix');
-    if (intake === undefined) throw new Error('the site has no intake');
-    const { events, failures, format } = runToCompletion(
-      translate(intake, message(now), {
-        ...RULES,
-        nowMs: now,
-        newId: () => `new-${now}`,
-        isBeforeKinds: !hasRule(state, 'senderKinds'),
-        annotationsOfOpen: (id) => get(state.intakeAlerts, openAlertKey('zabbix', id))?.annotations,
-      }),
-    );
-    expect(failures).toEqual([]);
-    const known = site.messages.length;
-    site.append({ kind: 'intake', intake: 'zabbix', format, events }).wait('1m');
-    const paged = site.messages
-      .slice(known)
-      .flatMap(({ alerts, to }) => (to === 'ana-push' ? alerts : []))
-      .flatMap(({ labels, resolved }) => (resolved ? [] : [fingerprint(labels)]));
-    const terms = { author: 'ana', comment: '', durationMs: null, before: 1e9 };
-    site.append({ kind: 'ack', alerts: paged, ...terms });
-    return `${paged.length > 0 ? 'pages' : 'quiet'} ${site.state.intakeAlerts.size}`;
-  });
-  expect(outcomes).toEqual(steps.map(([, outcome]) => outcome));
-}
 
 const PROBLEM = checkmk('PROBLEM', 'CRITICAL', 'OK');
 const WITH_PASSWORD = 'https://probe:hunter2@admin.example.com/';
