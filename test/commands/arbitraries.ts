@@ -510,6 +510,7 @@ const FIELDS: {
             hasNewId: fc.constant(true as const),
             mayBeFall: fc.constant(true as const),
             senderRank: fc.integer({ min: 1, max: 8 }),
+            members: list(text),
           },
           { requiredKeys: ['action', 'id', 'labels', 'annotations', 'url', 'senderAt', 'user'] },
         ),

@@ -31,6 +31,9 @@ export const INTAKE_ID_MAX = 255;
 /** The highest `senderRank` of an event. */
 export const SENDER_RANK_MAX = 255;
 
+/** The most `members` of an event, which bounds the row of its alert. A larger group is stored as one hash. */
+export const GROUP_MEMBERS_MAX = 512;
+
 /** The label that has the name of the intake. Only Tocsin sets it. */
 export const INTAKE_LABEL = 'intake';
 /** The label that identifies an incident within its intake. Only Tocsin sets it. */
@@ -132,6 +135,11 @@ const eventSchema = record(
     note: text(ACK_COMMENT_MAX),
     /** Present if the `senderAt` of a trigger may be the time of a fall. With a lower `senderRank`, the problem is not new. */
     mayBeFall: mark,
+    /**
+     * For the trigger of a group that the sender reports as one event, a hash of each firing alert. A hash that the last
+     * trigger lacked pages again.
+     */
+    members: list(text(INTAKE_ID_MAX), GROUP_MEMBERS_MAX),
   },
 );
 
@@ -163,6 +171,12 @@ export function withoutSenderFields(request: IntakeRequest): IntakeRequest {
 export function withoutFallMarks(request: IntakeRequest): IntakeRequest {
   if (request.events.every(({ mayBeFall }) => mayBeFall === undefined)) return request;
   return { ...request, events: request.events.map(({ mayBeFall: _mayBeFall, ...rest }) => rest) };
+}
+
+/** Returns a request without the `members` of groups, which need reducer version 13, or the same object if it has none. */
+export function withoutGroupMembers(request: IntakeRequest): IntakeRequest {
+  if (request.events.every(({ members }) => members === undefined)) return request;
+  return { ...request, events: request.events.map(({ members: _members, ...rest }) => rest) };
 }
 
 /** The member that receives the request appends this command. It appends refusals at a limited rate. */

@@ -178,14 +178,6 @@ const HISTORIES: Readonly<Record<string, readonly Step[]>> = {
       [legacyGrafana('alerting', 0, 'Test notification'), 'pages 2'],
       [legacyGrafana('alerting', 0, 'Test notification'), 'pages 2'],
     ],
-  'a further alert pages in a group that Alertmanager or Grafana sends as one event': [
-    [pagerDuty('trigger', 'group', '[FIRING:1] HostDown'), 'pages 1'],
-    [pagerDuty('trigger', 'group', '[FIRING:2] HostDown'), 'pages 1'],
-    [pagerDuty('trigger', 'group', '[FIRING:2] HostDown'), 'quiet 1'],
-    [pagerDuty('trigger', 'group', '[FIRING:1] HostDown'), 'quiet 1'],
-    [sent.opsgenie('other', '[FIRING:1, RESOLVED:1] HostDown'), 'pages 2'],
-    [sent.opsgenie('other', '[FIRING:300] HostDown'), 'pages 2'],
-  ],
   'an unknown kind closes nothing in any format': [
     [pagerDuty('trigger', 'disk'), 'pages 1'],
     [pagerDuty('snooze', 'disk'), 'quiet 1'],

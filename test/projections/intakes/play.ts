@@ -3,6 +3,7 @@
 import { expect } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { translate } from '../../../src/io/connectors/intakes/translate.ts';
+import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { intakesOf, openAlertKey } from '../../../src/projections/fold/state/config/intakes.ts';
 import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
@@ -18,8 +19,19 @@ export const FILE = `${edited(BASE, ['people: [ana, cem]', 'people: [ana]'])}int
 /** A message, and its outcome: whether it pages, and how many alerts are then open. */
 export type Step = readonly [message: Sent, outcome: `${'pages' | 'quiet'} ${number}`];
 
-/** Sends each message after a pause, and expects its outcome. The default pause is longer than a dip. */
-export function play(site: Site, steps: readonly Step[], pause = '40m'): void {
+interface Times {
+  /** The pause before each message. The default is longer than a dip. */
+  readonly pause?: string;
+  /** The duration of each acknowledgement. By default, it lasts until its alert ends. */
+  readonly ackMs?: number | null;
+}
+
+/** Sends each message after a pause, and expects its outcome. */
+export function play(
+  site: Site,
+  steps: readonly Step[],
+  { ackMs = null, pause = '40m' }: Times = {},
+): void {
   const outcomes = steps.map(([message]) => {
     const { now, state } = site.wait(pause);
     const intake = intakesOf(state).get('zabbix');
@@ -35,12 +47,14 @@ export function play(site: Site, steps: readonly Step[], pause = '40m'): void {
     );
     expect(failures).toEqual([]);
     const known = site.messages.length;
-    site.append({ kind: 'intake', intake: 'zabbix', format, events }).wait('1m');
+    const request = { kind: 'intake', intake: 'zabbix', format, events } as const;
+    for (const command of readableCommands(state, [request])) site.append(command);
+    site.wait('1m');
     const paged = site.messages
       .slice(known)
       .flatMap(({ alerts, to }) => (to === 'ana-push' ? alerts : []))
       .flatMap(({ labels, resolved }) => (resolved ? [] : [fingerprint(labels)]));
-    const terms = { author: 'ana', comment: '', durationMs: null, before: 1e9 };
+    const terms = { author: 'ana', comment: '', durationMs: ackMs, before: 1e9 };
     site.append({ kind: 'ack', alerts: paged, ...terms });
     return `${paged.length > 0 ? 'pages' : 'quiet'} ${site.state.intakeAlerts.size}`;
   });

@@ -32,6 +32,8 @@ export interface Draft {
   readonly senderSeverity?: string;
   /** How many alerts fire in a group that the sender reports as one event. If the number rises, the alert pages again. */
   readonly firingCount?: number;
+  /** A hash of each firing alert of such a group. A hash that the last trigger lacked pages again. */
+  readonly members?: readonly string[];
   readonly summary?: string;
   readonly description?: string;
   readonly source?: string;

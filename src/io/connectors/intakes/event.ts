@@ -64,6 +64,7 @@ export function eventOf(
     user: storable(user, LIMITS.actorName, rules),
     ...(note !== '' && { note: storable(note, ACK_COMMENT_MAX, rules) }),
     ...(isTrigger && draft.mayBeFall && { mayBeFall: draft.mayBeFall }),
+    ...(draft.members && { members: draft.members }),
   };
   return senderRank === 0 ? event : { ...event, senderRank };
 }

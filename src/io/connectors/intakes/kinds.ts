@@ -11,6 +11,7 @@
 import type { Mapping } from '../../../commands/input/intakes.ts';
 import { fieldsOf, firstText, itemsOf, wordOf, type Draft, type Fields } from './draft.ts';
 import { INTAKE_LIMITS } from './limits.ts';
+import { withGroupMembers } from './sender-groups.ts';
 
 export interface Message {
   readonly body: Fields;
@@ -204,10 +205,7 @@ const KUMA_NOTICE = /^(?:Uptime Kuma\/(?:undefined|test)|uptime-kuma-notificatio
 export function withKindOfApiSender(draft: Draft): Draft {
   if (draft.action !== 'trigger') return draft;
   if (KUMA_NOTICE.test(draft.id)) return { ...draft, id: '' };
-  // Alertmanager and Grafana send a whole group under one id. A further alert in the group is a new problem.
-  const inTitle = /^\[FIRING:(\d+)/.exec(draft.summary ?? '')?.[1];
-  const firingCount = Number(firstText(draft.details?.['num_firing'], inTitle));
-  return Number.isInteger(firingCount) && firingCount > 0 ? { ...draft, firingCount } : draft;
+  return withGroupMembers(draft);
 }
 
 /** Applies what is known of Grafana's legacy alerting, in which the rules of different dashboards may share a name. */

@@ -19,6 +19,11 @@ export const INTAKE_LIMITS = {
   summary: 1_024,
   /** The maximum length of any other annotation. Opsgenie allows a description of 15,000 characters. */
   annotation: 16_384,
+  /**
+   * How much of the list of a group's alerts is read. PagerDuty allows 512 KB for a whole event. A longer list counts as
+   * incomplete.
+   */
+  groupList: 512 * 1024,
   /** The maximum length of an address. A longer address is left out, because a cut address leads nowhere. */
   url: 8_192,
   /**

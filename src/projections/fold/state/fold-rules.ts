@@ -4,6 +4,7 @@
  * can decode.
  */
 
+import { withoutGroupMembers } from '../../../commands/input/intakes.ts';
 import type { FoldRuleDefinition } from './fold-rule-definition.ts';
 import { RULES_UP_TO_8 } from './released-rules/up-to-8.ts';
 import { RULES_OF_9 } from './released-rules/version-9.ts';
@@ -28,7 +29,10 @@ export const FOLD_RULES = {
 
   // Intakes
   /** A trigger for a sender's group of alerts is a new problem if it lists an alert that the last trigger lacked. */
-  senderGroupMembers: { since: 13 },
+  senderGroupMembers: {
+    since: 13,
+    strip: (command) => (command.kind === 'intake' ? withoutGroupMembers(command) : command),
+  },
 
   // Access
   /** The sign-in links that an admin has made end when that person stops being an admin. */

@@ -10,7 +10,7 @@ import { nameWithPlace, placeLabels, placeTexts } from './alert-places.ts';
 import { counted } from './counted.ts';
 import { listText, oneLine } from './message-words.ts';
 
-/** The most alerts of the list that are read. The title says how many there are in all. */
+/** The most alerts of the list that are read for a message. The title says how many there are in all. */
 const READ_MAX = 20;
 /** The most places that the headline names. */
 const PLACES_MAX = 3;
@@ -38,7 +38,7 @@ export function groupInWords(
   { description = '', firing = description, url = '' }: KeyValues,
   severityOfEvent: string,
 ): GroupInWords | null {
-  const members = firing.startsWith('[') ? membersOfJson(firing) : membersOfText(firing);
+  const members = firingMembersOf(firing, READ_MAX);
   const [first] = members;
   if (first === undefined) return null;
   const values = new Set(first.labels.flatMap((each) => each.split(/[\s()]+/)));
@@ -61,18 +61,26 @@ export function groupInWords(
   };
 }
 
+/** Returns the first `countMax` firing alerts of a list, which is JSON or the text of the sender's default template. */
+export function firingMembersOf(list: string, countMax: number): readonly Member[] {
+  const ofJson = list.startsWith('[') ? membersOfJson(list, countMax) : [];
+  const members = ofJson.length > 0 ? ofJson : membersOfText(list, countMax);
+  return members.filter(({ labels }) => labels.length > 0);
+}
+
 /** Reads the firing alerts from a text in which each alert has the sections `Labels:` and `Annotations:`. */
-function membersOfText(text: string): readonly Member[] {
-  const [firing = ''] = text.split('Alerts Resolved:', 1);
+function membersOfText(text: string, countMax: number): readonly Member[] {
+  // The first heading is Alertmanager's, and the second is Grafana's.
+  const [firing = ''] = text.split(/Alerts Resolved:|\*\*Resolved\*\*/, 1);
   const pairsOf = (section = ''): KeyValues =>
     Object.fromEntries(
-      Array.from(section.matchAll(/^ - (\S+) = (.*)/gm), ([, name = '', value = '']) => [
+      Array.from(section.matchAll(/^ - (.+?) = (.*)/gm), ([, name = '', value = '']) => [
         name,
         value,
       ]),
     );
   return firing
-    .split(/^Labels:$/m, READ_MAX + 1)
+    .split(/^Labels:$/m, countMax + 1)
     .slice(1)
     .flatMap((item) => {
       const [labels, annotations] = item.split(/^Annotations:$/m, 2);
@@ -82,13 +90,13 @@ function membersOfText(text: string): readonly Member[] {
 }
 
 /** Reads the list that newer versions of Alertmanager send to PagerDuty. A list that was cut is no JSON, and gives no alerts. */
-function membersOfJson(text: string): readonly Member[] {
+function membersOfJson(text: string, countMax: number): readonly Member[] {
   const textsOf = (value: unknown): KeyValues =>
     Object.fromEntries(Object.entries(value ?? {}).filter(([, each]) => typeof each === 'string'));
   try {
     const items = JSON.parse(text) as readonly (Readonly<Record<string, unknown>> | null)[];
     return items
-      .slice(0, READ_MAX)
+      .slice(0, countMax)
       .map((item) => memberOf(textsOf(item?.['labels']), textsOf(item?.['annotations'])));
   } catch {
     return [];

@@ -25,7 +25,7 @@ export function carriedTrigger(
 ): Carried<IntakeRequest> {
   const { now, old, present } = states;
   if (get(present.intakeAlerts, key) !== undefined) return 'known';
-  const { annotations, id, intake, labels, senderAt, senderRank, triggeredAt, url } = row;
+  const { annotations, id, intake, labels, members, senderAt, senderRank, triggeredAt, url } = row;
   if (triggeredAt + (intakesOf(present).get(intake)?.closeAfterMs ?? Infinity) <= now)
     return 'known';
   const known = get(present.alerts, fingerprint(labels));
@@ -44,6 +44,7 @@ export function carriedTrigger(
     senderAt,
     user: '',
     ...(senderRank !== undefined && { senderRank }),
+    ...(members !== undefined && { members }),
   });
 }
 

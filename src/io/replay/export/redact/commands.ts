@@ -105,6 +105,7 @@ const COMMANDS: {
       url: emptyString,
       user: field.person,
       note: field.ACK.comment,
+      members: field.groupMembers,
     },
     refusal: emptyString,
   },

@@ -27,6 +27,8 @@ export const alertName = valueOfLabel('alertname');
 export const shard = valueOfLabel('shard');
 export const intake = valueOfLabel('intake');
 export const intakeId = valueOfLabel('intake_id');
+/** A member of a sender's group is a hash, from which its labels could be guessed. */
+export const groupMembers = each(pseudonym('member'));
 export const node = pseudonym('node');
 export const person = pseudonym('person');
 export const receiver = pseudonym('receiver');

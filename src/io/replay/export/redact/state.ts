@@ -159,6 +159,7 @@ const ALERT: Redactors<Alert, RowContext> = {
   formerOrigins: ORIGIN,
   replacedBy: fingerprints,
   awaitedCheck: field.alertName,
+  senderMembers: field.groupMembers,
   replaces: fingerprints,
   continuedIn: fingerprints,
 };
@@ -327,6 +328,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   intakeAlerts: tableOf(keyOfOpenAlert, {
     intake: field.intake,
     id: field.intakeId,
+    members: field.groupMembers,
     labels,
     annotations: emptyList,
     url: emptyString,

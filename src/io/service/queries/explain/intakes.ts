@@ -28,7 +28,7 @@ export function effectText({ action, effect }: Pick<LastEvent, 'action' | 'effec
         ? 'the alert was open already, so only its texts were updated'
         : 'it changed the texts of the alert';
     case 'raised':
-      return "it raised the severity of the alert, or the size of its sender's group";
+      return "it raised the severity of the alert, or reported a new alert in its sender's group";
     case 'closed':
       return 'it closed the alert';
     case 'answered':

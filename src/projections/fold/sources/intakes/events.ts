@@ -39,7 +39,14 @@ import {
   statusOf,
   updateAlert,
 } from './open-alerts.ts';
-import { forgetAnswer, isFlap, isNewProblem, markRenewed, openOrRenew } from './renewals.ts';
+import {
+  forgetAnswer,
+  hasNewMember,
+  isFlap,
+  isNewProblem,
+  markRenewed,
+  openOrRenew,
+} from './renewals.ts';
 import { hasRisen } from './severities.ts';
 
 /** Folds the `intake` command. Its events apply in the order of the list. */
@@ -85,6 +92,7 @@ function effectOf(tx: Transaction, event: IntakeEvent, row?: OpenAlert): IntakeE
       if (isReplacing(tx, row, event)) return 'raised';
       if (!hasRule(tx, 'intakeRenewals')) return 'updated';
       if (senderRank > (row.senderRank ?? Infinity)) return 'raised';
+      if (hasNewMember(row.members, event.members)) return 'raised';
       if (row.fallenRank !== undefined && rankOfLabels(event) > row.fallenRank) return 'raised';
       if (event.mayBeFall && senderRank < (row.senderRank ?? 0)) return 'updated';
       return isNewProblem(row, event) ? 'opened' : 'updated';
@@ -123,11 +131,13 @@ function newRow(tx: Transaction, intake: string, event: IntakeEvent): OpenAlert 
     isDeferred: false,
     isReturn: false,
   };
-  return withSenderRank(row, event);
+  return withSenderFields(row, event);
 }
 
-function withSenderRank(row: OpenAlert, { senderRank = 0 }: IntakeEvent): OpenAlert {
-  return senderRank === 0 || senderRank === row.senderRank ? row : { ...row, senderRank };
+/** Returns the row with the rank and the members of a trigger, if the trigger has them. */
+function withSenderFields(row: OpenAlert, { members, senderRank = 0 }: IntakeEvent): OpenAlert {
+  const ranked = senderRank === 0 || senderRank === row.senderRank ? row : { ...row, senderRank };
+  return members === undefined ? ranked : { ...ranked, members };
 }
 
 /** Notes whether a trigger has a lower severity than the labels of its open alert. */
@@ -156,7 +166,7 @@ function* reopen(
   markRenewed(tx, openAlert(tx, intake, newRow(tx, intake.name, event)));
 }
 
-/** Applies a trigger or an update whose severity has risen. */
+/** Applies a trigger or an update whose severity has risen, or a trigger whose group has a new member. */
 function* raise(
   tx: Transaction,
   intake: Intake,
@@ -187,7 +197,7 @@ function changedRow(tx: Transaction, row: OpenAlert, event: IntakeEvent): OpenAl
   if (event.action === 'update')
     return { ...row, annotations: withPairs(row.annotations, event.annotations) };
   return {
-    ...withSenderRank(withFallenRank(tx, row, event), event),
+    ...withSenderFields(withFallenRank(tx, row, event), event),
     annotations: reuseIfEqual(row.annotations, event.annotations),
     url: row.url === event.url ? row.url : event.url,
     ...triggerTimes(tx),

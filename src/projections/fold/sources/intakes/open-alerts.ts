@@ -77,11 +77,14 @@ export function replaceWith(
 export function closeAlert(tx: Transaction, row: OpenAlert, withdrawal: Withdrawal): void {
   removeRow(tx, row);
   if (row.isDeferred) return endAlert(tx, alertOf(row), 'deferred', 'recovered');
-  const [key, { senderRank }] = [fingerprint(row.labels), row];
+  const [key, { members, senderRank }] = [fingerprint(row.labels), row];
   withdrawAlert(tx, key, { kind: 'intake' }, withdrawal);
-  if (senderRank === undefined || !hasRule(tx, 'worseReturns')) return;
-  if (tx.get('alerts', key)?.resolved === true)
-    tx.update('alerts', key, (alert) => void (alert.senderRank = senderRank));
+  if ((senderRank ?? members) === undefined || !hasRule(tx, 'worseReturns')) return;
+  if (tx.get('alerts', key)?.resolved !== true) return;
+  tx.update('alerts', key, (alert) => {
+    if (senderRank !== undefined) alert.senderRank = senderRank;
+    if (members !== undefined) alert.senderMembers = [...members];
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Renews an open alert: makes it page again although its labels stay the same. A trigger renews its alert if the sender
  * reports a new problem, because the close of the earlier problem was lost or never sent. It does so too if the sender
- * reports a higher severity that is no label, even after a short recovery.
+ * reports a higher severity that is no label, or a new member of its group, even after a short recovery.
  */
 
 import type { Intake, IntakeEvent } from '../../../../commands/input/intakes.ts';
@@ -32,6 +32,13 @@ function lastTriggerAt({ senderAt, since, triggeredAt }: OpenAlert): number {
   return senderAt === 0 ? triggeredAt : triggeredAt - Math.max(0, since - senderAt);
 }
 
+/** Whether a sender's group has a member that it lacked before. It is false unless both lists are known. */
+export function hasNewMember(before?: readonly string[], now?: readonly string[]): boolean {
+  if (before === undefined || now === undefined) return false;
+  const known = new Set(before);
+  return now.some((member) => !known.has(member));
+}
+
 /** Whether the new problem of a trigger began so soon that the alert flaps, and a timed acknowledgement should last. */
 export function isFlap(row: OpenAlert, { senderAt }: IntakeEvent): boolean {
   return senderAt - lastTriggerAt(row) <= DIP_MS_MAX;
@@ -48,12 +55,16 @@ export function* forgetAnswer(
   if (labelValue(row.labels, 'alertname') === row.intake) yield* endHolds(tx, [key]);
 }
 
-/** Opens an alert that was not open. An answer to a warning must not cover its return with a higher `senderRank`. */
+/**
+ * Opens an alert that was not open. An earlier answer must not cover its return with a higher `senderRank`, or with a
+ * new member.
+ */
 export function* openOrRenew(tx: Transaction, intake: Intake, row: OpenAlert): Interruptible<void> {
-  if (row.senderRank === undefined) return void openAlert(tx, intake, row);
+  if ((row.senderRank ?? row.members) === undefined) return void openAlert(tx, intake, row);
   const key = fingerprint(row.labels);
-  const { renewedAt, senderRank } = tx.get('alerts', key) ?? {};
-  if (senderRank !== undefined && row.senderRank > senderRank) {
+  const { renewedAt, senderMembers, senderRank } = tx.get('alerts', key) ?? {};
+  const hasRisen = (row.senderRank ?? 0) > (senderRank ?? Infinity);
+  if (hasRisen || hasNewMember(senderMembers, row.members)) {
     tx.update('alerts', key, (alert) => {
       if (alert.dip?.suspended !== undefined) delete alert.dip;
     });
@@ -62,7 +73,7 @@ export function* openOrRenew(tx: Transaction, intake: Intake, row: OpenAlert): I
   }
   openAlert(tx, intake, row);
   // An earlier rise outlasts the dip. Otherwise the button of the warning would answer for the critical alert again.
-  if (senderRank !== undefined && renewedAt !== undefined)
+  if ((senderRank ?? senderMembers) !== undefined && renewedAt !== undefined)
     tx.update('alerts', key, (alert) => void (alert.renewedAt = renewedAt));
 }
 

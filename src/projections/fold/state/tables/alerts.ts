@@ -72,6 +72,8 @@ export interface Alert extends ByClientClock {
   readonly renewedAt?: number;
   /** Present on a resolved alert of an intake: its last `senderRank`. A return with a higher rank pages. */
   readonly senderRank?: number;
+  /** Present on a resolved alert of an intake: the last `members` of its sender's group. A return with another member pages. */
+  readonly senderMembers?: readonly string[];
   /** Present on a firing alert that has paused an escalation by inhibiting its alerts. */
   readonly hasPausedEscalation?: true;
   /**

@@ -25,7 +25,7 @@ export const INTAKE_EFFECTS = [
   'opened',
   /** The alert was open already, and has got new annotations. */
   'updated',
-  /** The severity has risen, so a successor has replaced the alert. If a rank that is no label has risen, the alert stays. */
+  /** The severity has risen, so a successor has replaced the alert. After a higher rank that is no label, or a new member, the alert stays. */
   'raised',
   'closed',
   /** The sender's acknowledgement, or its withdrawal, was applied to the alert. */
@@ -42,6 +42,8 @@ export type IntakeEffect = (typeof INTAKE_EFFECTS)[number];
 export interface OpenAlert extends Pick<IntakeEvent, 'annotations' | 'id' | 'labels' | 'url'> {
   /** The `senderRank` of the last trigger that had one. */
   readonly senderRank?: number;
+  /** The `members` of the last trigger that had any. */
+  readonly members?: readonly string[];
   /** The rank of the last trigger's severity, if that is lower than the severity in `labels`. A rise from it pages. */
   readonly fallenRank?: number;
   readonly intake: string;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
-import { firingAlerts, KEYS, teamWithNode } from './team.ts';
+import { acknowledgeAll, acknowledgers, firingAlerts, KEYS, teamWithNode } from './team.ts';
 
 const key = KEYS.alertmanager;
 const WEB_1 = { alertname: 'HostDown', host: 'web-1', severity: 'warning' };
@@ -46,6 +46,24 @@ describe.runIf(hasAlertmanager)('Alertmanager', () => {
         expect.stringMatching(/^FIRING .*HostDown.*web-2/),
         expect.stringMatching(/^RESOLVED /),
       ]);
+    },
+  );
+
+  it.for(['pagerduty', 'opsgenie'] as const)(
+    'with %s_configs pages for a host that fails just as the acknowledged hosts recover',
+    async (channel) => {
+      const { team, node } = await teamWithNode();
+      const alertmanager = await Alertmanager.start(channel, { node, key });
+      for (const host of ['web-1', 'web-2', 'web-3']) await alertmanager.fire({ ...WEB_1, host });
+      await expect.poll(async () => (await team.sms(1)).at(-1)).toContain('web-3');
+      await acknowledgeAll(node);
+
+      await alertmanager.resolve({ ...WEB_1, host: 'web-3' });
+      expect(await acknowledgers(node)).toEqual(['ana']);
+
+      await alertmanager.replace([WEB_1, WEB_2], { ...WEB_1, host: 'db-1' });
+      expect(await acknowledgers(node)).toEqual([]);
+      await expect.poll(async () => (await team.sms(1)).at(-1)).toMatch(/^FIRING .*db-1/);
     },
   );
 

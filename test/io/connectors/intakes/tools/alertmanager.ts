@@ -22,6 +22,15 @@ const CHANNELS = {
 
 type Labels = Readonly<Record<string, string>>;
 
+function firing(labels: Labels, annotations: Labels): object {
+  const endsAt = new Date(Date.now() + 3_600_000).toISOString();
+  return { labels, annotations, startsAt: new Date().toISOString(), endsAt };
+}
+
+function resolved(labels: Labels): object {
+  return { labels, endsAt: new Date().toISOString() };
+}
+
 export class Alertmanager {
   readonly #url: string;
 
@@ -50,22 +59,26 @@ export class Alertmanager {
 
   /** Fires an alert, and waits until the intake has accepted the notification. */
   fire(labels: Labels, annotations: Labels = {}): Promise<void> {
-    const endsAt = new Date(Date.now() + 3_600_000).toISOString();
-    const startsAt = new Date().toISOString();
-    return this.#push({ labels, annotations, startsAt, endsAt });
+    return this.#push([firing(labels, annotations)]);
   }
 
   /** Resolves an alert, and waits until the intake has accepted the notification. */
   resolve(labels: Labels): Promise<void> {
-    return this.#push({ labels, endsAt: new Date().toISOString() });
+    return this.#push([resolved(labels)]);
   }
 
-  async #push(alert: object): Promise<void> {
+  /** Resolves alerts and fires another alert at once, and waits until the intake has accepted the notification. */
+  replace(ended: readonly Labels[], labels: Labels): Promise<void> {
+    return this.#push([firing(labels, {}), ...ended.map(resolved)]);
+  }
+
+  async #push(alerts: readonly object[]): Promise<void> {
     const before = await this.#accepted();
+    const generatorURL = 'https://prometheus.example.com/graph';
     const response = await fetch(`${this.#url}/api/v2/alerts`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
-      body: JSON.stringify([{ ...alert, generatorURL: 'https://prometheus.example.com/graph' }]),
+      body: JSON.stringify(alerts.map((alert) => ({ ...alert, generatorURL }))),
     });
     expect(response.status).toBe(200);
     await until(async () => (await this.#accepted()) > before);

@@ -95,3 +95,9 @@ export async function acknowledgers(node: Daemon): Promise<readonly string[]> {
   const acks = (await node.getWhenReady('/tocsin/v1/acks')) as readonly { author: string }[];
   return acks.map(({ author }) => author);
 }
+
+/** Acknowledges every alert of an intake, as Ana. */
+export async function acknowledgeAll(node: Daemon): Promise<void> {
+  const answer = await node.post('/tocsin/v1/acks', { filter: '{intake!=""}', author: 'ana' });
+  if (!answer.ok) throw new Error(`${answer.status}: ${await answer.text()}`);
+}
