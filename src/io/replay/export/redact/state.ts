@@ -6,7 +6,7 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
 import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
-import { withoutMachine } from '../../../../projections/fold/alerting/alerts/machines.ts';
+import { withoutMachine } from '../../../../projections/fold/alerting/alerts/any-machine.ts';
 import { MANY_GROUPS_TEXT } from '../../../../projections/fold/alerting/notifications/ack-notices.ts';
 import { importedKey } from '../../../../projections/fold/alerting/notifications/imported.ts';
 import {

@@ -4,7 +4,7 @@
  */
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import type { Alert } from '../../state/state.ts';
 
 export type AlertTexts = Pick<Alert, 'annotations' | 'labels'>;
@@ -23,7 +23,7 @@ const REVISION = String.raw`${GENERATED}{8,10}|[bcdf4-9]{5,7}|\d{8,10}`;
 /** Matches the ordinal of a StatefulSet's pod, or the random suffix of any other pod with the revision before it. */
 const POD_SUFFIX = new RegExp(String.raw`-(?:(?:(?:${REVISION})-)?${GENERATED}{5}|\d+)$`);
 
-const WORD_SEPARATORS = /[\s,;:/=()[\]'"]+|\.(?!\S)/;
+export const WORD_SEPARATORS = /[\s,;:/=()[\]'"]+|\.(?!\S)/;
 
 /** Matches a URL, which may lack its scheme, or an address with the port of HTTP or HTTPS. */
 const SERVICE_ADDRESS = /\/|:(?:80|443)$/;
@@ -46,38 +46,6 @@ export function isPathId(name: string, value: string): boolean {
 /** Returns the same name for all pods of a workload, such as `web-0`. A name without a generated suffix stays as it is. */
 export function firstPodOf(pod: string): string {
   return pod.replace(POD_SUFFIX, '-0');
-}
-
-/** Returns the labels that an alert would also have if its problem occurred on another machine. */
-export function withoutMachine(labels: Labels): Labels {
-  const kept: string[] = [];
-  const hasPod = labelValue(labels, 'pod') !== '';
-  for (const [name, value] of labelPairs(labels)) {
-    if (name === 'pod') kept.push(name, firstPodOf(value));
-    else if (name === 'series') kept.push(name, seriesWithoutMachine(value));
-    else if (isHostLabel(name, value)) kept.push(...withOnlyPort(name, value));
-    else if (!ID_LABELS.includes(name) || (isPathId(name, value) && !hasPod))
-      kept.push(name, value);
-  }
-  return kept;
-}
-
-/** Returns the label of a machine with its port as the value, or no label if it has no port. */
-function withOnlyPort(name: string, address: string): Labels {
-  const port = portOf(address);
-  return port === '' ? [] : [name, port];
-}
-
-function seriesWithoutMachine(series: string): string {
-  const [path = '', ...tags] = series.split(';');
-  const elements = path
-    .split('.')
-    .map((element, i, all) => (HOST_FOLDERS.includes(all[i - 1] ?? '') ? '*' : element));
-  const otherTags = tags.flatMap((tag) => {
-    const [name = ''] = tag.split('=', 1);
-    return isHostLabel(name, tag) ? withOnlyPort(name, tag).join('=') || [] : tag;
-  });
-  return [elements.join('.'), ...otherTags].join(';');
 }
 
 /** Whether an alert came through an intake. Messages go by the labels, because the alert's row may be gone. */
@@ -103,19 +71,4 @@ export function hostsOf({ annotations, labels }: AlertTexts): readonly string[] 
     hostInDescription(labelValue(annotations, 'description')),
     ...[...HOST_LABELS, 'source'].map((name) => labelValue(annotations, name)),
   ].filter((host) => /^[^\s/]+$/.test(host));
-}
-
-/**
- * Returns {@link senderSummaryOf} without the host and without numbers. The letters of a word with digits stay, because
- * `S3 is down` and `EC2 is down` are two problems.
- */
-export function summaryWithoutMachine(alert: AlertTexts): string {
-  const summary = senderSummaryOf(alert);
-  if (summary === '') return '';
-  const hostWords = new Set(hostsOf(alert).flatMap((host) => host.split(WORD_SEPARATORS)));
-  return summary
-    .split(WORD_SEPARATORS)
-    .map((word) => (hostWords.has(word) ? '' : word.replace(/\d[\d.]*/g, '')))
-    .filter((word) => word !== '')
-    .join(' ');
 }

@@ -10,12 +10,8 @@ import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
 import type { BundledSet } from '../../state/tables/notifications.ts';
-import {
-  hostsOf,
-  senderSummaryOf,
-  summaryWithoutMachine,
-  type AlertTexts,
-} from '../alerts/machines.ts';
+import { summaryWithoutMachine } from '../alerts/any-machine.ts';
+import { hostsOf, senderSummaryOf, type AlertTexts } from '../alerts/machines.ts';
 import { broadLikenessOf, environmentOf, likenessKey } from '../on-call/held-alerts.ts';
 import { isCall } from '../on-call/urgency.ts';
 import { isGsm, plainSms } from './sms-alphabet.ts';

@@ -19,7 +19,8 @@ import { sortInterruptibly, type Interruptible } from '../../state/store/interru
 import type { AckHold } from '../../state/tables/groups.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { ID_LABELS, summaryWithoutMachine, withoutMachine } from '../alerts/machines.ts';
+import { summaryWithoutMachine, withoutMachine } from '../alerts/any-machine.ts';
+import { ID_LABELS } from '../alerts/machines.ts';
 import { endAck, putAck } from './acks.ts';
 import { escalatesIn, policyOfGroup } from './directory.ts';
 

@@ -6,7 +6,7 @@ import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 
 export const RULES_OF_12 = {
   // Holds and bundles
-  /** Alike alerts differ only in the labels that name a machine: see `alerts/machines.ts`. */
+  /** Alike alerts differ only in the labels that name a machine: see `alerts/any-machine.ts`. */
   alikeMachines: { since: 12 },
   /** A set of a bundle is one problem, and a bundle names only as many sets as its channel can say whole. */
   bundledProblems: { since: 12 },
