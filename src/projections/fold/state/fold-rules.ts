@@ -27,6 +27,14 @@ export const FOLD_RULES = {
    */
   leapGrace: { since: 13 },
 
+  // Holds, bundles and teams
+  /** Holds and bundles compare machines by their names, and all other labels exactly: see `alerts/same-problem.ts`. */
+  sameProblem: { since: 13 },
+  /** A hold ends with the last alert that a person has acknowledged. The held alerts do not keep it alive. */
+  holdsEndWithAcks: { since: 13 },
+  /** After one round without an answer, the catch-all joins a team, and a reassigned alert goes back to its routes. */
+  oneRound: { since: 13 },
+
   // Intakes
   /** A trigger for a sender's group of alerts is a new problem if it lists an alert that the last trigger lacked. */
   senderGroupMembers: {

@@ -9,6 +9,7 @@ import {
   hasSpaceFor,
   shortestLineOf,
   statePrefixOf,
+  tellingLabelsOf,
   type Medium,
 } from '../../../../projections/fold/alerting/bundles/problems.ts';
 import { isSilent } from '../../../../projections/fold/alerting/on-call/urgency.ts';
@@ -62,7 +63,10 @@ export function* bundleSummaryOf(
     const examples = notification.alerts.filter((each) => set.examples.includes(each.fingerprint));
     named.push([set, yield* listingOf(examples)]);
   }
-  yield* phrases.prepare(named.map(([, examples]) => examples));
+  const [state, listings] = [delivery.state?.(), named.map(([, examples]) => examples)];
+  const firsts = listings.flatMap(({ kinds }) => kinds[0]?.first[0] ?? []);
+  const telling = state === undefined ? [] : tellingLabelsOf(state, firsts);
+  yield* phrases.prepare(listings, telling);
   const firing = notification.alerts.filter(({ resolved }) => !resolved);
   const note = yield* noteLinesOf(delivery, firing, phrases);
   // The note gets only the space that the sets leave.
@@ -82,7 +86,8 @@ export function* bundleSummaryOf(
     const lines = named.map(([set, { kinds }]) => {
       const alert = kinds[0]?.first[0];
       return (
-        prefixOf(set) + (alert ? shortestLineOf(set.count, alert) : counted(set.count, 'alert'))
+        prefixOf(set) +
+        (alert ? shortestLineOf(set.count, alert, telling) : counted(set.count, 'alert'))
       );
     });
     return hasSpaceFor(medium, lines) ? lines : lines.map((line) => oneLine(line, CUT_LINE_MAX));

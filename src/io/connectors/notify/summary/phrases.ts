@@ -126,8 +126,8 @@ export class Phrases {
   /** The names of the labels that make up a place, by alert name. */
   readonly #placeLabels = new Map<string, readonly string[]>();
   readonly #problems = new Map<NotifiedAlert, Problem>();
-  /** The names of further labels by which the route groups. They tell this message from the messages of other groups. */
-  readonly #groupedBy: readonly string[];
+  /** The names of further labels that tell this message from the messages of other groups, or the lines of a bundle apart. */
+  readonly #tellingLabels: string[];
   #hasOneKind = false;
   /** The headlines that several alerts of intakes share. */
   readonly #sharedHeadlines = new Set<string | undefined>();
@@ -142,11 +142,15 @@ export class Phrases {
       .filter(
         (name) => name !== 'alertname' && !CONTEXT_LABELS.includes(name) && !hidden.includes(name),
       );
-    this.#groupedBy = names.length > GROUP_LABELS_MAX ? [] : names;
+    this.#tellingLabels = names.length > GROUP_LABELS_MAX ? [] : names;
   }
 
   /** Chooses the labels that tell apart all alerts that the message names. Call this before any other method. */
-  *prepare(listings: readonly Listing[]): Interruptible<void> {
+  *prepare(
+    listings: readonly Listing[],
+    tellingLabels: readonly string[] = [],
+  ): Interruptible<void> {
+    this.#tellingLabels.push(...tellingLabels);
     const named = listings.flatMap(({ kinds }) => kinds.flatMap(({ first }) => first));
     const all = named.map(({ labels }) => labels);
     this.#hasOneKind = new Set(all.map(kindKey)).size === 1;
@@ -229,7 +233,7 @@ export class Phrases {
     const shown = [
       'alertname',
       ...needlessLabels(alert.labels),
-      ...(headline === undefined ? [...context, ...this.#groupedBy, ...places] : []),
+      ...(headline === undefined ? [...context, ...this.#tellingLabels, ...places] : []),
     ];
     const labels = [...labelPairs(name === PAGE_ALERT_NAME ? [] : alert.labels)]
       .filter(([label]) => !shown.includes(label))
@@ -256,7 +260,7 @@ export class Phrases {
     if (headline !== undefined && kind.count === 1) return headline;
     const name = nameOf(alert.labels);
     const places = this.#placesText(kind, max);
-    const context = [...kind.context, ...this.#groupedBy]
+    const context = [...kind.context, ...this.#tellingLabels]
       .filter((label) => this.#placeLabels.get(name)?.includes(label) !== true)
       .flatMap((label) => oneLine(labelValue(alert.labels, label)) || [])
       .join(', ');

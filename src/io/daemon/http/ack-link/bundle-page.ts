@@ -5,6 +5,11 @@
  */
 
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
+import {
+  tellingLabelsOf,
+  valuesText,
+} from '../../../../projections/fold/alerting/bundles/problems.ts';
+import type { Alert } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { existing } from '../../../../projections/fold/state/store/table.ts';
 import { CONTEXT_LABELS } from '../../../base/lib/text/alert-places.ts';
@@ -19,7 +24,7 @@ import { seenField } from './seen-alerts.ts';
 
 /** The most alerts that the page lists singly, and the most sets. The buttons of a set and of all alerts cover the rest. */
 const LISTED_MAX = { alerts: 2_000, sets: 500 };
-/** The alerts of a set are told apart by the labels in which this many of them differ. */
+/** The alerts of a set, and the sets, are told apart by the labels in which this many of them differ. */
 const COMPARED_MAX = 20;
 
 export function* bundlePage(data: PageData): Interruptible<string> {
@@ -27,7 +32,16 @@ export function* bundlePage(data: PageData): Interruptible<string> {
   // The sets with open alerts come first, so that nobody has to scroll past the acknowledged sets.
   const [openItems, doneItems]: [Markup[], Markup[]] = [[], []];
   let [open, listed, unlisted] = [0, 0, 0];
-  for (const [part, members] of yield* setsAmong(state, alerts)) {
+  const sets = yield* setsAmong(state, alerts);
+  const firsts = [...sets.values()]
+    .slice(0, COMPARED_MAX)
+    .map(([first = '']) => existing(state.alerts, first));
+  const telling = tellingLabelsOf(state, firsts);
+  const textOf = (alert: Alert, compared: readonly Alert[]): string => {
+    const [text, values] = [summaryOf(data, alert, compared), valuesText(alert.labels, telling)];
+    return text.includes(values) ? text : `${text} (${values})`;
+  };
+  for (const [part, members] of sets) {
     const compared = members.slice(0, COMPARED_MAX).map((each) => existing(state.alerts, each));
     const isListed = openItems.length + doneItems.length < LISTED_MAX.sets;
     const lines: Markup[] = [];
@@ -39,7 +53,7 @@ export function* bundlePage(data: PageData): Interruptible<string> {
       if (isOpen) openInSet++;
       if (!isListed || (lines.length > 0 && listed >= LISTED_MAX.alerts)) continue;
       listed++;
-      const text = summaryOf(data, existing(state.alerts, fingerprint), compared);
+      const text = textOf(existing(state.alerts, fingerprint), compared);
       const status = isOpen
         ? button(fingerprint, 'Acknowledge')
         : html`<p class="good">Acknowledged by ${oneLine(ack.author)}</p>`;
@@ -53,7 +67,7 @@ export function* bundlePage(data: PageData): Interruptible<string> {
       const first = existing(state.alerts, members[0] ?? '');
       const texts = {
         name: setName(first.labels),
-        example: summaryOf(data, first, compared),
+        example: textOf(first, compared),
       };
       items.push(setItem(part, texts, { all: members.length, open: openInSet }, lines));
     }

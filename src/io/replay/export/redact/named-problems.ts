@@ -1,7 +1,7 @@
 /** Redacts the problems that a channel has named. They decide how long the channel's next page waits for a bundle. */
 
 import type { Labels } from '../../../../commands/labels.ts';
-import { problemOf } from '../../../../projections/fold/alerting/bundles/news.ts';
+import { problemHashOf } from '../../../../projections/fold/alerting/bundles/news.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { entries } from '../../../../projections/fold/state/store/table.ts';
 import type { NamedProblem } from '../../../../projections/fold/state/tables/on-call/allowances.ts';
@@ -14,11 +14,14 @@ import type { Redactor } from './redactors.ts';
 export function namedProblemsOf(state: State): Redactor<readonly NamedProblem[]> {
   const labelsOf = new Map<string, Labels>();
   for (const [, alert] of entries(state.alerts))
-    labelsOf.set(problemOf(state, alert), alert.labels);
+    labelsOf.set(problemHashOf(state, alert), alert.labels);
   return (named, { names }) =>
     named.flatMap(({ at, problem }) => {
       const labels = labelsOf.get(problem);
       if (labels === undefined) return [];
-      return { at, problem: problemOf(state, { labels: names.labels(labels), annotations: [] }) };
+      return {
+        at,
+        problem: problemHashOf(state, { labels: names.labels(labels), annotations: [] }),
+      };
     });
 }

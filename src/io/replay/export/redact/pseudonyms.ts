@@ -22,6 +22,11 @@ import {
   isPathId,
   portOf,
 } from '../../../../projections/fold/alerting/alerts/machines.ts';
+import {
+  alikeMachine,
+  isAddress,
+  isExporterPod,
+} from '../../../../projections/fold/alerting/alerts/same-problem.ts';
 import { SEVERITY_WORDS } from '../../../../projections/fold/alerting/alerts/severity-ranks.ts';
 import { SCHEDULE_GAP } from '../../../../projections/fold/alerting/on-call/schedules/gap-alert.ts';
 import {
@@ -59,6 +64,9 @@ const KEPT = new Set([
   REASSIGNED_RECEIVER,
 ]);
 
+/** Makes a pseudonym look like an IP address. It has no dots, because it may be a part of a series name. */
+const ADDRESS_MARK = 'ip-0-0-0-0';
+
 export class Pseudonyms {
   /** True in the subclass that leaves names as they are. */
   readonly keepsNames: boolean = false;
@@ -70,6 +78,8 @@ export class Pseudonyms {
   readonly #divided = new Map<string, CaptureInPart & { readonly value: string }>();
   /** The names of the labels whose values are kept (`--keep`). */
   readonly #keptLabels: ReadonlySet<string>;
+  /** A number for each kind of machine, by the name that all alike machines share. */
+  readonly #kindsOfMachines = new Map<string, number>();
   #hasHolds = false;
 
   constructor(keptLabels: ReadonlySet<string>) {
@@ -100,15 +110,32 @@ export class Pseudonyms {
     return name;
   }
 
-  /** Builds a new pseudonym. A hold compares alerts by ports, and by the form of a URL and of a pod's name, so these stay. */
+  /**
+   * Builds a new pseudonym that a hold treats like the original. So the pseudonyms of two machines or pods are alike exactly
+   * if their names are alike. Ports stay, and so does the form of a URL and of an IP address.
+   */
   #inSameForm(kind: string, text: string, prefix: string, count: number): string {
     const name = `${prefix}-${count}`;
     if (!this.#hasHolds) return name;
-    if (isHostLabel(kind, text)) return name + portOf(text);
+    // Any part of a series name may be captured as a host.
+    if (isHostLabel(kind, text) || kind === 'part') {
+      const middle = isAddress(text) ? ADDRESS_MARK : this.#lettersOf(alikeMachine(text));
+      return `${prefix}-${middle}-${count}${portOf(text)}`;
+    }
     if (isHostLabel(kind, '') || isPathId(kind, text)) return `${name}/`;
     if (kind !== 'pod') return name;
     const first = firstPodOf(text);
-    return first.endsWith('-0') ? `${this.of('workload', `${first}*`)}-${count}` : `pod${count}`;
+    const mark = isAddress(text) ? `-${ADDRESS_MARK}` : isExporterPod(text) ? '-exporter' : '';
+    return first.endsWith('-0')
+      ? `${this.of('workload', `${first}*`)}${mark}-${count}`
+      : `pod${count}${mark}`;
+  }
+
+  /** Returns the letters, such as `b`, that stand for one kind of machine. Numbers would not tell two kinds apart. */
+  #lettersOf(machine: string): string {
+    const number = this.#kindsOfMachines.get(machine) ?? this.#kindsOfMachines.size;
+    this.#kindsOfMachines.set(machine, number);
+    return String(number).replace(/\d/g, (digit) => 'abcdefghij'.charAt(Number(digit)));
   }
 
   /** Keeps what a hold needs to recognise a machine. Call it before any pseudonym is assigned. */

@@ -6,13 +6,13 @@
 import type { Config } from '../../../../commands/config/config.ts';
 import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
 import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
-import { withoutMachine } from '../../../../projections/fold/alerting/alerts/any-machine.ts';
 import { MANY_GROUPS_TEXT } from '../../../../projections/fold/alerting/notifications/ack-notices.ts';
 import { importedKey } from '../../../../projections/fold/alerting/notifications/imported.ts';
 import {
   digestTimer,
   integrationOfTimer,
 } from '../../../../projections/fold/alerting/on-call/digest-windows.ts';
+import { likenessOf } from '../../../../projections/fold/alerting/on-call/held-alerts.ts';
 import { sizeOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
 import { expressionCheckKey } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
 import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
@@ -198,7 +198,9 @@ const GROUP: Redactors<Group, RowContext> = {
     },
     severity: field.valueOfLabel('severity'),
     environment: labels,
-    sharedLabels: (shared, { names }) => withoutMachine(names.labels(shared)),
+    sharedLabels: (shared, { names, state }) =>
+      likenessOf(state, { labels: names.labels(shared), annotations: [], origin: null })
+        .sharedLabels,
     // A redacted alert has no summary.
     summaryHash: omit,
     author: field.ACK.author,

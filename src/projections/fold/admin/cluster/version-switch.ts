@@ -19,7 +19,8 @@ export function* switchVersion(
   setReducers(tx, command, build);
   const isNew = (rule: FoldRule): boolean => !hasRule(before, rule) && hasRule(tx, rule);
   if (isNew('steps')) yield* upgradeConditions(tx);
-  if (isNew('alikeEnvironments') || isNew('alikeMachines')) yield* narrowHolds(tx);
+  if (isNew('alikeEnvironments') || isNew('alikeMachines') || isNew('sameProblem'))
+    yield* narrowHolds(tx);
   yield* shortenImported(tx);
   yield* countCheckAlerts(tx);
 }

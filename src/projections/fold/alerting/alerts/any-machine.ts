@@ -16,9 +16,16 @@ import {
   WORD_SEPARATORS,
   type AlertTexts,
 } from './machines.ts';
+import type { Problem } from './same-problem.ts';
+
+export function problemOnAnyMachine(alert: AlertTexts): Problem {
+  // The sender of an intake may number its problems with `id` or `uid`. Only the summary then says what is wrong.
+  const hasId = ID_LABELS.some((name) => labelValue(alert.labels, name) !== '');
+  return { labels: withoutMachine(alert.labels), words: hasId ? summaryWithoutMachine(alert) : '' };
+}
 
 /** Returns the labels that an alert would also have if its problem occurred on another machine. */
-export function withoutMachine(labels: Labels): Labels {
+function withoutMachine(labels: Labels): Labels {
   const kept: string[] = [];
   const hasPod = labelValue(labels, 'pod') !== '';
   for (const [name, value] of labelPairs(labels)) {

@@ -1,7 +1,4 @@
-/**
- * Tells the parts of an alert that name a machine from the parts that name a problem. Each list here says what may be
- * ignored. So a label that nobody thought of makes two alerts different, which costs a page too many.
- */
+/** Finds the labels and annotations in which an alert names its machine or its pod. */
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
@@ -10,7 +7,7 @@ import type { Alert } from '../../state/state.ts';
 export type AlertTexts = Pick<Alert, 'annotations' | 'labels'>;
 
 /** The labels, and the tags of a series, that name a machine. */
-const HOST_LABELS = ['host', 'hostname', 'node', 'instance'];
+export const HOST_LABELS = ['host', 'hostname', 'node', 'instance'];
 /** The labels in which Kubernetes identifies a pod or a container. A sender may use them for any other id. */
 export const ID_LABELS = ['id', 'uid'];
 /** In the name of a series, the path element after one of these elements names a machine. */

@@ -28,6 +28,7 @@ import {
   problemKeyOf,
   shortestLineOf,
   statePrefixOf,
+  tellingLabelsOf,
   type Medium,
 } from './problems.ts';
 
@@ -99,7 +100,7 @@ export function* bundleContent(
   const isNews = newsTestOf(tx, isQuiet ? undefined : tx.get('allowances', integration)?.pages);
   const ranked = (yield* rankedSets(candidates, isNews)).slice(0, NAMED_SETS_MAX);
   const isByProblem = hasRule(tx, 'bundledProblems');
-  const fitting = isByProblem ? setsThatFit(ranked, medium) : ranked;
+  const fitting = isByProblem ? setsThatFit(tx, ranked, medium) : ranked;
   const chosen = candidates.filter((set) => fitting.includes(set));
   const [firing, resolved, unnamed]: [string[], string[], string[]] = [[], [], []];
   for (const set of all) {
@@ -198,9 +199,17 @@ function* rankedSets(
 }
 
 /** Returns as many of the first sets as the message has space for, and at least one. */
-function setsThatFit(sets: readonly AlertSet[], medium: Medium): readonly AlertSet[] {
+function setsThatFit(
+  tx: Transaction,
+  sets: readonly AlertSet[],
+  medium: Medium,
+): readonly AlertSet[] {
+  const telling = tellingLabelsOf(
+    tx,
+    sets.map((set) => set.alerts[0]),
+  );
   const lines = sets.map(
-    (set) => statePrefixOf(set) + shortestLineOf(set.alerts.length, set.alerts[0]),
+    (set) => statePrefixOf(set) + shortestLineOf(set.alerts.length, set.alerts[0], telling),
   );
   return sets.filter((_, i) => i === 0 || hasSpaceFor(medium, lines.slice(0, i + 1)));
 }
@@ -220,7 +229,7 @@ function* onSpareLines(chosen: readonly AlertSet[]): Interruptible<readonly Line
  * begins with the most common problem.
  */
 function* byProblem(set: AlertSet, lines: number): Interruptible<readonly Line[]> {
-  const problems = yield* groupByInterruptibly(set.alerts, problemOf);
+  const problems = yield* groupByInterruptibly(set.alerts, wordsOf);
   const parts = yield* sortInterruptibly([...problems.values()], (a, b) => a.length - b.length);
   const rest = parts
     .slice(lines - 1)
@@ -232,7 +241,7 @@ function* byProblem(set: AlertSet, lines: number): Interruptible<readonly Line[]
 }
 
 /** Returns the summary of an intake's alert without the words that have a digit, which usually name a host or a value. */
-function problemOf({ annotations, labels }: NotifiedAlert): string {
+function wordsOf({ annotations, labels }: NotifiedAlert): string {
   if (!hasBorrowedName(labels)) return '';
   const words = labelValue(annotations, 'summary').slice(0, PROBLEM_MAX).split(' ');
   const host = labelValue(labels, 'host');

@@ -19,7 +19,7 @@ export function newsTestOf(
   allowance: Allowance | undefined,
 ): (alert: AlertTexts) => boolean {
   const known = new Set(stillNamed(tx, allowance).map(({ problem }) => problem));
-  return (alert) => known.size === 0 || !known.has(problemOf(tx, alert));
+  return (alert) => known.size === 0 || !known.has(problemHashOf(tx, alert));
 }
 
 /** Whether a page is news. A page without an open alert, such as a fallback after an acknowledgement, counts as news. */
@@ -42,7 +42,7 @@ export function namedAfter(
   alerts: readonly NotifiedAlert[],
 ): readonly NamedProblem[] {
   const firing = alerts.slice(0, READ_MAX).filter(({ resolved }) => !resolved);
-  const problems = new Set(firing.map((alert) => problemOf(tx, alert)));
+  const problems = new Set(firing.map((alert) => problemHashOf(tx, alert)));
   return [
     ...stillNamed(tx, allowance).filter(({ problem }) => !problems.has(problem)),
     ...[...problems].sort().map((problem) => ({ problem, at: tx.at })),
@@ -54,6 +54,6 @@ function stillNamed(tx: Transaction, allowance: Allowance | undefined): readonly
 }
 
 /** Returns the hash under which a channel remembers the problem of an alert. */
-export function problemOf(state: Pick<State, 'reducers'>, alert: AlertTexts): string {
+export function problemHashOf(state: Pick<State, 'reducers'>, alert: AlertTexts): string {
   return hashOf([problemKeyOf(state, alert)]);
 }

@@ -11,8 +11,20 @@ import { hasRule } from '../../state/fold-rules.ts';
 import type { State } from '../../state/state.ts';
 import type { BundledSet } from '../../state/tables/notifications.ts';
 import { summaryWithoutMachine } from '../alerts/any-machine.ts';
-import { hostsOf, senderSummaryOf, type AlertTexts } from '../alerts/machines.ts';
-import { broadLikenessOf, environmentOf, likenessKey } from '../on-call/held-alerts.ts';
+import {
+  HOST_LABELS,
+  hostsOf,
+  ID_LABELS,
+  senderSummaryOf,
+  type AlertTexts,
+} from '../alerts/machines.ts';
+import { problemOf, TEXT_LABELS } from '../alerts/same-problem.ts';
+import {
+  broadLikenessOf,
+  ENVIRONMENT_LABELS,
+  environmentOf,
+  likenessKey,
+} from '../on-call/held-alerts.ts';
 import { isCall } from '../on-call/urgency.ts';
 import { isGsm, plainSms } from './sms-alphabet.ts';
 
@@ -36,21 +48,75 @@ const PREFIX_WORDS = {
   ended: 'Ended without a recovery',
 };
 
+/** The labels that a line shows as the severity, the environment or the place, or that only repeat the summary. */
+const SHOWN_LABELS = new Set([
+  ...ENVIRONMENT_LABELS,
+  ...HOST_LABELS,
+  ...ID_LABELS,
+  ...TEXT_LABELS,
+  'pod',
+  'series',
+  'severity',
+]);
+/** The most further labels that a line shows. More would crowd out the problem. */
+const TELLING_LABELS_MAX = 2;
+
 export type Medium = 'text' | 'sms' | 'speech';
 
-/**
- * Returns a text that is equal exactly for the alerts of one problem. They have the same name, severity and environment.
- * At an intake, they also have the same summary, apart from the host and numbers. Each page by hand is a problem of its own.
- */
+/** Returns a text that is equal exactly for the alerts of one problem. */
 export function problemKeyOf(state: Pick<State, 'reducers'>, alert: AlertTexts): string {
+  return hasRule(state, 'sameProblem')
+    ? JSON.stringify(problemOf(alert))
+    : formerProblemKeyOf(state, alert);
+}
+
+/**
+ * Before the fold rule `sameProblem`, the alerts of a problem share only their name, severity and environment. At an intake,
+ * they also have the same summary, apart from the host and numbers. Each page by hand is a problem of its own.
+ */
+function formerProblemKeyOf(state: Pick<State, 'reducers'>, alert: AlertTexts): string {
   const key = likenessKey(broadLikenessOf(state, { labels: alert.labels }));
   if (!hasRule(state, 'bundledProblems')) return key;
   const isPageByHand = labelValue(alert.labels, 'alertname') === PAGE_ALERT_NAME;
   return key + (isPageByHand ? labelValue(alert.labels, 'id') : summaryWithoutMachine(alert));
 }
 
-/** Returns the shortest line that names a set. `alert` is the first alert of the set. */
-export function shortestLineOf(count: number, alert: AlertTexts): string {
+/**
+ * Returns the names of the labels, such as `job`, that tell apart the problems of alerts with the same name. Each of
+ * `alerts` stands for one problem. The labels that every line shows anyway are left out.
+ */
+export function tellingLabelsOf(
+  state: Pick<State, 'reducers'>,
+  alerts: readonly AlertTexts[],
+): readonly string[] {
+  if (!hasRule(state, 'sameProblem')) return [];
+  const all = alerts.map((alert) => problemOf(alert).labels);
+  const names = new Set<string>();
+  for (const labels of all) {
+    const name = labelValue(labels, 'alertname');
+    const namesakes = all.filter((other) => labelValue(other, 'alertname') === name);
+    for (const [label, value] of labelPairs(labels)) {
+      if (SHOWN_LABELS.has(label) || names.size === TELLING_LABELS_MAX) continue;
+      if (namesakes.some((other) => labelValue(other, label) !== value)) names.add(label);
+    }
+  }
+  return [...names];
+}
+
+/** Returns the values that an alert has in some labels, such as `checkout, /var`. */
+export function valuesText(labels: Labels, names: readonly string[]): string {
+  return names.flatMap((name) => cut(labelValue(labels, name), 'place') || []).join(', ');
+}
+
+/**
+ * Returns the shortest line that names a set. `alert` is the first alert of the set, and `tellingLabels` is the result of
+ * {@link tellingLabelsOf}.
+ */
+export function shortestLineOf(
+  count: number,
+  alert: AlertTexts,
+  tellingLabels: readonly string[],
+): string {
   const { labels } = alert;
   const [name, summary] = [labelValue(labels, 'alertname'), senderSummaryOf(alert)];
   const hasOwnName = summary === '' || name !== labelValue(labels, INTAKE_LABEL);
@@ -61,6 +127,7 @@ export function shortestLineOf(count: number, alert: AlertTexts): string {
   const context = [
     cut(labelValue(labels, 'severity'), 'word'),
     cut(environmentText(labels), 'environment'),
+    valuesText(labels, tellingLabels),
     problem.includes(place) ? '' : place,
   ].filter((part) => part !== '');
   const start = count === 1 ? '' : `${count} alerts such as `;

@@ -3,6 +3,7 @@
  * its groups that has a policy holds it. `ack-holds.ts` begins and ends the holds.
  */
 
+import { INTAKE_ID_LABEL } from '../../../../commands/input/intakes.ts';
 import {
   fingerprint as hashOf,
   labelPairs,
@@ -19,13 +20,14 @@ import { sortInterruptibly, type Interruptible } from '../../state/store/interru
 import type { AckHold } from '../../state/tables/groups.ts';
 import type { Ack } from '../../state/tables/on-call/acks.ts';
 import type { Transaction } from '../../state/transaction.ts';
-import { summaryWithoutMachine, withoutMachine } from '../alerts/any-machine.ts';
-import { ID_LABELS } from '../alerts/machines.ts';
+import { problemOnAnyMachine } from '../alerts/any-machine.ts';
+import { isOfIntake, type AlertTexts } from '../alerts/machines.ts';
+import { problemOf, TEXT_LABELS, type Problem } from '../alerts/same-problem.ts';
 import { endAck, putAck } from './acks.ts';
 import { escalatesIn, policyOfGroup } from './directory.ts';
 
 /** The labels that commonly tell staging from production, or one site from another. */
-const ENVIRONMENT_LABELS = ['cluster', 'env', 'environment', 'namespace', 'region', 'stage'];
+export const ENVIRONMENT_LABELS = ['cluster', 'env', 'environment', 'namespace', 'region', 'stage'];
 
 /** What alike alerts have in common. */
 export type Likeness = Pick<
@@ -33,28 +35,37 @@ export type Likeness = Pick<
   'alertname' | 'environment' | 'severity' | 'sharedLabels' | 'summaryHash'
 >;
 
-/** Returns the likeness of an alert. Alerts are alike if they report the same problem, on any machine. */
+/** The alerts of an intake are alike only if these labels are equal too, so that each new id of a sender pages. */
+const SENDERS_LABELS = [INTAKE_ID_LABEL, ...TEXT_LABELS];
+
+/** Returns the likeness of an alert. Alerts are alike if they report the same problem: see `alerts/same-problem.ts`. */
 export function likenessOf(
   state: Pick<State, 'reducers'>,
   alert: Pick<Alert, 'annotations' | 'labels' | 'origin'>,
 ): Likeness {
   if (!hasRule(state, 'alikeMachines')) return broadLikenessOf(state, alert);
-  const { labels } = alert;
-  // The sender of an intake may number its problems with `id` or `uid`. Only the summary then says what is wrong.
-  const hasId = ID_LABELS.some((name) => labelValue(labels, name) !== '');
-  const summary = hasId ? summaryWithoutMachine(alert) : '';
+  const { labels, words } = hasRule(state, 'sameProblem')
+    ? heldProblemOf(alert)
+    : problemOnAnyMachine(alert);
   return {
     alertname: labelValue(labels, 'alertname'),
     severity: labelValue(labels, 'severity'),
-    sharedLabels: withoutMachine(labels),
-    ...(summary !== '' && { summaryHash: hashOf([summary]) }),
+    sharedLabels: labels,
+    ...(words !== '' && { summaryHash: hashOf([words]) }),
   };
 }
 
+function heldProblemOf(alert: AlertTexts): Problem {
+  const problem = problemOf(alert);
+  if (!isOfIntake(alert.labels)) return problem;
+  const exact = [...labelPairs(alert.labels)].filter(([name]) => SENDERS_LABELS.includes(name));
+  return { ...problem, labels: labelsFrom([...labelPairs(problem.labels), ...exact]) };
+}
+
 /**
- * Returns only the name, the severity and the environment of an alert. Bundles and the search of incidents compare alerts
- * by these, and so do holds without the fold rule `alikeMachines`. Without `origin`, the id that an intake has given the
- * alert is ignored.
+ * Returns only the name, the severity and the environment of an alert. The search of incidents compares alerts by these,
+ * and so do the holds and bundles of older reducer versions. Without `origin`, the id that an intake has given the alert is
+ * ignored.
  */
 export function broadLikenessOf(
   state: Pick<State, 'reducers'>,

@@ -101,9 +101,9 @@ export interface AckHold {
   readonly severity: string;
   /** Only in reducer version 11: the labels, such as `env`, that name the environment of the alerts, if they have any. */
   readonly environment?: Labels;
-  /** Since reducer version 12: the labels of the alerts, without the parts that name a machine. */
+  /** Since reducer version 12: the labels of the alerts, without the parts in which alike machines differ. */
   readonly sharedLabels?: Labels;
-  /** For the alerts of an intake that have the label `id` or `uid`: a hash of their summary without host and numbers. */
+  /** For the alerts of an intake: a hash of what their sender says is wrong. */
   readonly summaryHash?: string;
   readonly author: string;
   readonly comment: string;
