@@ -1,7 +1,7 @@
 /**
  * Begins and ends holds. Under a policy with `ack_hold`, an acknowledgement by hand covers the incident for a bounded
  * time: it begins a hold, which acknowledges the alike alerts of the group that fire later. Alerts are alike if they
- * differ only in the machine that they name: see `likenessOf`.
+ * report the same problem: see `likenessOf`.
  *
  * A hold is stored in the row of its group, and needs no timer: the acknowledgement of each held alert expires at the
  * end of the hold, and the alert then escalates like any alert whose acknowledgement has expired.
@@ -12,6 +12,7 @@ import type { Flush } from '../../../../commands/notifications/decisions.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { groupOf } from '../../state/match/routing.ts';
 import type { Alert, Group } from '../../state/state.ts';
+import { addToList } from '../../state/store/collections.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import type { AckHold } from '../../state/tables/groups.ts';
@@ -120,12 +121,12 @@ export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): In
       }
       const isTakenOver = own.some(({ takenFrom }) => takenFrom === hold.author);
       const isEdited = hold.author === author && hold.begunBy.some((each) => alerts.has(each));
-      if (isTakenOver || isEdited)
-        holds[holds.indexOf(hold)] = {
-          ...hold,
-          ...terms,
-          begunBy: isTakenOver ? [...alerts] : hold.begunBy,
-        };
+      const begunBy = hasRule(tx, 'holdsEndWithAcks')
+        ? [...new Set([...hold.begunBy, ...alerts])]
+        : isTakenOver
+          ? [...alerts]
+          : hold.begunBy;
+      holds[holds.indexOf(hold)] = { ...hold, ...((isTakenOver || isEdited) && terms), begunBy };
     }
     setHolds(tx, key, [...holds, ...begun]);
     changed.set(group, begun);
@@ -190,8 +191,8 @@ export function* endHolds(
 }
 
 /**
- * Updates the holds of a group after a tick. A hold ends if none of its alerts fires, so an alert that returns later
- * pages again. A held alert that is muted does not count: a host under maintenance would keep the hold alive.
+ * Updates the holds of a group after a tick. A hold ends if none of the alerts fires that people have acknowledged, and its
+ * held alerts then page. If such an alert has dipped since the last tick, it is held now, and still counts unless it is muted.
  *
  * A silenced alert leaves its hold. The author is not told of it, so it must page when its silence ends.
  */
@@ -205,7 +206,8 @@ export function* tickHolds(
   const holds = runningHolds(tx, group).map((hold) => ({ ...hold, announced: [] as string[] }));
   const begunBy = new Set(holds.flatMap((hold) => hold.begunBy));
   const holdsByLikeness = byLikeness(holds);
-  const alive = new Set<AckHold>();
+  const endsWithAcks = hasRule(tx, 'holdsEndWithAcks');
+  const alive = new Map<AckHold, string[]>();
   const { silenced } = yield* mutedAmong(group.alerts, muted);
   // Sort the alerts, because their order in a group differs between members.
   for (const fingerprint of yield* sortInterruptibly(group.alerts, compareStrings)) {
@@ -218,11 +220,14 @@ export function* tickHolds(
     if (hold === undefined && ack.isHeld === true && hasRule(tx, 'alikeMachines'))
       yield* reviewHeld(tx, [fingerprint]);
     if (hold === undefined || (ack.isHeld === true && isMuted.has(fingerprint))) continue;
-    // An acknowledgement from before the hold belongs to an earlier incident.
-    if (ack.at >= hold.since || begunBy.has(fingerprint)) alive.add(hold);
+    // Without the fold rule, every alert counts that was acknowledged or held since the hold began.
+    if (begunBy.has(fingerprint) || (!endsWithAcks && ack.at >= hold.since))
+      addToList(alive, hold, fingerprint);
     if (ack.isHeld === true && listed.has(fingerprint)) hold.announced.push(fingerprint);
   }
-  const kept = holds.filter((each) => alive.has(each));
+  const kept = holds
+    .filter((hold) => alive.has(hold))
+    .map((hold) => (endsWithAcks ? { ...hold, begunBy: alive.get(hold) ?? [] } : hold));
   yield* keepHolds(tx, key, kept);
 }
 

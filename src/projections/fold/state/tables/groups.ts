@@ -112,7 +112,10 @@ export interface AckHold {
   readonly until: number;
   /** When the acknowledgement that began the hold expires; 0 if it lasts until its alert resolves. */
   readonly ackExpiresAt: number;
-  /** The alerts whose acknowledgement began the hold, or took it over. */
+  /**
+   * The alerts that people have acknowledged since the hold began, and that every tick since then has found firing. Before
+   * reducer version 13: the alerts whose acknowledgement began the hold, or took it over.
+   */
   readonly begunBy: readonly string[];
   /** The held alerts that the group's last tick listed as firing. They need no further announcement. */
   readonly announced: readonly string[];
