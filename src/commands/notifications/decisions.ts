@@ -206,7 +206,7 @@ export const flushSchema = record(
      * The keys of the integrations whose delivery deadlines have passed with this decision; absent if there are none.
      */
     overdue: list(text(LIMITS.integrationKey), VERDICTS_MAX),
-    /** The firing alerts that also go to their catch-alls, because their team can wake nobody; absent if there are none. */
+    /** The firing alerts that also go to their catch-alls, because their team cannot be reached; absent if there are none. */
     toCatchAll: fingerprints,
     /** The alerts that leave this group of a catch-all, because their team can wake somebody again; absent if there are none. */
     fromCatchAll: fingerprints,

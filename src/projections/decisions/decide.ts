@@ -230,7 +230,8 @@ function* flushOf(
         (each) => each.notify || each.reason === HELD || each.reason === STILL_SENDING,
       );
     if (overdue.length > 0) about = { ...about, overdue };
-    const toCatchAll = hasCatchAlls ? yield* catchAlls.joining(group, node, triggering) : [];
+    const next = plan.change?.next ?? undefined;
+    const toCatchAll = hasCatchAlls ? yield* catchAlls.joining(group, node, triggering, next) : [];
     if (toCatchAll.length > 0) about = { ...about, toCatchAll };
     if (fromCatchAll.length > 0) about = { ...about, fromCatchAll };
     if (plan.change !== undefined) about = { ...about, escalation: plan.change };

@@ -263,7 +263,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       },
       ack_hold: {
         title: 'Hold similar alerts for',
-        help: 'After an acknowledgement, the same problem on another host or pod sends only a quiet message. If this is empty, each new alert pages.',
+        help: 'After an acknowledgement, the same problem on an alike host or pod, such as web-2 after web-1, sends only a quiet message. If this is empty, each new alert pages.',
         proposal: '1h',
       },
       ack_timeout: {

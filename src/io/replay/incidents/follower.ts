@@ -12,6 +12,7 @@ import { hasTemplates } from '../../../projections/fold/state/tables/alerts.ts';
 import { DAY_MS } from '../../base/lib/time/durations.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
+import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { isTestPage, type Incident } from './incident.ts';
@@ -119,7 +120,7 @@ export class IncidentFollower {
       case 'rerouted': {
         const { cause, fingerprint, policy } = event;
         const policies = this.#latest.get(fingerprint)?.incident.policies;
-        if (cause === 'team-unreachable' && policy !== '' && policies?.includes(policy) === false)
+        if (joinsCatchAll(cause) && policy !== '' && policies?.includes(policy) === false)
           policies.push(policy);
         return;
       }

@@ -31,6 +31,7 @@ import { recipientWords } from '../../service/queries/wording/sentences.ts';
 import { deferredText } from '../../service/queries/wording/waiting.ts';
 import { breachWords, readingText } from '../checks/breach-words.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
+import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import {
   definitionOf,
   detailText,
@@ -264,7 +265,7 @@ export class AlertStory {
   }
 
   onEscalation(event: OnCallEvent, state: AlertingState | null): void {
-    if (event.what === 'rerouted' && event.cause === 'team-unreachable')
+    if (event.what === 'rerouted' && joinsCatchAll(event.cause))
       this.#receivers = this.#receiversIn(state);
     this.#lines.add(event, this.#trail.take(event));
   }

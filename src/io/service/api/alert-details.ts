@@ -139,7 +139,7 @@ export const alertDetailsSchema = z.lazy(() =>
       .literal(true)
       .optional()
       .describe(
-        'Present if the subscriptions with `otherwise` have the alert too, because its team could wake nobody.',
+        'Present if the subscriptions with `otherwise` have the alert too, because its team could wake nobody, or did not answer for a whole round.',
       ),
     reassigned: z
       .object({ to: z.string(), author: z.string(), at: time })

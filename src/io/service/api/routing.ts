@@ -97,7 +97,7 @@ const takenRouteSchema = routeSchema.extend({
     .literal(true)
     .optional()
     .describe(
-      'Present if this subscription has `otherwise`, and takes the alert only because the subscriptions to which it yields can wake nobody now.',
+      'Present if this subscription has `otherwise`, and takes the alert only because the subscriptions to which it yields can wake nobody now, or have not answered for a whole round.',
     ),
   mutedBy: z
     .array(z.object({ kind: z.enum(['inhibition', 'interval', 'silence']), subject: z.string() }))

@@ -404,11 +404,14 @@ type ReassignmentChanged = Omit<StepRequested, 'kind'> & { readonly policy: stri
 type CatchAllChanged = Pick<StepRequested, 'fingerprint' | 'labels'> & {
   readonly kind: 'catchAllChanged';
   readonly policy: string;
-  readonly isJoining: boolean;
+  readonly cause: CatchAllCause;
 };
 
+/** Why an alert has joined its catch-alls, or has left them (`team-reachable`). */
+export type CatchAllCause = 'team-unreachable' | 'team-unanswered' | 'team-reachable';
+
 /** What is wrong with the policy to which an alert was reassigned. */
-export type ReassignmentEndCause = 'deleted' | 'lowered' | 'unstaffed';
+export type ReassignmentEndCause = 'deleted' | 'lowered' | 'unstaffed' | 'unanswered';
 
 type OverrideChanged = {
   readonly schedule: string;

@@ -58,7 +58,7 @@ export interface Story {
   readonly requester: string;
   /** Who has reassigned the alerts to the policy that sends the message. Empty if nobody has. */
   readonly reassigner: string;
-  /** Whether a step of a catch-all sends the message, and only because the team of its alerts could wake nobody. */
+  /** Whether a step of a catch-all sends the message, and only because the team of its alerts could not be reached. */
   readonly isForOtherTeam: boolean;
   readonly note: NoteLines;
   /** Absent unless the message has unacknowledged alerts whose acknowledgement has expired. */
@@ -348,7 +348,7 @@ export function ownerLines(story: Story): readonly string[] {
   const hasIt = `${whoHas(owners, notification)} it.`;
   if (onCall?.heldUntil === undefined) return [hasIt];
   const until = timeText(onCall.heldUntil, decidedAt, story.phrases.zone);
-  return [`${hasIt} No page for it until ${until}.`];
+  return [`${hasIt} It pages at ${until} at the latest.`];
 }
 
 /** Returns words such as `ben has` or `ana, ben have`, and `You have` if the reader is the only owner. */
@@ -406,7 +406,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const endOfHold =
     hasHeld && story.owners === ''
       ? [
-          `Held alerts page at ${timeText(heldUntil, story.notification.decidedAt, phrases.zone)}, unless somebody acknowledges them.`,
+          `Held alerts page at ${timeText(heldUntil, story.notification.decidedAt, phrases.zone)} at the latest, unless somebody acknowledges them.`,
         ]
       : [];
   const isAboutFiring = topic === 'firing' || topic === 'downgraded';

@@ -138,7 +138,9 @@ function bodyLines(story: Story, delivery: Summarized): readonly string[] {
       ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
       ...note,
       ...(isHeld
-        ? ['If it still fires then, it pages whoever is on call. Acknowledge it to prevent that.']
+        ? [
+            'It pages whoever is on call, and sooner if the acknowledged alerts end. Acknowledge it to prevent that.',
+          ]
         : []),
       ...otherLines(story, extent.alerts),
       ...flappingAdvice(story, delivery),

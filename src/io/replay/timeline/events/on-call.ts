@@ -11,6 +11,7 @@ import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/ame
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import type {
   AckEndCause,
+  CatchAllCause,
   ReassignmentEndCause,
 } from '../../../../projections/fold/state/transitions.ts';
 import { alertName } from '../../../service/queries/wording/names.ts';
@@ -266,7 +267,11 @@ function amendmentFields<Amendment extends AddLateNote | WithdrawNote>({
 }
 
 /** Why a reassignment has ended, or why an alert has joined or left a catch-all. */
-type RerouteCause = ReassignmentEndCause | 'team-unreachable' | 'team-reachable';
+type RerouteCause = ReassignmentEndCause | CatchAllCause;
+
+export function joinsCatchAll(cause: RerouteCause | undefined): boolean {
+  return cause === 'team-unreachable' || cause === 'team-unanswered';
+}
 
 /**
  * `author` has given an alert to `policy` (`reassigned`), or that has ended and the alert's routes apply again (`rerouted`).
@@ -283,7 +288,7 @@ export const reassigned = defineEvent(
   {
     ...ABOUT_ACK,
     label: ({ cause, what }) => {
-      if (cause === 'team-unreachable') return 'to the catch-all';
+      if (joinsCatchAll(cause)) return 'to the catch-all';
       return what === 'reassigned' ? what : 'back to its routes';
     },
     text: (event) => reassignmentText(event) + otherActorSuffix(event),
@@ -293,10 +298,9 @@ export const reassigned = defineEvent(
       reassignmentEnded: ({ kind: _kind, ...fields }, position) => [
         { ...position, what: 'rerouted', ...fields },
       ],
-      catchAllChanged: ({ isJoining, kind: _kind, ...fields }, position) => {
-        const cause = isJoining ? 'team-unreachable' : 'team-reachable';
-        return [{ ...position, what: 'rerouted', ...fields, author: '', actor: null, cause }];
-      },
+      catchAllChanged: ({ cause, kind: _kind, ...fields }, position) => [
+        { ...position, what: 'rerouted', ...fields, author: '', actor: null, cause },
+      ],
     },
     fromCommand: {
       reassign({ actor = null, alerts, author, to }, position) {
@@ -311,6 +315,7 @@ const REASSIGNMENT_ENDS: Readonly<Record<ReassignmentEndCause, string>> = {
   deleted: 'was deleted',
   lowered: 'has only low urgency',
   unstaffed: 'has nobody on call who can be reached',
+  unanswered: 'got no answer for a whole round',
 };
 
 export function reassignmentText(
@@ -321,8 +326,10 @@ export function reassignmentText(
   const catchAll = policy === '' ? 'the catch-all' : `the catch-all's policy ${policy}`;
   if (cause === 'team-unreachable')
     return `it went to ${catchAll} too, because its team could wake nobody`;
+  if (cause === 'team-unanswered')
+    return `it went to ${catchAll} too, because its team had not answered for a whole round`;
   if (cause === 'team-reachable')
-    return `it left ${catchAll}, because its team could wake somebody again`;
+    return `it left ${catchAll}, because its acknowledgement had run out, and its team could wake somebody`;
   return `it went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;
 }
 

@@ -67,7 +67,7 @@ function Taken({ route, routing }: TakenProps) {
           )}
           {route.isBesideTeam && (
             <p class="soft small">
-              This catch-all takes the alert too, because the alert's team can wake nobody now.
+              This catch-all takes the alert too, because the alert's team cannot be reached now.
             </p>
           )}
         </Fact>

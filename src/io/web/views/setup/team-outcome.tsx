@@ -50,7 +50,8 @@ export function Outcome({ laterSteps, running, stored, team }: OutcomeProps) {
         </span>
       ))}
       , and repeats until acknowledged.
-      {stored === null && ' An acknowledgement holds the same alert on further hosts for an hour.'}
+      {stored === null &&
+        ' An acknowledgement holds the same alert on alike hosts for up to an hour.'}
       {before !== now && (
         <strong>
           {' '}

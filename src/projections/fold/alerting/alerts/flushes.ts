@@ -39,9 +39,8 @@ import {
 } from '../on-call/fallbacks.ts';
 import { usesOnCall } from '../on-call/group-parts.ts';
 import { ESCALATION_ENDED, OFF_CALL } from '../on-call/owed-steps.ts';
-import { isUnstaffed } from '../on-call/pauses.ts';
 import { markCatchAllAlerts } from '../on-call/work/catch-alls.ts';
-import { endUnstaffedReassignments } from '../on-call/work/reassignments.ts';
+import { endFailedReassignments } from '../on-call/work/reassignments.ts';
 import {
   intervalOf,
   MEMBERS_PER_YIELD,
@@ -112,8 +111,7 @@ export function* flush(tx: Transaction, command: Flush): Interruptible<void> {
     : foldTick(tx, escalated, command);
   if (group.ackHolds !== undefined && command.isOffTick !== true) yield* tickHolds(tx, command);
   if (group.departed !== undefined) yield* reviewDeparted(tx, key);
-  if (group.isReassignment === true && isUnstaffed(command.verdicts))
-    yield* endUnstaffedReassignments(tx, command);
+  if (group.isReassignment === true) yield* endFailedReassignments(tx, command);
   if ((command.toCatchAll ?? command.fromCatchAll) !== undefined)
     yield* markCatchAllAlerts(tx, command);
 }

@@ -9,13 +9,13 @@
 import type { Flush } from '../../../../commands/notifications/decisions.ts';
 import { hasRule } from '../../state/fold-rules.ts';
 import { configOf } from '../../state/match/routing.ts';
-import type { Group, Notification } from '../../state/state.ts';
+import type { Group, Notification, State } from '../../state/state.ts';
 import type { Interruptible } from '../../state/store/interruptible.ts';
 import type { Escalation, LastStep } from '../../state/tables/groups.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import type { EscalationEndCause } from '../../state/transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { directoryOf, escalatesIn, hasPerson, receiverOfKey } from './directory.ts';
+import { directoryOf, escalatesIn, hasPerson, policyOf, receiverOfKey } from './directory.ts';
 import { updateEscalation } from './group-parts.ts';
 import { wake } from './pauses.ts';
 
@@ -71,6 +71,19 @@ export function* isEscalationOutdated(
       ? { alerts: yield* escalatingAmong(tx, group, firing), index: tx.index }
       : running;
   return !(yield* hasOpenAlert(tx, alerts, index));
+}
+
+/**
+ * Whether an escalation of high urgency has taken all steps of its policy without an answer. A provider accepts messages for
+ * a muted phone too, so only this shows that the policy may wake nobody.
+ */
+export function isBeyondFirstRound(
+  state: Pick<State, 'config' | 'reducers'>,
+  escalation: Pick<Escalation, 'name' | 'round'> | undefined,
+): boolean {
+  if (escalation === undefined || escalation.round === 1) return false;
+  const policy = policyOf(configOf(state).command.config, escalation.name);
+  return policy !== undefined && policy.urgency !== 'low' && hasRule(state, 'oneRound');
 }
 
 /** Ends the escalation of a group: records the transition, and returns the group without the escalation. */

@@ -5,7 +5,7 @@
  * `otherwise` and without time intervals, whose policy names a person or a schedule. So a team that copies alerts to its
  * chat, or that takes them only by day, takes nothing away from the catch-all.
  *
- * This file reads only the configuration. If the policy turns out to wake nobody, the leader gives the alert to the
+ * This file reads only the configuration. If the policy can wake nobody or gets no answer, the leader gives the alert to the
  * catch-all too: see `on-call/work/catch-alls.ts`.
  */
 

@@ -22,7 +22,7 @@ export interface Alert extends ByClientClock {
   readonly page?: PageByHand;
   /** Present while a person's choice of a policy replaces the policies of the alert's routes. */
   readonly reassigned?: Reassignment;
-  /** Present while no catch-all yields the alert, because its team could wake nobody: see `on-call/work/catch-alls.ts`. */
+  /** Present while no catch-all yields the alert, because its team could not be reached: see `on-call/work/catch-alls.ts`. */
   readonly isWithCatchAll?: true;
   /** Present on a resolved alert that has notes or is reassigned. Both continue if the alert fires again before this time. */
   readonly continuesUntil?: number;

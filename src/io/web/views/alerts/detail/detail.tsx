@@ -131,7 +131,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
           )}
           {details?.isWithCatchAll && details.reassigned === undefined && (
             <Fact name="catch-all">
-              The catch-all has this alert too, because the alert's team could wake nobody.
+              The catch-all has this alert too, because the alert's team could not be reached.
             </Fact>
           )}
           {details?.escalation?.notifying !== undefined && (

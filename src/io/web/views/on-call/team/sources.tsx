@@ -89,7 +89,8 @@ export function PagedFor({ cluster, policies, routing, schedules, team }: TeamPr
       ))}
       {routes.some(({ otherwise, selector }) => otherwise && selector.length === 0) && (
         <p>
-          As the catch-all, the team also gets such alerts while their own team can wake nobody.
+          As the catch-all, the team also gets such alerts if their own team can wake nobody, or
+          does not answer for a whole round.
         </p>
       )}
       {routing.routes.some(

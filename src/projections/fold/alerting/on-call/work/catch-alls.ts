@@ -1,5 +1,6 @@
 /**
- * Gives an alert to its catch-alls (the subscriptions with `otherwise`) while the team that has taken it can wake nobody.
+ * Gives an alert to its catch-alls (the subscriptions with `otherwise`) if the team that has taken it can wake nobody, or has not
+ * answered in one round of its urgent policy.
  *
  * Only the leader knows who is on call, so it tests the unanswered alerts at each decision about a team's group. The fold
  * then marks the alerts with `isWithCatchAll`, which adds the catch-alls to their routes. The alerts stay in the team's
@@ -13,6 +14,7 @@ import type { Flush } from '../../../../../commands/notifications/decisions.ts';
 import { hasRule } from '../../../state/fold-rules.ts';
 import {
   configOf,
+  groupOf,
   ownRoutesOf,
   routingOf,
   type RouteNode,
@@ -23,9 +25,11 @@ import type { Alert, Group } from '../../../state/state.ts';
 import { compareStrings } from '../../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
 import { get } from '../../../state/store/table.ts';
+import type { Escalation } from '../../../state/tables/groups.ts';
 import type { Transaction } from '../../../state/transaction.ts';
 import { tickNow } from '../../alerts/groups.ts';
 import { escalatesIn, policyOf } from '../directory.ts';
+import { isBeyondFirstRound } from '../escalations.ts';
 import { reviewHeld } from '../held-alerts.ts';
 import { canWake, type Staff } from '../step-targets.ts';
 
@@ -46,13 +50,21 @@ export class CatchAlls {
     this.#routing = routing;
   }
 
-  /** Whether a catch-all yields an alert with these labels and routes, but only to routes that can wake nobody. */
-  areNeeded(labels: Labels, routes: readonly RouteNode[]): boolean {
-    if (!routes.some((node) => this.#isUnreachableTaker(node))) return false;
+  /**
+   * Whether a catch-all yields an alert with these labels and routes, but only to routes that can wake nobody or have had
+   * their round. `isUnanswered` tells whether a route has had its round.
+   */
+  areNeeded(
+    labels: Labels,
+    routes: readonly RouteNode[],
+    isUnanswered = (node: RouteNode): boolean => this.#isUnanswered(node, labels),
+  ): boolean {
     const { yielding } = this.#routing;
-    const takers = routes.filter((node) => yielding.isTaker(node) && this.#canWake(node));
+    const takers = routes.filter((node) => yielding.isTaker(node));
+    const keepers = takers.filter((node) => !this.#isUnreachableTaker(node) && !isUnanswered(node));
+    if (keepers.length === takers.length) return false;
     return catchAllsOf(this.#routing, labels, routes).some(
-      (from) => !takers.some((to) => yielding.yieldsTo(from, to)),
+      (from) => !keepers.some((to) => yielding.yieldsTo(from, to)),
     );
   }
 
@@ -62,14 +74,21 @@ export class CatchAlls {
     return [...routes, ...catchAllsOf(this.#routing, labels, routes)];
   }
 
-  /** Returns the alerts among `firing` that a decision about a team's group gives to their catch-alls. */
+  /**
+   * Returns the alerts among `firing` that a decision about a team's group gives to their catch-alls. `next` is the group's
+   * escalation after that decision.
+   */
   *joining(
     group: Group,
     node: RouteNode,
     firing: readonly string[],
+    next: Pick<Escalation, 'name' | 'round'> | undefined,
   ): Interruptible<readonly string[]> {
-    if (!this.#isUnreachableTaker(node)) return [];
-    const { acks, alerts } = this.#staff.state;
+    const { state } = this.#staff;
+    const hasHadRound = this.#routing.yielding.isTaker(node) && isBeyondFirstRound(state, next);
+    const isUnreachable = this.#isUnreachableTaker(node);
+    if (!isUnreachable && !hasHadRound) return [];
+    const { acks, alerts } = state;
     // A held alert counts as answered only once somebody has been told of it.
     const announced = new Set(group.ackHolds?.flatMap((hold) => hold.announced));
     const joining: string[] = [];
@@ -78,8 +97,11 @@ export class CatchAlls {
       if (joining.length === MOVED_MAX) break;
       const [alert, ack] = [get(alerts, fingerprint), get(acks, fingerprint)];
       if (alert === undefined || alert.isWithCatchAll || !escalatesIn(alert, group)) continue;
-      if (ack !== undefined && (ack.isHeld !== true || announced.has(fingerprint))) continue;
-      if (this.areNeeded(alert.labels, ownRoutesOf(this.#routing, alert)))
+      const isUnheard = isUnreachable && ack?.isHeld === true && !announced.has(fingerprint);
+      if (ack !== undefined && !isUnheard) continue;
+      const isUnanswered = (each: RouteNode): boolean =>
+        each === node ? hasHadRound : this.#isUnanswered(each, alert.labels);
+      if (this.areNeeded(alert.labels, ownRoutesOf(this.#routing, alert), isUnanswered))
         joining.push(fingerprint);
     }
     return joining;
@@ -87,7 +109,7 @@ export class CatchAlls {
 
   /**
    * Returns the alerts that a decision about a catch-all's group leaves to their teams again: their acknowledgement has run
-   * out, the catch-all has not paged for them since, and their team can wake somebody. A reassigned alert stays, because
+   * out, the catch-all has not paged for them since, and their team may keep them for a further round. A reassigned alert stays, because
    * neither its team nor its catch-all escalates it.
    */
   *leaving(group: Group, node: RouteNode): Interruptible<readonly string[]> {
@@ -115,6 +137,17 @@ export class CatchAlls {
     return isTaker && hasRule(this.#staff.state, 'wakingTeams') && !this.#canWake(node);
   }
 
+  /** Whether the route's group for these labels has escalated for a whole round, or finishes its first round now. */
+  #isUnanswered(node: RouteNode, labels: Labels): boolean {
+    const { onCall, state } = this.#staff;
+    const { escalation } = get(state.groups, groupOf(node, labels).key) ?? {};
+    if (escalation === undefined || escalation.pause !== undefined) return false;
+    const { name, nextAt, round, step } = escalation;
+    const steps = policyOf(configOf(state).command.config, name)?.steps.length ?? 0;
+    const isRoundOver = step >= steps && nextAt <= onCall.now;
+    return isBeyondFirstRound(state, { name, round: isRoundOver ? round + 1 : round });
+  }
+
   #canWake({ route: { escalation } }: RouteNode): boolean {
     const known = this.#canWakeByPolicy.get(escalation);
     if (known !== undefined) return known;
@@ -133,6 +166,9 @@ function withoutCatchAll({ isWithCatchAll: _ended, ...alert }: Alert): Alert {
 export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interruptible<void> {
   const { fromCatchAll = [], group: key, toCatchAll = [] } = command;
   const routing = routingOf(configOf(tx).command.config);
+  const joinCause = isBeyondFirstRound(tx, command.escalation?.next ?? undefined)
+    ? 'team-unanswered'
+    : 'team-unreachable';
   for (const [i, fingerprint] of toCatchAll.concat(fromCatchAll).entries()) {
     yield;
     const alert = tx.get('alerts', fingerprint);
@@ -146,7 +182,8 @@ export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interrupti
     tx.alertsToMove.add(fingerprint);
     for (const from of catchAllsOf(routing, labels, ownRoutesOf(routing, unmarked))) {
       const policy = from.route.escalation ?? '';
-      tx.note({ kind: 'catchAllChanged', fingerprint, labels, policy, isJoining });
+      const cause = isJoining ? joinCause : 'team-reachable';
+      tx.note({ kind: 'catchAllChanged', fingerprint, labels, policy, cause });
     }
   }
   // Whoever the catch-all has told of a leaving alert is still owed its resolution.

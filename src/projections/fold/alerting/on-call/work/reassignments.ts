@@ -31,8 +31,8 @@ import { endHoldsBegunBy } from '../ack-holds.ts';
 import { endAck, isOccurrenceBefore, subjectOf } from '../acks.ts';
 import { directoryOf, escalatingRoutesOf, policyOf } from '../directory.ts';
 import { withoutOwedSteps } from '../escalation-ends.ts';
-import { withoutEscalation } from '../escalations.ts';
-import { scheduleExtraTick } from '../pauses.ts';
+import { isBeyondFirstRound, withoutEscalation } from '../escalations.ts';
+import { isUnstaffed, scheduleExtraTick } from '../pauses.ts';
 
 /** Whether the alert pages somebody now, and would only cause quiet messages under `policy`. */
 export function wouldLowerUrgency(
@@ -169,19 +169,27 @@ export function* reviewReassignments(tx: Transaction): Interruptible<void> {
   yield* endReassignments(tx, lowered, 'lowered');
 }
 
-/** Folds a decision that has found that the policy of a reassignment can wake nobody. An acknowledged alert needs nobody yet. */
-export function* endUnstaffedReassignments(
+/**
+ * Folds a decision about the group of a reassignment. The open alerts go back to their routes if the policy can wake nobody.
+ * After a round without an answer they go back too, unless their routes would wake nobody.
+ */
+export function* endFailedReassignments(
   tx: Transaction,
-  { firing, group }: Flush,
+  { escalation, firing, group, verdicts }: Flush,
 ): Interruptible<void> {
+  const cause = isUnstaffed(verdicts) ? 'unstaffed' : 'unanswered';
+  if (cause === 'unanswered' && !isBeyondFirstRound(tx, escalation?.next ?? undefined)) return;
+  const { config } = configOf(tx).command;
   const open: string[] = [];
   for (const fingerprint of firing) {
     yield;
     const alert = tx.get('alerts', fingerprint);
     const isOfGroup = alert?.reassigned !== undefined && alert.groups.includes(group);
-    if (isOfGroup && tx.get('acks', fingerprint) === undefined) open.push(fingerprint);
+    if (!isOfGroup || tx.get('acks', fingerprint) !== undefined) continue;
+    if (cause === 'unstaffed' || hasUrgentPolicy(config, ownRoutesOf(routingOf(config), alert)))
+      open.push(fingerprint);
   }
-  yield* endReassignments(tx, open, 'unstaffed');
+  yield* endReassignments(tx, open, cause);
 }
 
 /** Gives alerts back to their routes. The escalation of each open alert begins again at step 1. */
