@@ -556,7 +556,7 @@ function transitionText(transition: Transition): string {
     case 'unacknowledged':
       return `unacknowledged ${nameOf(transition)}: ${transition.cause}`;
     case 'catchAllChanged':
-      return `${nameOf(transition)} ${transition.cause === 'team-reachable' ? 'leaves' : 'joins'} ${transition.policy}`;
+      return `${nameOf(transition)} ${transition.cause === 'team-reachable' ? 'leaves' : 'joins'} ${transition.policy}: ${transition.cause}`;
     case 'noted':
       return `note on ${nameOf(transition)} by ${transition.author}`;
     case 'lateNote':

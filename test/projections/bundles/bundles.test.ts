@@ -1,7 +1,7 @@
 /** A storm reaches a person's phone as a few single pages, and then as one bundle a minute. */
 
 import { describe, expect, it } from 'vitest';
-import { labelValue } from '../../../src/commands/labels.ts';
+import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { ack, end, fingerprintOf, MINUTE } from '../on-call/scenario.ts';
@@ -160,6 +160,37 @@ describe('a bundle', () => {
     expect([onCall.bundle.counts.open, firing.length, unnamed.length]).toEqual([57, 56, 1]);
   });
 
+  it('has a line for each job, and its answer covers no job without a line', () => {
+    const linesAt = (reducers?: number) => {
+      const scenario = storm(stormScenario(stormConfig(), reducers), 0, 5);
+      for (let i = 0; i < 8; i++) storm(scenario, 10 + i, 11 + i, { job: `service ${i}` });
+      const { firing, onCall } = lastRow(scenario.at('1:00'));
+      return { lines: onCall.bundle.sets.length, answered: firing.length };
+    };
+    expect(linesAt()).toEqual({ lines: 5, answered: 5 });
+    expect(linesAt(12)).toEqual({ lines: 1, answered: 8 });
+  });
+
+  it('buries no problem of an intake under one summary on unlike hosts', () => {
+    const scenario = storm(stormScenario(), 0, 5);
+    const hosts = ['mail', 'wiki', 'shop', 'ldap', 'proxy', 'vault', 'db'];
+    for (const host of hosts) {
+      const own = { alertname: 'zabbix', host, intake: 'zabbix', intake_id: host };
+      const annotations = [
+        'summary',
+        host === 'db' ? 'Database is corrupt' : `${host} is unreachable`,
+      ];
+      const alert = { labels: labelsFrom(Object.entries(own)), annotations, generatorUrl: '' };
+      const alerts = [{ ...alert, startsAt: scenario.now, endsAt: 0 }];
+      scenario.append({ kind: 'alerts', source: 'shard', alerts }).wait('1s');
+    }
+    const named = scenario
+      .at('1:00')
+      .notifications.at(-1)
+      .alerts.map(({ labels }) => labelValue(labels, 'host'));
+    expect(named).toEqual(['mail', 'wiki', 'shop', 'ldap', 'db']);
+  });
+
   it('has only the alerts that are still open', () => {
     const scenario = storm(stormScenario(), 0, 5);
     storm(scenario, 5, 9).at('0:30');
@@ -170,7 +201,7 @@ describe('a bundle', () => {
   it('pages for a newer alert of the group if the alert of a waiting step was acknowledged', () => {
     const integrations = [channel('twilio'), channel('email', {}, { afterMs: 20_000 })];
     const scenario = storm(stormScenario(stormConfig({ integrations })), 0, 5);
-    const newer = problem(5, { host: 'b' });
+    const newer = problem(5, { disk: 'b' });
     ack(storm(scenario, 5, 6).at('0:10').push(newer).at('0:30'), problem(5)).at('6:00');
     expect(
       scenario.notifications.filter((each) => each.integration === SMS).at(-1).alerts,
@@ -186,7 +217,7 @@ describe('a bundle', () => {
   it('leaves out an alert that is in a dip, and its return pages', () => {
     const route = { ...stormConfig().route, groupWaitMs: 1_000 };
     const scenario = storm(stormScenario(stormConfig({}, { route })), 0, 5).at('0:02');
-    const [a, b] = ['a', 'b'].map((host) => problem(5, { host }));
+    const [a, b] = ['a', 'b'].map((disk) => problem(5, { disk }));
     end(scenario.push(a).push(b).push(problem(6)).at('0:55'), b)
       .at('1:10')
       .push(b)

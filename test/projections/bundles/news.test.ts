@@ -43,7 +43,7 @@ function slowStorm(reducers?: number): Scenario {
   for (let i = 0; i < 90; i++) {
     const own = problem(i, { alertname: 'zabbix', intake: 'zabbix', intake_id: `z${i}` });
     const labels = labelsFrom(Object.entries(own));
-    const annotations = ['summary', `Host web-${i} is unreachable`];
+    const annotations = ['source', `web-${i}`, 'summary', `Host web-${i} is unreachable`];
     const alerts = [{ labels, annotations, startsAt: scenario.now, endsAt: 0, generatorUrl: '' }];
     scenario.append({ kind: 'alerts', source: 'shard', alerts }).wait('20s');
     const told = scenario.notifications.flatMap(({ id }) => rowOf(scenario, id)?.firing ?? []);
@@ -97,7 +97,7 @@ describe('a page without news', () => {
   });
 
   it('leaves after the minute once a new problem has joined its group', () => {
-    const route = { ...stormConfig().route, groupBy: ['id'], groupIntervalMs: 30_000 };
+    const route = { ...stormConfig().route, groupBy: ['host'], groupIntervalMs: 30_000 };
     const scenario = hosts(stormScenario(stormConfig({}, { route })), 9);
     storm(scenario, 26, 27, { alertname: 'New' }).at('10:00');
     expect(got(scenario).at(-1)).toBe('9:20 bundle of 2');

@@ -24,7 +24,7 @@ export function stormConfig(ana: Partial<Receiver> = {}, more: Partial<Config> =
     resolveTimeoutMs: 24 * 60 * MINUTE,
     route: {
       ...route({ wait: '0s', interval: '5m', repeat: '4h' }),
-      groupBy: ['alertname', 'id'],
+      groupBy: ['alertname', 'host'],
       escalation: 'ops',
     },
     receivers: [
@@ -46,7 +46,7 @@ export function stormScenario(model = stormConfig(), reducers?: number): Scenari
 export const problem = (id: number, labels: object = {}): Record<string, string> => ({
   alertname: 'Down',
   severity: 'critical',
-  id: String(id),
+  host: `web-${id}`,
   ...labels,
 });
 

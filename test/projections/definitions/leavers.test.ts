@@ -17,7 +17,7 @@ global: {resolve_timeout: 1d}
 route: {receiver: none, group_by: [alertname], group_wait: 0s, group_interval: 1m}
 receivers: [{name: none}]
 `;
-const A = critical('A', { host: 'one' });
+const A = critical('A', { host: 'db-1' });
 
 function change(site: Site, ...wanted: readonly WantedChange[]): Site {
   const context = { applied: configOf(site.state).command, classicNames: false };
@@ -68,7 +68,7 @@ describe('when ana leaves, and cem is her successor', () => {
     const site = siteOf().push(A).at('1:00').acknowledge(A);
     site
       .at('2:00')
-      .push(critical('A', { host: 'two' }))
+      .push(critical('A', { host: 'db-2' }))
       .at('5:30');
     expect(site.state.acks.size).toBe(2);
     leave(site).at('16:00');
@@ -81,7 +81,7 @@ describe('when ana leaves, and cem is her successor', () => {
 
   it('an acknowledgement and a hold under her typed name end too', () => {
     const site = leave(siteOf().push(A).at('1:00').acknowledge(A, 'Ana').at('2:00'));
-    site.at('3:00').push(critical('A', { host: 'two' }));
+    site.at('3:00').push(critical('A', { host: 'db-2' }));
     expect([site.state.acks.size, site.ledger('cem')[0]]).toEqual([
       0,
       expect.stringMatching(/^2:00\S* cem escalation step: A$/),

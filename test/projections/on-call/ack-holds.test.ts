@@ -125,65 +125,50 @@ describe('the same problem on another machine', () => {
     return isHeld;
   };
 
-  it.for([
-    ...['host', 'hostname', 'node', 'uid', 'id'].map((name) => [name, 'a', 'b']),
-    ['instance', 'web-1:9100', '10.0.0.2:9100'],
-    ['pod', 'web-7d9f8b6c5d-x2k4l', 'web-5f6d7c8b9-bcdfg'],
-    ['pod', 'db-0', 'db-12'],
-    ['pod', 'node-exporter-x2k4l', 'node-exporter-q8wzn'],
-    ['pod', 'backup-29460120-x2k4l', 'backup-29460180-q8wzn'],
-    ['series', 'prod.servers.web1.cpu', 'prod.servers.db.cpu'],
-    ['series', 'collectd.a.load', 'collectd.b.load'],
-    ['series', 'cpu;dc=fra;host=a', 'cpu;dc=fra;host=b'],
-  ])('is held: %s is %s or %s', ([name, a, b]) => {
-    expect(isHeldAfter({ job: 'web', [name]: a }, { job: 'web', [name]: b })).toBe(true);
+  // `alerts/same-problem.test.ts` has all forms of names.
+  it('is held on an alike machine', () => {
+    expect(isHeldAfter({ instance: 'web-1:9100' }, { instance: 'web-12:9100' })).toBe(true);
   });
 
   it.for([
-    ['tier', 'staging', 'prod'],
-    ['job', 'wiki', 'checkout'],
-    ['mountpoint', '/tmp', '/var'],
-    ['instance', 'https://wiki.example.com', 'https://shop.example.com'],
-    ['instance', 'wiki:443', 'checkout:443'],
-    ['instance', 'db-1:6379', 'db-1:5432'],
-    ['series', 'up;instance=db-1:6379', 'up;instance=db-1:5432'],
-    ['id', '/system.slice/cron.service', '/system.slice/postgresql.service'],
-    ['instance', 'example.com/wiki', 'example.com/shop'],
-    ['pod', 'wiki-7d9f8b6c5d-x2k4l', 'checkout-7d9f8b6c5d-x2k4l'],
-    ['pod', 'shop-cache', 'shop-proxy'],
-    ['pod', 'shop-frontend-x2k4l', 'shop-payments-q8wzn'],
-    ['pod', 'proxy-https-x2k4l', 'proxy-smtps-q8wzn'],
-    ['pod', 'shard-1-0', 'shard-2-0'],
-    ['series', 'staging.web1.errors', 'prod.web1.errors'],
-    ['series', 'servers.a.df-root', 'servers.a.df-var'],
-    ['series', 'cpu;dc=fra;host=a', 'cpu;dc=ams;host=a'],
-  ])('is not assumed: %s is %s or %s', ([name, a, b]) => {
-    expect(isHeldAfter({ [name]: a }, { [name]: b })).toBe(false);
+    ['instance', 'ci-runner-3:9100', 'db-primary:9100'],
+    ['instance', '10.0.1.5:9100', '10.0.1.6:9100'],
+    ['host', 'wiki.example.com', 'checkout.example.com'],
+  ])('is not assumed if %s is %s or %s, as it is in reducer version 12', ([name, a, b]) => {
+    const [first, second] = [a, b].map((value) => ({ job: 'node', [name]: value }));
+    expect([isHeldAfter(first, second), isHeldAfter(first, second, 12)]).toEqual([false, true]);
   });
 
-  it('is held: the control group of a container differs with its pod', () => {
-    const [first, second] = [0, 1].map((i) => ({ pod: `db-${i}`, id: `/kubepods/pod${i}` }));
-    expect(isHeldAfter(first, second)).toBe(true);
+  it('is all that a running hold keeps at the switch to version 13', () => {
+    const [first, unlike, alike] = ['ci-3', 'db-primary', 'ci-4'].map((name) => host(name));
+    const scenario = new Scenario({ config: holding(), reducers: 12 }).push(first).at('1:00');
+    ack(scenario, first).push(unlike).push(alike).at('7:00');
+    scenario.append({ kind: 'reducers', version: 13 }).restarts().at('7:01');
+    expect([unlike, alike].map((each) => ackOf(scenario, each)?.isHeld)).toEqual([undefined, true]);
+    expect(messages(scenario).at(-1)).toContain('7:00 ana | escalation step');
   });
 
   it('is assumed for any other label in reducer version 11', () => {
     expect(isHeldAfter({ job: 'wiki' }, { job: 'checkout' }, 11)).toBe(true);
   });
 
-  it('needs the same summary at an intake that numbers its problems, also after an update', () => {
-    const item = (uid: string) => host(uid, { intake: 'tool', intake_id: 'group', uid });
+  it('needs the same summary at an intake, also after an update', () => {
+    const item = (name: string) => host(name, { intake: 'tool', intake_id: 'group' });
     const scenario = new Scenario({ config: holding() });
-    const says = (uid: string, summary: string) => {
-      const labels = labelsFrom(Object.entries(item(uid)));
+    const says = (name: string, summary: string) => {
+      const labels = labelsFrom(Object.entries(item(name)));
       const times = { startsAt: scenario.now, endsAt: 0, generatorUrl: '' };
       const alerts = [{ labels, annotations: ['summary', summary], ...times }];
       return scenario.append({ kind: 'alerts', source: 'shard', alerts });
     };
-    ack(says('a', 'Disk of a is 91% full').at('1:00'), item('a'));
-    says('b', 'Disk of b is 95.5% full');
-    says('c', 'Database is corrupt').at('4:00');
-    expect(['b', 'c'].map((uid) => ackOf(scenario, item(uid))?.isHeld)).toEqual([true, undefined]);
-    expect(ackOf(says('b', 'Disk of b has failed').at('7:00'), item('b'))).toBeUndefined();
+    ack(says('h1', 'Disk of h1 is 91% full').at('1:00'), item('h1'));
+    says('h2', 'Disk of h2 is 95.5% full');
+    says('h3', 'Database is corrupt').at('4:00');
+    expect(['h2', 'h3'].map((name) => ackOf(scenario, item(name))?.isHeld)).toEqual([
+      true,
+      undefined,
+    ]);
+    expect(ackOf(says('h2', 'Disk of h2 has failed').at('7:00'), item('h2'))).toBeUndefined();
   });
 
   it('is all that a running hold keeps at the switch to version 12', () => {
@@ -291,21 +276,6 @@ describe('a hold', () => {
     expect(messages(scenario)).toEqual(['3:00 ana | covered | h1']);
   });
 
-  it('follows a replaced pod, and reports the end of the new pod', () => {
-    const scenario = end(end(acknowledged(), H1).at('2:00').push(H2).at('10:00'), H2).at('50:00');
-    expect(messages(scenario)).toEqual([
-      '3:00 ana | covered | h2 -h1',
-      '12:00 ana | all alerts resolved | -h2',
-    ]);
-  });
-
-  it('begins with an answer that arrives after the pod was replaced', () => {
-    const scenario = end(new Scenario({ config: holding() }).push(H1).at('1:00'), H1)
-      .push(H2)
-      .at('2:00');
-    expect(messages(ack(scenario, H1).at('20:00'))).toEqual(['3:00 ana | covered | h2 -h1']);
-  });
-
   it('tells step 1 if no step names the author, and otherwise the author', () => {
     const told = (author: string) =>
       messages(
@@ -378,7 +348,10 @@ describe('a hold', () => {
 
   it('is one of a limited number in its group', () => {
     const scenario = new Scenario({ config: holding() }).dies();
-    const all = Array.from({ length: ACK_HOLDS_MAX + 1 }, (_, i) => ({ alertname: `A${i}` }));
+    const all = Array.from({ length: ACK_HOLDS_MAX + 1 }, (_, i) => ({
+      ...H1,
+      alertname: `A${i}`,
+    }));
     for (const labels of all) scenario.push(labels);
     scenario.append({
       kind: 'ack',
@@ -399,6 +372,41 @@ describe('a hold ends', () => {
     expect(messages(scenario).at(-1)).toBe('21:00 ana | escalation step | h1');
   });
 
+  it('with the alert that was acknowledged, and the held alerts take step 1', () => {
+    const scenario = end(withHeld(), H1).at('7:00');
+    expect(messages(scenario).at(-1)).toMatch(/^6:00\S* ana \| escalation step \| h2/);
+  });
+
+  it('only with its held alerts in reducer version 12', () => {
+    const scenario = ack(new Scenario({ config: holding(), reducers: 12 }).push(H1).at('1:00'), H1);
+    expect(ackOf(end(scenario.push(H2), H1).at('20:00'), H2)?.isHeld).toBe(true);
+  });
+
+  it('without a promise of quiet for the pod that replaces the acknowledged pod', () => {
+    const replaced = end(acknowledged(), H1).at('2:00').push(H2);
+    const answeredLate = end(new Scenario({ config: holding() }).push(H1).at('1:00'), H1).push(H2);
+    for (const scenario of [replaced, ack(answeredLate.at('2:00'), H1)]) {
+      const lines = messages(scenario.at('4:00'));
+      expect(lines.at(-1)).toMatch(/^3:00\S* ana \| escalation step \| h2/);
+      expect(lines.join()).not.toContain('covered');
+    }
+  });
+
+  it('not with an alert that dips between two flushes, but with its later recovery', () => {
+    const scenario = end(withHeld(), H1).at('5:00').push(H1).restarts().at('13:00');
+    expect([H1, H2].map((each) => ackOf(scenario, each)?.isHeld)).toEqual([true, true]);
+    expect(ackOf(end(scenario, H1).at('16:00'), H2)).toBeUndefined();
+  });
+
+  it('only with the last of the alerts that people have acknowledged', () => {
+    const scenario = end(ack(withHeld(), H2, 'ben').push(H3), H1).at('7:00');
+    end(scenario, H2).at('8:00').push(H2).at('10:00');
+    expect(ackOf(scenario, H3)?.isHeld).toBe(true);
+    // The first host had recovered at a flush, so nobody has acknowledged its new failure.
+    end(scenario.push(H1), H2).at('13:00');
+    expect([H1, H3].map((each) => ackOf(scenario, each))).toEqual([undefined, undefined]);
+  });
+
   it('although a silenced host still fires', () => {
     const scenario = acknowledged().silence('s', ['host="h2"'], { until: '9:00:00' }).push(H2);
     expect(messages(end(scenario, H1).at('20:00').push(H1).at('22:00')).at(-1)).toBe(
@@ -414,8 +422,8 @@ describe('a hold ends', () => {
   });
 
   it('when the acknowledgement that began it expires', () => {
-    const scenario = end(ack(withHeld(), H1, 'ana', 6 * MINUTE), H1).at('11:00');
-    expect(messages(scenario).at(-1)).toBe('10:00 ana | escalation step | h2');
+    const scenario = ack(withHeld(), H1, 'ana', 6 * MINUTE).at('11:00');
+    expect(messages(scenario).at(-1)).toBe('10:00 ana | escalation step | h1 h2');
   });
 
   it('when the acknowledgement that began it is withdrawn', () => {

@@ -21,17 +21,17 @@ import {
 
 const note = (scenario: Scenario, text: string, alerts = [fingerprintOf(A)]) =>
   scenario.append({ kind: 'note', alerts, text, author: 'ana', before: 2 ** 40 });
-const comment = (scenario: Scenario, author: string, text: string) =>
+const comment = (scenario: Scenario, author: string, text: string, alerts = [fingerprintOf(A)]) =>
   scenario.append({
     kind: 'ack',
-    alerts: [fingerprintOf(A)],
+    alerts,
     author,
     comment: text,
     durationMs: null,
     before: 2 ** 40,
   });
-const texts = (scenario: Scenario) =>
-  notesOf(scenario.state, fingerprintOf(A)).map(({ author, text }) => `${author}: ${text}`);
+const texts = (scenario: Scenario, labels = A) =>
+  notesOf(scenario.state, fingerprintOf(labels)).map(({ author, text }) => `${author}: ${text}`);
 
 it('pages nobody', () => {
   const run = (act: (scenario: Scenario) => Scenario) =>
@@ -104,8 +104,10 @@ it('drops the notes on a storm first when the budget is full', () => {
 
 it('withdraws a comment from the notes, the acknowledgement and the hold, and changes no page', () => {
   const run = (withdraws: boolean) => {
-    const scenario = scenarioOf(holding()).push(A).at('1:00');
-    comment(note(scenario, 'looking'), 'ana', 'the disk')
+    const first = { ...A, instance: 'db-1' };
+    const alerts = [fingerprintOf(first)];
+    const scenario = scenarioOf(holding()).push(first).at('1:00');
+    comment(note(scenario, 'looking', alerts), 'ana', 'the disk', alerts)
       .at('2:00')
       .push({ ...A, instance: 'db-2' })
       .at('3:00');
@@ -114,11 +116,11 @@ it('withdraws a comment from the notes, the acknowledgement and the hold, and ch
       incidentEndedAt: START + 3 * MINUTE,
       writtenAt: START + MINUTE,
     };
-    const written = { text: 'the disk', writtenBy: 'ana', writtenOn: fingerprintOf(A) };
+    const written = { text: 'the disk', writtenBy: 'ana', writtenOn: alerts[0] };
     if (withdraws)
       scenario.append({
         kind: 'withdrawNote',
-        labels: ['alertname', 'A'],
+        labels: ['alertname', 'A', 'instance', 'db-1'],
         author: 'ana',
         ...times,
         ...written,
@@ -127,7 +129,7 @@ it('withdraws a comment from the notes, the acknowledgement and the hold, and ch
     const rows = JSON.stringify([...entries(acks), ...entries(groups), ...entries(notes)]);
     return {
       copies: rows.split('the disk').length - 1,
-      notes: texts(scenario),
+      notes: texts(scenario, first),
       sent: scenario.at('3:00:00').notified(),
     };
   };

@@ -143,16 +143,17 @@ describe('a policy', () => {
 });
 
 describe('the announcement of a held alert', () => {
+  const FIRST = { ...A, host: 'db-1' };
   const held = (source: string) =>
-    ack(scenarioOf(source).push(A), A)
+    ack(scenarioOf(source).push(FIRST), FIRST)
       .at('1:00')
-      .push({ ...A, host: 'b' })
+      .push({ ...A, host: 'db-2' })
       .at('6:00');
   const later = (scenario: Scenario) => sent(scenario).filter((line) => !/^0:00|team/.test(line));
 
   it('spares an integration for high urgency, also after its person has pressed Escalate', () => {
     const scenario = held(file('ack_hold: 1h').replace('urgency: low', ''));
-    expect(later(scenario.append(escalateCommand(A)).at('20:00'))).toEqual([
+    expect(later(scenario.append(escalateCommand(FIRST)).at('20:00'))).toEqual([
       '5:00 ana/webhook[1] quiet',
       '6:00 ben/webhook[0]',
     ]);

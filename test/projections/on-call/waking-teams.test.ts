@@ -1,4 +1,4 @@
-/** An alert is left to a team only while that team can wake somebody. */
+/** An alert is left to a team only while that team can wake somebody, and for one round without an answer. */
 
 import { describe, expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
@@ -7,8 +7,8 @@ import { trigger } from '../../support/intake-commands.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, hook, Site } from '../reload/site.ts';
 
-const A = critical('A', { team: 'payments' });
-const B = { ...A, instance: 'b' };
+const A = critical('A', { team: 'payments', instance: 'pay-1' });
+const B = { ...A, instance: 'pay-2' };
 
 interface Company {
   /** The steps of the policy of payments. Gita is on call in `day` from 20:00 to 40:00, and from 1:20:00. */
@@ -142,6 +142,87 @@ describe('the catch-all', () => {
   });
 });
 
+describe('the catch-all, for a team that is paged and does not answer,', () => {
+  const steps = '[{notify: [gita], wait: 10m}, {notify: [hugo], wait: 10m}]';
+  const FIRST_ROUND = ['0:30 gita', '10:30 hugo'];
+  const joins = (site: Site) => site.timeline('catchAllChanged');
+
+  it('joins after one round, and both policies go on', () => {
+    const site = siteOf({ steps }).push(A).at('36:00');
+    expect(pages(site)).toEqual([
+      ...FIRST_ROUND,
+      '20:30 ana',
+      '20:30 gita',
+      '30:30 hugo',
+      '35:30 ben',
+    ]);
+    expect(joins(site)).toEqual([expect.stringMatching(/^20:30 .* joins ops: team-unanswered$/)]);
+  });
+
+  it('joins a team of one, and one acknowledgement stops both', () => {
+    const site = siteOf({ steps: '[{notify: [gita], wait: 10m}]' }).push(A).at('11:00');
+    expect(pages(site.acknowledge(A).at('2:00:00'))).toEqual([
+      '0:30 gita',
+      '10:30 ana',
+      '10:30 gita',
+    ]);
+  });
+
+  it('adds up the firings of an alert that flaps', () => {
+    const site = siteOf({ steps }).push(A).at('15:00').resolve(A).at('20:00');
+    expect(pages(fire(site).at('30:00')).filter((each) => each.endsWith('ana'))).toEqual([
+      '25:30 ana',
+    ]);
+  });
+
+  it('is not paged if the team answers in its last step', () => {
+    expect(
+      pages(siteOf({ steps }).push(A).at('20:00').acknowledge(A, 'hugo').at('2:00:00')),
+    ).toEqual(FIRST_ROUND);
+  });
+
+  it('gives the team a further round when the acknowledgement has run out, and then joins again', () => {
+    const site = acknowledge(siteOf({ steps }).push(A).at('21:00'), 39 * 60_000).at('1:21:00');
+    expect(pages(site).slice(4)).toEqual([
+      '1:00:00 gita',
+      '1:10:00 hugo',
+      '1:20:00 ana',
+      '1:20:00 gita',
+    ]);
+  });
+
+  it('waits for the round of a second team, and not a moment longer', () => {
+    const joinedAt = (policy: string) => {
+      const more = `  - {name: second, matchers: ['team=payments'], escalation: second}`;
+      const file = fileOf({ steps, more }).replace(
+        'escalations:',
+        `$&\n  - {name: second, steps: ${policy}}`,
+      );
+      return pages(new Site(file).push(A).at('50:00')).find((each) => each.endsWith('ana'));
+    };
+    expect(joinedAt('[{notify: [hugo], wait: 45m}]')).toBe('45:30 ana');
+    expect(joinedAt('[{notify: [hugo], wait: 20m}]')).toBe('20:30 ana');
+  });
+
+  it('leaves a new alert to the team after the unanswered alert has resolved', () => {
+    const site = siteOf({ steps }).push(A).at('21:00').resolve(A).at('1:25:00');
+    expect(pages(fire(site, B).at('1:40:00')).slice(4)).toEqual(['1:25:30 gita', '1:35:30 hugo']);
+  });
+
+  it('takes no warning from a team, however many rounds its quiet policy takes', () => {
+    const site = siteOf({ steps, keys: ', urgency: low' }).push(A).at('50:00');
+    expect(pages(site).slice(1, 3)).toEqual(['10:30 hugo', '20:30 gita']);
+    expect(joins(site)).toEqual([]);
+  });
+
+  it('joins only after the upgrade is finalized', () => {
+    const site = new Site(fileOf({ steps }), 12).push(A).at('45:00');
+    expect(joins(site)).toEqual([]);
+    site.append({ kind: 'reducers', version: REDUCERS_MAX });
+    expect(pages(site.at('51:00'))).toContain('50:30 ana');
+  });
+});
+
 describe('the catch-all, for a check that names its policy in its own routes,', () => {
   const check = (policy: string): Company => ({
     more: `checks: [{name: A, series: a, above: 1, severity: critical, routes: [{escalation: ${policy}}]}]`,
@@ -207,6 +288,19 @@ describe('a reassigned alert', () => {
       isWithCatchAll: true,
       reassigned: { to: 'db' },
     });
+  });
+
+  it('goes back after a round without an answer', () => {
+    const site = reassigned({ steps: '[{notify: [gita], wait: 10m}]' }).at('20:00');
+    expect(pages(site)).toEqual(['1:30 ana', '2:00 gita', '12:00 ana']);
+  });
+
+  it('stays after that round if its routes would page nobody', () => {
+    const warning = { alertname: 'A', severity: 'warning' };
+    const site = siteOf({ steps: '[{notify: [gita], wait: 10m}]' }).push(warning).at('2:00');
+    const about = { to: 'pay', author: 'ana', before: 2 ** 40 };
+    site.append({ kind: 'reassign', alerts: [keyOf(warning)], ...about }).at('23:00');
+    expect(pages(site)).toEqual(['2:00 gita', '12:00 gita', '22:00 gita']);
   });
 
   it('goes back when the only channel gets an obstacle', () => {

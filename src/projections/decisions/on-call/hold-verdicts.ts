@@ -7,10 +7,9 @@ import { hasMissedTick, STILL_SENDING } from '../../fold/alerting/alerts/missed-
 import { quietIntegrations } from '../../fold/alerting/notifications/notices.ts';
 import { alertsKnownTo } from '../../fold/alerting/on-call/announced.ts';
 import { escalatesIn, policyOfGroup } from '../../fold/alerting/on-call/directory.ts';
-import { likenessKey, likenessOf } from '../../fold/alerting/on-call/held-alerts.ts';
+import { endingHolds, likenessKey, likenessOf } from '../../fold/alerting/on-call/held-alerts.ts';
 import type { OnCallNow } from '../../fold/alerting/on-call/schedules/on-call-now.ts';
 import { targetsOf } from '../../fold/alerting/on-call/step-targets.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
 import type { Interruptible } from '../../fold/state/store/interruptible.ts';
 import { get } from '../../fold/state/store/table.ts';
 import type { VerdictInput } from './escalation-verdicts.ts';
@@ -30,7 +29,9 @@ export function* addHoldVerdicts(
   const { alerts, group, state } = input;
   const policy = policyOfGroup(state, group);
   if (policy === undefined) return others;
-  const ending = yield* endingHolds(input);
+  const ending = new Set(
+    endingHolds(state, group, (each) => get(state.acks, each)).map(likenessKey),
+  );
   const heldByAuthor = new Map<string, string[]>();
   for (const fingerprint of alerts.triggering) {
     yield;
@@ -57,17 +58,6 @@ export function* addHoldVerdicts(
     }
   }
   return [...verdicts.values()];
-}
-
-/** Returns the likeness keys of the holds that end with this tick, because their acknowledged alerts have all ended. */
-function* endingHolds({ group, state }: HoldInput): Interruptible<ReadonlySet<string>> {
-  const ending = new Set<string>();
-  for (const hold of hasRule(state, 'holdsEndWithAcks') ? (group.ackHolds ?? []) : []) {
-    yield;
-    if (hold.begunBy.every((each) => get(state.acks, each) === undefined))
-      ending.add(likenessKey(hold));
-  }
-  return ending;
 }
 
 function isPage(verdict: Verdict | undefined): boolean {

@@ -47,9 +47,11 @@ describe('in a chat', () => {
   it.for(['Acknowledge', 'Take over'])(
     'a held alert shows its hold, which %s replaces',
     async (label) => {
-      const rig = await paged(withHold(CONFIG));
+      const rig = new ChatRig(withHold(CONFIG));
+      rig.fire('A', 'db', { host: 'db-1' });
+      await rig.pass();
       await rig.press(0, 'Acknowledge');
-      rig.fire('A', 'db', { host: 'b' });
+      rig.fire('A', 'db', { host: 'db-2' });
       await rig.pass(2 * MINUTE, 10_000);
       expect(rig.look(1)[0]).toBe(
         '1 of 2 alerts acknowledged by ana; 1 of 2 alerts held by ana until 2026-01-05 13:00 UTC',
@@ -66,7 +68,7 @@ describe('on the page of a link', () => {
     const phone = await PhoneHarness.open();
     const { harness, twilio } = phone;
     phone.configure('', withHold);
-    await phone.fire('A');
+    await phone.fire('A', 'it is down', { host: 'db-1' });
     const acknowledge = () =>
       harness.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'cem', take: true });
     await acknowledge();
@@ -98,7 +100,7 @@ describe('on the page of a link', () => {
   it('a held alert shows its hold, which Acknowledge replaces', async () => {
     const { harness, open, phone } = await acknowledgedByCem();
     harness.clock.advance(4 * MINUTE);
-    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A', host: '2' } }]);
+    await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A', host: 'db-2' } }]);
     harness.clock.advance(MINUTE);
     await phone.notify();
     expect(await open()).toMatch(

@@ -68,11 +68,18 @@ people: [{name: privat-ana, webhook_configs: [${HOOK}]}]
 escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wait: 1h}]}]`);
     const values = {
       pod: ['privat-x2k4l', 'privat-q8wzn', 'privat-db-0', 'privat-cache'],
-      series: ['servers.privat-1.privat', 'servers.privat-2.privat', 'privat-1.privat'],
+      series: [
+        'servers.privat-1.privat',
+        'servers.privat-2.privat',
+        'servers.privat-db.privat',
+        'privat-1.privat',
+      ],
+      node: ['ip-10-0-1-5', 'ip-10-0-1-6', 'privat-1'],
       instance: [
         'privat-1:9100',
         'privat-2:9100',
         'privat-2:5432',
+        'privat-db:9100',
         'privat-3:443',
         'https://privat.example.com',
       ],
@@ -89,7 +96,7 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
       });
       for (const value of others) scenario.push({ ...labels, [name]: value });
     }
-    expect(scenario.state.acks.size).toBe(7);
+    expect(scenario.state.acks.size).toBe(8);
     return checkExport(scenario, { from: from === 1 ? 1 : 9 });
   });
 

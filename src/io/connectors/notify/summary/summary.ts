@@ -138,9 +138,7 @@ function bodyLines(story: Story, delivery: Summarized): readonly string[] {
       ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
       ...note,
       ...(isHeld
-        ? [
-            'It pages whoever is on call, and sooner if the acknowledged alerts end. Acknowledge it to prevent that.',
-          ]
+        ? ['It pages sooner if the acknowledged alerts end. To prevent a page, acknowledge it too.']
         : []),
       ...otherLines(story, extent.alerts),
       ...flappingAdvice(story, delivery),

@@ -1,6 +1,6 @@
 /**
  * Removes the machine from an alert's labels and summary. Reducer version 12 compares alerts by what is left, and so takes
- * any machine for any other machine. Later versions use `same-problem.ts`.
+ * any machine for any other machine. Later versions use `same-problem.ts`, and use this file only to order a bundle's lines.
  */
 
 import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';

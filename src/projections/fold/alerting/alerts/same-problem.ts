@@ -60,8 +60,8 @@ export function problemOf(alert: AlertTexts): Problem {
     else if (name === 'series') kept.push(name, alikeSeries(value, machine));
     else if (isHostLabel(name, value)) kept.push(name, machine(value));
     else if (hostWords && TEXT_LABELS.includes(name)) kept.push(name, alikeText(value, hostWords));
-    else if (!(hasOwnPod && ID_LABELS.includes(name)) && !(isSent && name === INTAKE_ID_LABEL))
-      kept.push(name, value);
+    else if (hasOwnPod && ID_LABELS.includes(name)) kept.push(name, '*');
+    else if (!isSent || name !== INTAKE_ID_LABEL) kept.push(name, value);
   }
   return { labels: kept, words: hostWords ? sendersWords(alert, machine, hostWords) : '' };
 }

@@ -16,6 +16,7 @@ import {
   type OnCallContext,
 } from '../../state/tables/notifications.ts';
 import type { Transaction } from '../../state/transaction.ts';
+import { summaryWithoutMachine } from '../alerts/any-machine.ts';
 import { rankOfSeverity } from '../alerts/severity-ranks.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import type { NotificationContent } from '../notifications/creation.ts';
@@ -98,7 +99,7 @@ export function* bundleContent(
   const all = yield* setsOf(tx, alerts);
   const candidates = all.filter((set) => isQuiet || !hasEnded(set));
   const isNews = newsTestOf(tx, isQuiet ? undefined : tx.get('allowances', integration)?.pages);
-  const ranked = (yield* rankedSets(candidates, isNews)).slice(0, NAMED_SETS_MAX);
+  const ranked = (yield* rankedSets(tx, candidates, isNews)).slice(0, NAMED_SETS_MAX);
   const isByProblem = hasRule(tx, 'bundledProblems');
   const fitting = isByProblem ? setsThatFit(tx, ranked, medium) : ranked;
   const chosen = candidates.filter((set) => fitting.includes(set));
@@ -174,10 +175,12 @@ function hasEnded({ state }: AlertSet): boolean {
 }
 
 /**
- * Returns the sets in the order in which they get a line. Among equally urgent sets, news comes first. Then each `alertname`
- * gets a line before any gets a second. Otherwise one problem in five namespaces would hide all other problems.
+ * Returns the sets in the order in which they get a line. Among equally urgent sets, news comes first. Then each `alertname`,
+ * and each summary of an intake, gets a line before any gets a second. Otherwise one alert in five namespaces, or on five
+ * unlike hosts, would hide all other problems.
  */
 function* rankedSets(
+  tx: Transaction,
   sets: readonly AlertSet[],
   isNews: (alert: NotifiedAlert) => boolean,
 ): Interruptible<readonly AlertSet[]> {
@@ -185,7 +188,8 @@ function* rankedSets(
   const ranked: { set: AlertSet; known: number; turn: number; place: number }[] = [];
   for (const [place, set] of sets.entries()) {
     const known = isNews(set.alerts[0]) ? 0 : 1;
-    const key = `${known} ${set.state} ${set.gravity} ${set.alertname}`;
+    const summary = hasRule(tx, 'sameProblem') ? summaryWithoutMachine(set.alerts[0]) : '';
+    const key = `${known} ${set.state} ${set.gravity} ${set.alertname}\n${summary}`;
     const turn = turns.get(key) ?? 0;
     turns.set(key, turn + 1);
     yield void ranked.push({ set, known, turn, place });

@@ -116,6 +116,16 @@ export function runningHolds(tx: Transaction, group: Group): readonly AckHold[] 
   return group.ackHolds.filter((hold) => tx.at < endOfHold(hold));
 }
 
+/** Returns the holds that end with the group's next tick, because the alerts that people had acknowledged have all ended. */
+export function endingHolds(
+  state: Pick<State, 'reducers'>,
+  { ackHolds }: Group,
+  ackOf: (fingerprint: string) => Ack | undefined,
+): readonly AckHold[] {
+  if (ackHolds === undefined || !hasRule(state, 'holdsEndWithAcks')) return [];
+  return ackHolds.filter(({ begunBy }) => begunBy.every((each) => ackOf(each) === undefined));
+}
+
 /** Returns the acknowledgement that the holds of its groups give an alert, or undefined if they do not hold it. */
 function heldAckOf(tx: Transaction, alert: Alert): Ack | undefined {
   const holds: AckHold[] = [];

@@ -11,7 +11,8 @@ import type { OnCallContext } from '../../state/tables/notifications.ts';
 import type { Transaction } from '../../state/transaction.ts';
 import { alertsKnownTo } from './announced.ts';
 import { policyOfGroup, receiverOfKey } from './directory.ts';
-import { isOfRouteReceiver } from './urgency.ts';
+import { endingHolds } from './held-alerts.ts';
+import { isOfRouteReceiver, isResolution } from './urgency.ts';
 
 /**
  * Returns the on-call context, or undefined for an ordinary notification that involves no escalation, fallback or
@@ -31,9 +32,13 @@ export function contextOf(
   const fallbackFor =
     verdict.fallbackFor ?? (isOnlyFallback ? group.fallbacks?.[integration]?.standsFor : undefined);
   if ((escalation ?? fallbackFor) === undefined && receiver.isPerson !== true) return undefined;
+  // The resolution that ends a hold must not say that somebody has the held alerts, which page right after it.
+  const endsHold =
+    isResolution(verdict.reason) &&
+    endingHolds(tx, group, (each) => tx.get('acks', each)).length > 0;
   const acknowledged = (tx.mayHaveRows('acks') ? firing : []).flatMap((fingerprint) => {
-    const author = tx.get('acks', fingerprint)?.author;
-    return author === undefined ? [] : [[fingerprint, author] as const];
+    const { author, isHeld } = tx.get('acks', fingerprint) ?? {};
+    return author === undefined || (endsHold && isHeld) ? [] : [[fingerprint, author] as const];
   });
   return {
     ...(escalation === undefined ? {} : { escalation }),

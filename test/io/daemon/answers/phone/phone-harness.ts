@@ -82,10 +82,14 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
     this.harness.node.fold([{ kind: 'config', ...read.command }]);
   }
 
-  async fire(alertname: string, summary = 'it is down'): Promise<readonly DeliveryResult[]> {
+  async fire(
+    alertname: string,
+    summary = 'it is down',
+    labels = {},
+  ): Promise<readonly DeliveryResult[]> {
     const endsAt = new Date(NOON + 100 * 3_600_000).toISOString();
     await this.harness.post('/api/v2/alerts', [
-      { labels: { alertname }, annotations: { summary }, endsAt },
+      { labels: { alertname, ...labels }, annotations: { summary }, endsAt },
     ]);
     return this.notify();
   }
