@@ -34,7 +34,9 @@ test('the oracle finds each of the four ways in which reducer version 11 keeps a
 });
 
 test('the oracle and the generator import nothing from the product', () => {
-  const files = ['./generate.ts', './life.ts', './oracle.ts', './reading.ts', './rota.ts'];
+  const files = ['episode', 'generate', 'life', 'oracle', 'reading', 'rota'].map(
+    (name) => `./${name}.ts`,
+  );
 
   const imported = files.flatMap((file) => {
     const source = readFileSync(path.join(import.meta.dirname, file), 'utf8');
