@@ -1,4 +1,4 @@
-/** Sets up the three teams of a life with `tocsin init`, and with the functions by which the guided setup saves. */
+/** Sets up the teams of a life with `tocsin init`, and with the functions by which the guided setup saves. */
 
 import { readConfig } from '../../../src/io/config/read.ts';
 import { reachOf } from '../../../src/io/daemon/app/reach.ts';
@@ -47,7 +47,10 @@ export class Company {
   }
 
   async setUp(phones: Phones): Promise<void> {
-    const file = `${await initialFile()}\n${phones.providers()}`;
+    const groupBy = `group_by: [alertname${this.#life.groupsByJob ? ', job' : ''}]`;
+    const initial = (await initialFile()).replace('group_by: [alertname]', groupBy);
+    if (!initial.includes(groupBy)) throw new Error('the file of tocsin init has another group_by');
+    const file = `${initial}\n${phones.providers()}`;
     const read = readConfig(file, { file: 'tocsin.yml', externalUrl: EXTERNAL_URL });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     this.#harness.node.fold([

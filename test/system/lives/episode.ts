@@ -15,6 +15,7 @@ import {
   type Team,
 } from './life.ts';
 import { absenceOf, dutiesOf, turnsOf } from './rota.ts';
+import type { Shape } from './shapes.ts';
 
 /** Episodes begin in the first two hours of a life. The rest of the life lets the last episode run its course. */
 export const BEGINNINGS_MINUTES = 120;
@@ -71,24 +72,29 @@ export class Episode {
   constructor(dice: Dice, life: Life) {
     [this.dice, this.life] = [dice, life];
     this.at = life.from + dice.minutes(1, BEGINNINGS_MINUTES);
-    const staffed = life.teams.filter((team) => dutiesOf(life, team, this.at).length > 0);
+    const staffed = this.heardTeams.filter((team) => dutiesOf(life, team, this.at).length > 0);
     this.team = dice.pick(staffed);
     this.present = turnsOf(life, this.team, this.at).filter(
       (person) => !absenceOf(life, person, this.at),
     );
   }
 
+  /** The teams whose people have set up their phones. The first team is the catch-all. */
+  get heardTeams(): readonly Team[] {
+    return this.life.teams.filter(({ isUnheard }) => !isUnheard);
+  }
+
   /** Returns a number that no other machine or problem has. All have three digits, so none is a part of another. */
-  get #unusedNumber(): number {
+  get unusedNumber(): number {
     return 100 + this.life.alerts.length + this.alerts.length;
   }
 
   machine(): string {
-    return `web${this.#unusedNumber}`;
+    return `web${this.unusedNumber}`;
   }
 
   problem(team = this.team.name): Problem {
-    const name = this.dice.pick(['HighErrors', 'SlowAnswers', 'QueueFull']) + this.#unusedNumber;
+    const name = this.dice.pick(['HighErrors', 'SlowAnswers', 'QueueFull']) + this.unusedNumber;
     return { source: 'Prometheus', name, team };
   }
 
@@ -104,6 +110,17 @@ export class Episode {
     const machine = this.machine();
     this.alerts.push({ problem, machine, labels: { instance: machine }, firings });
     return problem;
+  }
+
+  /** Lets a problem fire with the labels of a shape. Returns the number of its machine. */
+  firesAs(
+    shape: Shape,
+    problem: Problem,
+    firings: readonly Period[],
+    number = this.unusedNumber,
+  ): number {
+    this.alerts.push({ problem, ...shape(problem.variant ?? 'web', number), firings });
+    return number;
   }
 
   /** Lets a problem fire around the time `at`, so that a change at that time may come before or after its page. */

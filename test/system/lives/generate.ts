@@ -20,6 +20,7 @@ import {
   type Team,
 } from './life.ts';
 import { absenceOf, dutiesOf } from './rota.ts';
+import { LABELLED, UNLABELLED, type Shape } from './shapes.ts';
 
 const LIFE_MINUTES = 180;
 
@@ -30,40 +31,53 @@ const MEMBERS = {
   [CATCH_ALL]: ['ana', 'ben', 'cem', 'dia', 'eli'],
   payments: ['gita', 'hugo', 'ines', 'jon'],
   search: ['kim', 'lea', 'max', 'noa'],
+  mobile: ['oda', 'pia'],
 };
 
-/** Each of these returns the labels of a problem's variant on one machine. */
-const PLACES = {
-  tier: (tier: string, instance: string) => ({ tier, instance }),
-  job: (job: string, instance: string) => ({ job, instance }),
-  series: (first: string, host: string) => ({ series: `${first}.servers.${host}.errors` }),
-  pod: (_: string, pod: string) => ({ pod }),
-};
+const SERVICES = ['checkout', 'wiki', 'blog', 'mail', 'shop', 'login'];
 
 /** Somebody answers a problem. It then spreads to another machine, and another problem with the same name begins. */
-function namesakes(episode: Episode, difference: keyof typeof PLACES): void {
+function namesakes(episode: Episode, shape: Shape): void {
   const { at, dice } = episode;
-  const source = difference === 'series' ? 'check' : 'Prometheus';
+  const source = shape === LABELLED.series ? 'check' : 'Prometheus';
   const model = { ...episode.problem(), source } as const;
-  const isOfService = difference === 'job' || difference === 'pod';
-  const [known, other] = (isOfService ? ['wiki', 'checkout'] : ['staging', 'prod']).map(
+  const isOfStage = shape === LABELLED.tier || shape === LABELLED.series;
+  const [known, other] = (isOfStage ? ['staging', 'prod'] : ['wiki', 'checkout']).map(
     (variant): Problem => ({ ...model, variant }),
   ) as [Problem, Problem];
-  const fires = (problem: Problem, firing: Period, host = episode.machine()): string => {
-    const { variant = '' } = problem;
-    // Kubernetes builds the suffixes of a pod's name from consonants and from the digits 2 and 4 to 9.
-    const suffix = host.slice(3).replace(/\d/g, (digit) => 'bcdfghjklm'.charAt(Number(digit)));
-    const machine = difference === 'pod' ? `${variant}-7d9f8b6c5d-x2${suffix}` : host;
-    const labels = PLACES[difference](variant, machine);
-    episode.alerts.push({ problem, machine, labels, firings: [firing] });
-    return host;
-  };
   // One problem in eight outlasts its hold.
   const until = at + (dice.isOneIn(8) ? dice.minutes(75, 90) : dice.minutes(20, 35));
-  const host = fires(known, { from: at, until });
+  const host = episode.firesAs(shape, known, [{ from: at, until }]);
   const answeredAt = episode.answers(known, at);
-  fires(known, { from: answeredAt + dice.minutes(1, 8), until });
-  fires(other, episode.firing(answeredAt + dice.minutes(1, 8)), dice.isOneIn(2) ? host : undefined);
+  episode.firesAs(shape, known, [{ from: answeredAt + dice.minutes(1, 8), until }]);
+  const isOnSameHost = Object.values(LABELLED).includes(shape) && dice.isOneIn(2);
+  const firing = episode.firing(answeredAt + dice.minutes(1, 8));
+  episode.firesAs(shape, other, [firing], isOnSameHost ? host : undefined);
+}
+
+const unlikeMachines: Writer = (episode) =>
+  namesakes(episode, episode.dice.pick(Object.values(UNLABELLED)));
+
+/** Somebody answers the first host of a bad release. The release reaches further hosts, and the first host recovers. */
+function firstHostRecovers(episode: Episode): void {
+  const { at, dice } = episode;
+  const [shape, problem] = [dice.pick(Object.values(UNLABELLED)), episode.problem()];
+  const recoversAt = at + dice.minutes(10, 14);
+  episode.firesAs(shape, problem, [{ from: at, until: recoversAt }]);
+  const answeredAt = episode.answers(problem, at);
+  const until = recoversAt + dice.minutes(20, 25);
+  for (let i = dice.number(1, 3); i > 0; i--)
+    episode.firesAs(shape, problem, [{ from: answeredAt + dice.minutes(1, 4), until }]);
+}
+
+/** The team whose phones nobody hears gets an alert of its own, and is asked to take another. */
+function unheardTeam(episode: Episode): void {
+  const { at, dice, life, team } = episode;
+  const to = life.teams.find(({ isUnheard }) => isUnheard)?.name ?? '';
+  const firings = [{ from: at, until: at + dice.minutes(52, 58) }];
+  episode.fires(firings, episode.problem(to));
+  const problem = episode.fires(firings, episode.problem(team.name));
+  episode.events.push({ kind: 'reassignment', at: at + dice.minutes(6, 9), problem, to });
 }
 
 /**
@@ -85,15 +99,12 @@ function storm(episode: Episode, otherAlerts = episode.dice.pick([1, 4, 4, 4, 4,
   fires(ofIntake('Database is corrupt'), later());
   for (let i = otherAlerts; i > 0; i--)
     episode.fires([{ from: later(), until }], episode.problem(CATCH_ALL));
-  if (dice.isOneIn(2)) {
-    // Another service has an alert with the same name as the last of these alerts.
-    const { firings, problem } = episode.alerts.at(-1) as Alert;
-    const [machine, namesake] = [episode.machine(), { ...problem, variant: 'checkout' }];
-    const labels = PLACES.job(namesake.variant, machine);
-    episode.alerts.push({ problem: namesake, machine, labels, firings });
-  }
-  // The reader answers a bundle that has a line for the last alert.
-  episode.answers((episode.alerts.at(-1) as Alert).problem, at + MINUTE);
+  // Other services have an alert with the same name as the last of these alerts. One group's page names only three.
+  const { firings, problem } = episode.alerts.at(-1) as Alert;
+  for (const variant of SERVICES.slice(0, episode.life.groupsByJob ? undefined : dice.number(0, 1)))
+    episode.firesAs(LABELLED.job, { ...problem, variant }, firings);
+  // The reader answers a bundle that has a line for that alert.
+  episode.answers(problem, at + MINUTE);
 }
 
 function coverIsAway(episode: Episode): void {
@@ -146,15 +157,17 @@ function refusingPhone(episode: Episode): void {
 /** Nobody on call in a further team can be reached. The team gets an alert of its own, and is asked to take another. */
 function unreachableTeam(episode: Episode): void {
   const { at, dice, life } = episode;
-  const team = dice.pick(life.teams.slice(1).filter((each) => dutiesOf(life, each, at).length > 0));
+  const team = dice.pick(
+    episode.heardTeams.slice(1).filter((each) => dutiesOf(life, each, at).length > 0),
+  );
   for (const { person } of dutiesOf(life, team, at)) episode.refuses(person, CHANNELS);
   episode.firesAround(at + 4 * MINUTE, team.name);
   reassignment(episode, team);
 }
 
-function reassignment(episode: Episode, to = episode.dice.pick(episode.life.teams)): void {
-  const { at, dice, life } = episode;
-  const from = dice.pick(life.teams.filter((each) => each !== to));
+function reassignment(episode: Episode, to = episode.dice.pick(episode.heardTeams)): void {
+  const { at, dice } = episode;
+  const from = dice.pick(episode.heardTeams.filter((each) => each !== to));
   const firing = { from: at, until: at + dice.minutes(28, 35) };
   const problem = episode.fires([firing], episode.problem(from.name));
   if (dice.isOneIn(2)) episode.answers(problem, at);
@@ -220,24 +233,31 @@ function isPlausible(life: Life): boolean {
   );
 }
 
-const DIFFERENCES = ['tier', 'job', 'series', 'pod'] as const;
-
 /** Returns one episode for each of the four ways in which release 0.5.0 kept a page back. */
-export function fourEpisodes(dice: Dice): readonly Writer[] {
-  const difference = dice.pick(DIFFERENCES);
+export function episodesOfRelease05(dice: Dice): readonly Writer[] {
+  const shape = dice.pick(Object.values(LABELLED));
   return [
     dice.pick([coverIsAway, editDuringAbsence, cancelledOverride]),
-    (episode) => namesakes(episode, difference),
+    (episode) => namesakes(episode, shape),
     // With four other alerts, a bundle has only one line left for the two problems of the intake.
     (episode) => storm(episode, 4),
     gap,
   ];
 }
 
+/** Returns one episode for each of the four ways in which release 0.6.0 kept a page back. */
+export function episodesOfRelease06(): readonly Writer[] {
+  return [unlikeMachines, firstHostRecovers, unheardTeam, (episode) => storm(episode, 1)];
+}
+
 function allEpisodes(dice: Dice): readonly Writer[] {
   return [
     ...dice.shuffled([coverIsAway, secondaryCovers, editDuringAbsence, cancelledOverride]),
-    ...DIFFERENCES.map((each) => (episode: Episode) => namesakes(episode, each)),
+    ...Object.values(LABELLED).map((shape) => (episode: Episode) => namesakes(episode, shape)),
+    unlikeMachines,
+    unlikeMachines,
+    firstHostRecovers,
+    unheardTeam,
     storm,
     refusingPhone,
     unreachableTeam,
@@ -259,10 +279,14 @@ export function lifeOf(seed: number, episodesOf = allEpisodes): Life {
     changeOfShifts: from + dice.minutes(10, BEGINNINGS_MINUTES),
     hasNightShift: name !== 'payments',
     hasChat: name === 'payments' || dice.isOneIn(3),
+    isUnheard: name === 'mobile',
   }));
-  const withoutNumber = teams.flatMap(({ people }) => people).filter(() => dice.isOneIn(5));
+  const withoutNumber = teams.flatMap(({ isUnheard, people }) =>
+    people.filter(() => isUnheard || dice.isOneIn(5)),
+  );
+  const groupsByJob = dice.isOneIn(2);
   const until = from + LIFE_MINUTES * MINUTE;
-  let life: Life = { seed, from, until, teams, withoutNumber, alerts: [], events: [] };
+  let life: Life = { seed, from, until, teams, groupsByJob, withoutNumber, alerts: [], events: [] };
 
   for (const write of episodesOf(dice)) {
     for (let draws = 0; draws < DRAWS_MAX; draws++) {

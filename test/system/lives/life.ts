@@ -1,5 +1,5 @@
 /**
- * A *life* is a few hours of a company with three teams. The generator writes a life, the player plays it on the
+ * A *life* is a few hours of a company with four teams. The generator writes a life, the player plays it on the
  * product and keeps a ledger, and the oracle compares the ledger with the life.
  *
  * Every time is in milliseconds since midnight, UTC.
@@ -35,6 +35,8 @@ export interface Team {
   readonly hasNightShift: boolean;
   /** Whether step 1 of the team's policy also names the team's chat. */
   readonly hasChat: boolean;
+  /** Whether the team is new, and nobody has set up their phone. ntfy accepts its messages, and nobody hears them. */
+  readonly isUnheard: boolean;
 }
 
 export type Channel = 'push' | 'SMS' | 'call';
@@ -49,7 +51,7 @@ export interface Problem {
   readonly name: string;
   /** The team whose label or intake the alerts have. */
   readonly team: string;
-  /** The only word that tells this problem from other problems with the same name, such as `staging`. */
+  /** The word that tells this problem from other problems with the same name, such as `staging`. A label need not have it. */
   readonly variant?: string;
 }
 
@@ -118,6 +120,8 @@ export type Event = Happening & { readonly at: number };
 export interface Life extends Period {
   readonly seed: number;
   readonly teams: readonly Team[];
+  /** Whether the file groups by `[alertname, job]`, as many files of Alertmanager do. Otherwise it groups by `alertname`. */
+  readonly groupsByJob: boolean;
   /** The people who have given no phone number, and so get only push messages. */
   readonly withoutNumber: readonly string[];
   readonly alerts: readonly Alert[];

@@ -1,5 +1,5 @@
 /**
- * Generated lives of three teams lose no page. `oracle.ts` has the laws and their deadlines. A failure tells the story of
+ * Generated lives of four teams lose no page. `oracle.ts` has the laws and their deadlines. A failure tells the story of
  * its life, and `TOCSIN_TEST_SEED=N` begins with the life of the seed N.
  */
 

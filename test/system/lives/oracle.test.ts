@@ -4,37 +4,54 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { SEED } from '../../support/seed.ts';
-import { fourEpisodes, lifeOf } from './generate.ts';
+import { episodesOfRelease05, episodesOfRelease06, lifeOf } from './generate.ts';
 import { Oracle, type Cause } from './oracle.ts';
 import { play } from './play.ts';
 
-/** A cluster at this reducer version pages as release 0.5.0 did. */
-const OF_RELEASE_0_5 = 11;
-
-const FAULTS: readonly Cause[] = [
-  'a hold took another problem',
-  'a team that can wake nobody kept the alert',
-  'a person who is away was paged',
-  'the answer to a bundle covered a problem that it did not name',
+/** A cluster at the reducer version of a release pages as that release did. */
+const RELEASES: readonly (readonly [number, typeof episodesOfRelease05, readonly Cause[]])[] = [
+  [
+    11,
+    episodesOfRelease05,
+    [
+      'a hold took another problem',
+      'a team that can wake nobody kept the alert',
+      'a person who is away was paged',
+      'the answer to a bundle covered a problem that it did not name',
+    ],
+  ],
+  [
+    12,
+    episodesOfRelease06,
+    [
+      'a hold took another problem',
+      'a hold outlived the answered alerts',
+      'a team that nobody hears kept the alert',
+      'the answer to a bundle covered a problem that it did not name',
+    ],
+  ],
 ];
 
 /** Not every life shows every fault, so at most this many lives are played. */
 const LIVES_MAX = 20;
 
-test('the oracle finds each of the four ways in which reducer version 11 keeps a page back', async () => {
-  const missing = new Set(FAULTS);
-  for (let played = 0; played < LIVES_MAX && missing.size > 0; played++) {
-    const life = lifeOf(SEED + played, fourEpisodes);
+test.for(RELEASES)(
+  'the oracle finds each of the four ways in which reducer version %i keeps a page back',
+  async ([version, episodes, faults]) => {
+    const missing = new Set(faults);
+    for (let played = 0; played < LIVES_MAX && missing.size > 0; played++) {
+      const life = lifeOf(SEED + played, episodes);
 
-    const ledger = await play(life, OF_RELEASE_0_5);
+      const ledger = await play(life, version);
 
-    for (const { cause } of new Oracle(life, ledger).failures()) missing.delete(cause);
-  }
-  expect([...missing]).toEqual([]);
-});
+      for (const { cause } of new Oracle(life, ledger).failures()) missing.delete(cause);
+    }
+    expect([...missing]).toEqual([]);
+  },
+);
 
 test('the oracle and the generator import nothing from the product', () => {
-  const files = ['episode', 'generate', 'life', 'oracle', 'reading', 'rota'].map(
+  const files = ['episode', 'generate', 'life', 'oracle', 'reading', 'rota', 'shapes'].map(
     (name) => `./${name}.ts`,
   );
 

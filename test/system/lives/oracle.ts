@@ -40,6 +40,8 @@ const DELAYS = {
   call: 5 * MINUTE,
   /** Step 2 comes this long after step 1. */
   step: 15 * MINUTE,
+  /** A team keeps an alert for one round of its two steps, also if nobody hears its phones. */
+  round: 30 * MINUTE,
 };
 
 const ACK_HOLD = HOUR;
@@ -47,7 +49,9 @@ const ACK_HOLD = HOUR;
 /** What the circumstances of a failure suggest as its cause. */
 export type Cause =
   | 'a hold took another problem'
+  | 'a hold outlived the answered alerts'
   | 'a team that can wake nobody kept the alert'
+  | 'a team that nobody hears kept the alert'
   | 'a person who is away was paged'
   | 'the answer to a bundle covered a problem that it did not name'
   | 'unknown';
@@ -100,7 +104,7 @@ export class Oracle {
     const answers = this.#ledger.answers.filter(({ page }) => names(life, page, problem));
     const holds = answers.map((answer) => ({
       ...answer,
-      until: this.#endOfHold(alert, answer.at),
+      until: this.#endOfHold(alert, answer.page.at, answer.at),
     }));
     const reassignments = this.#ledger.reassignments.filter(
       (each) => each.isAccepted && each.problem === problem && isFiring(alert, each.at),
@@ -175,6 +179,10 @@ export class Oracle {
     // Tocsin learns only by trying that a person's push messages and SMS are refused. It then tries the person's call,
     // and after that the next person.
     for (const team of new Set([owner, alert.problem.team, CATCH_ALL])) {
+      if (this.#isUnheard(team)) {
+        delay += DELAYS.round + DELAYS.flush;
+        continue;
+      }
       for (const { person } of this.#dutiesOf(team, at)) {
         if (workingChannels(life, person, at).some((channel) => channel !== 'call')) break;
         delay += DELAYS.bundle + (life.withoutNumber.includes(person) ? 0 : DELAYS.call);
@@ -203,21 +211,28 @@ export class Oracle {
 
   /**
    * Returns until when an answer may hold the same problem on other machines. The hold ends after `ack_hold`, or at the
-   * first flush that finds the problem on no machine. Each alert of an intake is a group of its own, and is never held.
+   * first flush that finds none of the answered alerts firing. Each alert of an intake is a group of its own, and is never held.
    */
-  #endOfHold({ problem }: Alert, answeredAt: number): number {
+  #endOfHold({ problem }: Alert, pagedAt: number, answeredAt: number): number {
     if (problem.source === 'intake') return answeredAt;
-    const firings = this.#life.alerts.flatMap((each) =>
-      each.problem === problem ? each.firings : [],
+    const answered = this.#life.alerts.filter(
+      (each) => each.problem === problem && isFiring(each, pagedAt),
     );
     let end = answeredAt + DELAYS.flush;
-    for (const { from, until } of firings.toSorted((a, b) => a.from - b.from))
+    for (const { from, until } of answered
+      .flatMap(({ firings }) => firings)
+      .toSorted((a, b) => a.from - b.from))
       if (from <= end) end = Math.max(end, until + DELAYS.flush);
     return Math.min(end, answeredAt + ACK_HOLD);
   }
 
+  #isUnheard(team: string): boolean {
+    return this.#life.teams.some(({ isUnheard, name }) => isUnheard && name === team);
+  }
+
   /** A person who has already got the page counts as a responder, even if their phone has failed since. */
   #respondersOf(team: string, paged: ReadonlySet<string>, at: number): readonly Duty[] {
+    if (this.#isUnheard(team)) return [];
     return this.#dutiesOf(team, at).filter(
       ({ person }) => paged.has(person) || workingChannels(this.#life, person, at).length > 0,
     );
@@ -243,17 +258,21 @@ export class Oracle {
     const pages = this.#pagesFor(problem).filter((page) => isFiring(alert, page.at));
     if (pages.some((page) => page.at <= at && absenceOf(life, page.to, page.at) !== undefined))
       return 'a person who is away was paged';
+    if (this.#isUnheard(owner)) return 'a team that nobody hears kept the alert';
     if (owner !== respondingTeam) return 'a team that can wake nobody kept the alert';
 
     const isEndedByBundle = answers.some(
       (answer) =>
-        problem.source === 'intake' &&
         isBundle(answer.page) &&
         isFiring(alert, answer.page.at) &&
         !names(life, answer.page, problem) &&
+        (problem.source === 'intake' || answer.page.text.includes(problem.name)) &&
         pages.every((page) => page.at <= answer.at),
     );
     if (isEndedByBundle) return 'the answer to a bundle covered a problem that it did not name';
+
+    const isOwnAnswered = answers.some((each) => each.at <= at && names(life, each.page, problem));
+    if (isOwnAnswered && pages.length === 0) return 'a hold outlived the answered alerts';
 
     const isNamesakeAnswered = life.alerts.some(
       ({ problem: other }) =>

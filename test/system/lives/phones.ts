@@ -13,7 +13,7 @@ import {
   type Call as PhoneCall,
 } from '../../io/daemon/answers/phone/twilio-mock.ts';
 import { MINUTE, type Channel, type Life, type Message } from './life.ts';
-import { workingChannels } from './rota.ts';
+import { isUnheard, workingChannels } from './rota.ts';
 
 /** A call in which nobody presses a key ends after this time. */
 export const RINGING = MINUTE;
@@ -127,7 +127,8 @@ export class Phones {
   #take(to: string, channel: Channel, text: string, isLoud: boolean): Message {
     const at = this.#now();
     const isRefused = !workingChannels(this.#life, to, at).includes(channel);
-    const message = { at, to, channel, text, isPage: isLoud && !isRefused, isRefused };
+    const isPage = isLoud && !isRefused && !isUnheard(this.#life, to);
+    const message = { at, to, channel, text, isPage, isRefused };
     this.messages.push(message);
     return message;
   }

@@ -16,13 +16,9 @@ export const isBundle = ({ text }: Message): boolean => BUNDLE.test(text);
 /**
  * Whether a message names a problem. An intake's problem is named by its summary. Any other problem is named by one of
  * its machines. If a problem with the same name fires on that machine too, the same sentence must have the variant.
- *
- * A bundle's line such as `2 alerts: SlowAnswers on web-1 and 1 more` names every problem with that name. These alerts
- * are in one group, so a single page would cover them all too.
  */
 export function names(life: Life, { at, text }: Message, problem: Problem): boolean {
   if (problem.source === 'intake') return text.includes(problem.name);
-  if (new RegExp(String.raw`\d+ alerts(?::| such as) ${problem.name}\b`).test(text)) return true;
   const isShared = (machine: string): boolean =>
     life.alerts.some(
       (other) =>

@@ -31,7 +31,11 @@ export function absenceOf(life: Life, person: string, at: number) {
   return eventsOf(life, 'absence').find((each) => each.person === person && isDuring(each, at));
 }
 
-/** Returns the channels of a person on which a message would arrive. */
+export function isUnheard(life: Life, person: string): boolean {
+  return life.teams.some((team) => team.isUnheard && team.people.includes(person));
+}
+
+/** Returns the channels of a person on which the services accept a message. */
 export function workingChannels(life: Life, person: string, at: number): readonly Channel[] {
   const refused = eventsOf(life, 'refusal')
     .filter((each) => each.person === person && each.at <= at && at < each.until)

@@ -1,15 +1,18 @@
-/** One short life, with an absence, a hold, a storm and a team without a night shift. `lives.test.ts` has whole lives. */
+/** One short life, with an absence, holds, a storm, and teams that cannot be reached. `lives.test.ts` has whole lives. */
 
 import { expect, test } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { SEED } from '../../support/seed.ts';
-import { fourEpisodes, lifeOf } from './generate.ts';
+import { episodesOfRelease05, episodesOfRelease06, lifeOf } from './generate.ts';
 import { Oracle } from './oracle.ts';
 import { play } from './play.ts';
 import { failuresText } from './story.ts';
 
-test('a short life of three teams loses no page', async () => {
-  const life = lifeOf(SEED, fourEpisodes);
+test('a short life of four teams loses no page', async () => {
+  const life = lifeOf(SEED, (dice) => [
+    ...episodesOfRelease05(dice),
+    ...episodesOfRelease06().slice(0, -1),
+  ]);
 
   const ledger = await play(life, REDUCERS_MAX);
 

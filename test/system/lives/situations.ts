@@ -25,6 +25,7 @@ const isTakenOver =
   (isStaffed: boolean): Test =>
   ({ at, owner, paged, responders, respondingTeam }, { life }) =>
     owner !== respondingTeam &&
+    !teamOf(life, owner).isUnheard &&
     responders.some(({ person }) => paged.has(person)) &&
     dutiesOf(life, teamOf(life, owner), at).length > 0 === isStaffed;
 
@@ -53,7 +54,21 @@ const OF_OPEN_ALERTS: Readonly<Record<string, Test>> = {
   'another tier pages after an answer': followsNamesake('tier'),
   'another job pages after an answer': followsNamesake('job'),
   'another series pages after an answer': followsNamesake('series'),
-  'another deployment pages after an answer': followsNamesake('pod'),
+  'an unlike machine pages after an answer': (open, context) =>
+    open.alert.labels['job'] !== open.alert.problem.variant &&
+    followsNamesake('job')(open, context),
+  'a further host pages after the answered host has recovered': (
+    { alert, at, paged },
+    { ledger, life },
+  ) =>
+    paged.size > 0 &&
+    life.alerts.some((first) => first.problem === alert.problem && !isFiring(first, at)) &&
+    ledger.answers.some(
+      (answer) =>
+        answer.at < (alert.firings[0]?.from ?? 0) && names(life, answer.page, alert.problem),
+    ),
+  'another team is paged because nobody hears the phones': ({ owner, paged }, { life }) =>
+    teamOf(life, owner).isUnheard && paged.size > 0,
   'a reassigned alert pages': ({ alert, owner, paged }) =>
     owner !== alert.problem.team && paged.size > 0,
   'an alert pages after a dip': ({ alert, at, pagedInFiring }) =>

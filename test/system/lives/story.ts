@@ -53,10 +53,17 @@ function storyUntil(life: Life, ledger: Ledger, end: number): string {
   ].join('\n');
 }
 
-function teamText({ changeOfShifts, hasChat, hasNightShift, name, people }: Team): string {
+function teamText({
+  changeOfShifts,
+  hasChat,
+  hasNightShift,
+  isUnheard,
+  name,
+  people,
+}: Team): string {
   const hours = hasNightShift ? '' : ' It has no night shift.';
   const chat = hasChat ? ' Step 1 also names its chat.' : '';
-  return `The team ${name} has the turns ${people.join(', ')}, which change at ${clockText(changeOfShifts)}.${hours}${chat}`;
+  return `The team ${name} has the turns ${people.join(', ')}, which change at ${clockText(changeOfShifts)}.${hours}${chat}${isUnheard ? ' Nobody hears its phones.' : ''}`;
 }
 
 /** Returns a line for each change of the people who should be on call in a team. */
