@@ -334,6 +334,12 @@ export type PlannedChange = z.infer<typeof plannedChangeSchema>;
 const changeWarningsSchema = z.object({
   warnings: stringList.describe('The warnings that the change would cause.'),
   existing: stringList.describe('The warnings that apply both with and without the change.'),
+  isIncomplete: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Present if there are too many alerts or series to work out the consequences. One of the `warnings` says so too.',
+    ),
   refusal: z
     .string()
     .optional()

@@ -38,6 +38,7 @@ import {
 } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isPrivateUrl } from '../../../base/lib/net/private-hosts.ts';
+import { TOO_LARGE_FOR_DRY_RUN } from '../../../base/lib/text/unknown-consequences.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type {
   Declined,
@@ -252,7 +253,8 @@ export class DefinitionChanges implements Definitions {
       // Only one dry run folds at a time, so that many open forms cannot fill the memory.
       const folding = this.#lastDryRun.then(async () => {
         const after = await runInTurns(clock, stateAfter(view, command));
-        return after === null ? [] : this.#consequences(view.state, after, changes, now);
+        if (after === null) return [TOO_LARGE_FOR_DRY_RUN];
+        return this.#consequences(view.state, after, changes, now);
       });
       this.#lastDryRun = folding.catch(() => undefined);
       const consequences = await folding;

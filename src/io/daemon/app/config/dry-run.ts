@@ -1,17 +1,26 @@
 /** Folds a `define` command into a copy of the state, so that a dry run can say what the change does to firing alerts. */
 
-import type { Define } from '../../../../commands/config/definitions.ts';
+import type { Define, Model } from '../../../../commands/config/definitions.ts';
 import { Projection } from '../../../../projections/fold/projection.ts';
+import {
+  compileCheck,
+  globsOf,
+} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
+import { forCandidates } from '../../../../projections/fold/sources/series/matching-series.ts';
 import {
   seriesIdsOf,
   seriesTotal,
 } from '../../../../projections/fold/sources/series/series-ids.ts';
+import { itemNamed } from '../../../../projections/fold/state/config/lists.ts';
+import { GlobIndex } from '../../../../projections/fold/state/match/glob-index.ts';
+import { parseGlob, type Glob } from '../../../../projections/fold/state/match/glob.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import { THIS_BUILD } from '../../../../projections/fold/state/reducers.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { KeptView } from '../../../base/ports/node.ts';
 
-/** The most rows that a dry run may copy: one for each alert, and one for each series if a check changes. */
+/** The most rows that a dry run may copy: one for each alert, and one for each series that a changed check matches. */
 const ROWS_MAX = 50_000;
 /** The most series whose names a dry run indexes. */
 const SERIES_MAX = 1_000_000;
@@ -21,11 +30,36 @@ export function* stateAfter(
   { at, index, state }: KeptView,
   command: Define,
 ): Interruptible<State | null> {
-  const series = seriesTotal(state.facts);
-  const changesCheck = command.changes.some(({ kind }) => kind === 'checks');
-  if (series > SERIES_MAX || state.alerts.size + (changesCheck ? series : 0) > ROWS_MAX)
-    return null;
+  const [series, room] = [seriesTotal(state.facts), ROWS_MAX - state.alerts.size];
+  if (series > SERIES_MAX || room < 0) return null;
+  if (series > room && (yield* countSeriesOfChecks(state, command)) > room) return null;
   const projection = new Projection(state, THIS_BUILD, yield* seriesIdsOf(state));
   yield* projection.foldInterruptibly(index + 1, { at, commands: [command] });
   return projection.state;
+}
+
+/** Counts the series that match an old or a new pattern of a changed check. The fold visits no other series. */
+function* countSeriesOfChecks(state: State, { changes }: Define): Interruptible<number> {
+  const { config } = configOf(state).command;
+  const [globs, index]: [Glob[], GlobIndex] = [[], new GlobIndex()];
+  for (const { definition, kind, name } of changes) {
+    if (kind !== 'checks') continue;
+    const stored = {
+      checks: itemNamed(config, 'checks', name),
+      expressionChecks: itemNamed(config, 'expressionChecks', name),
+    } as Model;
+    for (const glob of [stored, definition?.model ?? {}].flatMap(globsIn))
+      yield index.add(glob, globs.push(glob));
+  }
+  let count = 0;
+  yield* forCandidates(state.series, globs, (name) => {
+    if (index.matching(name).length > 0) count++;
+  });
+  return count;
+}
+
+function globsIn({ checks, expressionChecks }: Model): readonly Glob[] {
+  if (expressionChecks !== undefined) return globsOf(compileCheck(0, expressionChecks));
+  const parsed = checks && parseGlob(checks.series);
+  return parsed?.ok ? [parsed.glob] : [];
 }

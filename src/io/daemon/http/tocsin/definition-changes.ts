@@ -23,6 +23,7 @@ import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
 import { withNeededTags } from '../../../base/lib/text/needed-tags.ts';
+import { TOO_LARGE_FOR_DRY_RUN } from '../../../base/lib/text/unknown-consequences.ts';
 import type {
   DefinitionsChanged,
   ValidatedDraft,
@@ -173,9 +174,12 @@ function byCause(all: readonly string[], ofStored: readonly string[]): ChangeWar
   // A gap that has begun is reported with the present time, so the seconds of two dry runs may differ.
   const keyOf = (text: string): string => text.replaceAll(/(T\d\d:\d\d):\d\d/g, '$1');
   const known = new Set(ofStored.map(keyOf));
+  // This warning is about the dry run, and not about the stored definition.
+  known.delete(TOO_LARGE_FOR_DRY_RUN);
   return {
     warnings: all.filter((text) => !known.has(keyOf(text))),
     existing: all.filter((text) => known.has(keyOf(text))),
+    ...(all.includes(TOO_LARGE_FOR_DRY_RUN) && { isIncomplete: true }),
   };
 }
 

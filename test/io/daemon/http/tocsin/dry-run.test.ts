@@ -9,6 +9,17 @@ import { Company, person, weekly } from '../people/company.ts';
 const dryRun = (company: Company, path: string, body: object) =>
   company.ok<ChangeWarnings>('POST', `definitions/${path}/dry-run`, body);
 
+/** Adds the series `s0` to `s50999`, which are more than a dry run may copy. Each has the value 1. */
+function addManySeries({ harness: { node } }: Company): void {
+  const names = Array.from({ length: 51_000 }, (_, i) => `s${i}`);
+  const [ids, values] = [
+    Int32Array.from(names, (_, i) => -1 - i),
+    Float64Array.from(names, () => 1),
+  ];
+  node.fold([{ kind: 'observe', source: 'carbon', names, ids, values }]);
+  expect(node.view().state.facts.seriesCount).toBe(names.length);
+}
+
 it('gives the warnings of the write, also about firing alerts, and changes nothing', async () => {
   const company = await Company.open();
   await company.put('escalations/db', { steps: [{ notify: ['ana'] }] });
@@ -45,14 +56,45 @@ it('does not blame a change for a warning that the stored definition has too', a
 it('warns about a policy also on an installation with many series', async () => {
   const company = await Company.open();
   await company.put('escalations/db', { steps: [{ notify: ['ana'] }] });
-  const names = Array.from({ length: 51_000 }, (_, i) => `s${i}`);
-  const [ids, values] = [Int32Array.from(names, (_, i) => -1 - i), new Float64Array(names.length)];
-  company.harness.node.fold([{ kind: 'observe', source: 'carbon', names, ids, values }]);
-  expect(company.harness.node.view().state.facts.seriesCount).toBe(names.length);
+  addManySeries(company);
   const definition = { steps: [{ notify: ['ben'] }] };
   expect((await dryRun(company, 'escalations/db', { definition })).warnings.join()).toContain(
     'step 1',
   );
+});
+
+it('works out what the edit of a check does, however many series the check does not match', async () => {
+  const company = await Company.open();
+  await company.put('subscriptions/all', { matchers: ['severity="critical"'], escalation: 'ops' });
+  const check = { series: 's5099?', above: 0, severity: 'critical' };
+  await company.put('checks/Load', check);
+  addManySeries(company);
+  const definition = { ...check, routes: [{ receiver: 'team' }] };
+
+  const answer = await dryRun(company, 'checks/Load', { definition });
+
+  expect(answer.warnings.join()).toContain('"ops"');
+  expect(answer).toEqual({ warnings: await company.put('checks/Load', definition), existing: [] });
+});
+
+it('says so if the old or the new pattern of a check matches too many series for a dry run', async () => {
+  const company = await Company.open();
+  await company.put('checks/Narrow', { series: 's1', above: 5 });
+  await company.put('checks/Wide', { series: 's*', above: 5 });
+  addManySeries(company);
+
+  for (const [name, definition] of [
+    ['Narrow', { series: 's*', above: 5 }],
+    ['Wide', { series: 's*', above: 6 }],
+    ['Wide', { series: 's1', above: 5 }],
+    ['Wide', null],
+  ] as const) {
+    expect(await dryRun(company, `checks/${name}`, { definition })).toEqual({
+      warnings: [expect.stringContaining('has not worked out')],
+      existing: [],
+      isIncomplete: true,
+    });
+  }
 });
 
 it('says why a draft would be refused', async () => {

@@ -1,5 +1,6 @@
 /** The API requests of the editor. They always concern the current definitions, even on a page that shows the past. */
 
+import { unknownConsequencesWarning } from '../../../../base/lib/text/unknown-consequences.ts';
 import type {
   ChangeWarnings,
   DefinitionItem,
@@ -109,8 +110,9 @@ export async function writeItem<Written extends Definition | null>(
 }
 
 /**
- * Asks for the warnings about a change of the definition `over`, which is null for a new definition. A failed dry run has no
- * warnings, and must not prevent the write: the answer to the write has the error or the warnings too.
+ * Asks for the warnings about a change of the definition `over`, which is null for a new definition. A failed dry run
+ * must not prevent the write, so it gives a warning that the consequences are unknown. If the request itself is refused, as
+ * for a missing name or scope, there is no warning, because the write is refused too.
  */
 export async function dryRun(
   kind: DefinitionKind,
@@ -121,8 +123,10 @@ export async function dryRun(
   const headers: Headers = over === null ? { 'If-None-Match': '*' } : {};
   try {
     return await request('POST', `${pathOf(kind, name)}/dry-run`, { body, headers });
-  } catch {
-    return { warnings: [], existing: [] };
+  } catch (error) {
+    const isRefused = [400, 401, 403].some((status) => hasStatus(error, status));
+    const warnings = isRefused ? [] : [unknownConsequencesWarning('the dry run has failed')];
+    return { warnings, existing: [] };
   }
 }
 
