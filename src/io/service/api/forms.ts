@@ -84,6 +84,12 @@ const onCallPreviewSchema = z.lazy(() =>
   z.object({
     movedShifts: z.array(movedShiftSchema),
     absenceWarnings: absenceWarningsSchema,
+    invitationWarnings: z
+      .array(z.string())
+      .optional()
+      .describe(
+        'Sentences that say who has never opened their invitation. Absent if there are none.',
+      ),
     ownBackups: ownBackupsSchema,
     endedRotations: z
       .array(z.number())

@@ -81,6 +81,7 @@ import { stateAfter } from './dry-run.ts';
 import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
 import {
   deletedCoverWarnings,
+  invitationWarnings,
   refusalOfOverrides,
   scheduleWarnings,
 } from './on-call-definitions.ts';
@@ -218,6 +219,7 @@ export class DefinitionChanges implements Definitions {
     const warnings = [
       ...(await runInTurns(clock, deletedCoverWarnings(before, changes, now))),
       ...(await scheduleWarnings(before, changes, now, clock)),
+      ...(await runInTurns(clock, invitationWarnings(before, changes, now))),
       ...prepared.warnings,
       ...teamGroupWarnings(
         changes.flatMap(({ definition }) => definition?.model.teams ?? []),

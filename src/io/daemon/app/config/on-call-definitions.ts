@@ -27,6 +27,7 @@ import {
 import { movedShiftWarnings } from '../../../service/queries/on-call/moved-shifts.ts';
 import { newOwnBackupWarnings } from '../../../service/queries/on-call/own-backups.ts';
 import { withReplacedPeople } from '../../../service/queries/on-call/resulting-shifts.ts';
+import { invitationWarningsOf } from '../../../service/queries/on-call/unopened-invitations.ts';
 
 /**
  * Returns why a person cannot be deleted, if an override that has not ended puts that person on call. Otherwise returns
@@ -123,6 +124,21 @@ export function* deletedCoverWarnings(
   const { receivers } = yield* pairingOf(before, after);
   const stored = withReplacedPeople(storedIn(state), (person) => newName(receivers, person));
   return yield* lostCoverWarnings(after, stored, now);
+}
+
+/**
+ * Returns the warning about the people of a saved schedule or policy who have never opened their invitation. A change of
+ * several definitions, such as a rename, gets no warning.
+ */
+export function* invitationWarnings(
+  state: State,
+  changes: readonly DefinitionChange[],
+  now: number,
+): Interruptible<readonly string[]> {
+  const model = changes.length === 1 ? changes[0]?.definition?.model : undefined;
+  if (model === undefined) return [];
+  const warnings = yield* invitationWarningsOf(state, configOf(state).command.config, model, now);
+  return warnings.map((text) => `${model.schedules ? 'rotations' : 'steps'}: ${text}`);
 }
 
 function namesOf(

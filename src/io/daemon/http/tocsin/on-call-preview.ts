@@ -18,6 +18,7 @@ import { shiftWhileAwayWarnings } from '../../../service/queries/on-call/absence
 import { deferNewPeople } from '../../../service/queries/on-call/deferred-people.ts';
 import { movedShifts } from '../../../service/queries/on-call/moved-shifts.ts';
 import { newOwnBackups } from '../../../service/queries/on-call/own-backups.ts';
+import { invitationWarningsOf } from '../../../service/queries/on-call/unopened-invitations.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -64,8 +65,10 @@ export async function postOnCallPreview(
       ...(ownBackups.length > 0 && { ownBackups }),
     };
   };
+  const invited = await work.steps(invitationWarningsOf(state, config, draft.model, now));
   const preview: OnCallPreview = {
     ...(await effectsOf(draft.model)),
+    ...(invited.length > 0 && { invitationWarnings: [...invited] }),
     endedRotations: [],
     deferred: null,
   };

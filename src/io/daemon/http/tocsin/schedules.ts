@@ -280,7 +280,7 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
     : await commitOverrides(c, modules, planned, posted.value);
   if (ids instanceof Response) return ids;
   const change = { before, wanted, planned, stored: withPlanned(storedIn(state), planned, ids) };
-  const effects = await work.steps(overrideEffects(change, at + offsetMs));
+  const effects = await work.steps(overrideEffects(state, change, at + offsetMs));
   const overrides = planned.map((each, i) => ({
     id: ids[i] ?? '',
     startsAt: timeText(each.startsAt),

@@ -9,6 +9,7 @@ import {
   SEARCHED_PARTS_MAX,
   type Roster,
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { AddedOverride } from '../../api/schedules.ts';
@@ -17,6 +18,7 @@ import { unusedScheduleWarnings } from './lost-policies.ts';
 import { backupOffersField, ownBackupsIn, ownBackupWarnings } from './own-backups.ts';
 import type { Period } from './replacement.ts';
 import { backupSchedulesOf, resultingCalendars, rostersIn } from './resulting-shifts.ts';
+import { unopenedInvitationWarnings } from './unopened-invitations.ts';
 
 const PAST_OVERRIDE_WARNING =
   'this override lies wholly in the past, so it changes no shift and no hours on call: the past stays as it was served (hint: check its start and its end)';
@@ -33,6 +35,7 @@ interface NewOverride {
 }
 
 export function* overrideEffects(
+  state: Pick<State, 'accounts'>,
   { before, planned, stored, wanted }: NewOverride,
   now: number,
 ): Interruptible<Pick<AddedOverride, 'backupOffers' | 'backups' | 'warnings'>> {
@@ -65,6 +68,7 @@ export function* overrideEffects(
   const ownBackups = yield* ownBackupsIn(rosterOf, schedule.name, taken);
   const all = [
     ...warnings,
+    ...unopenedInvitationWarnings(state, wanted.people),
     ...(yield* unusedScheduleWarnings(config, schedule.name)),
     ...ownBackupWarnings(ownBackups),
   ];

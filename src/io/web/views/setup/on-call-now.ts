@@ -36,11 +36,11 @@ export function useComingShifts(
   return isBusy ? null : value;
 }
 
-/** Asks who would get a shift with these turns while they are away, also after the end of the coming shifts. */
-export function useAbsenceWarnings(
-  turns: Turns,
-  names: readonly string[],
-): Answer<readonly string[]> {
+/**
+ * Asks who in these turns has never opened their invitation, and who would get a shift while they are away, also after the
+ * end of the coming shifts.
+ */
+export function useTurnWarnings(turns: Turns, names: readonly string[]): Answer<readonly string[]> {
   const drafts = draftsOf(turns, names);
   return useAnswer(JSON.stringify(drafts), 0, async (signal) => {
     const previews = await Promise.all(
@@ -49,7 +49,10 @@ export function useAbsenceWarnings(
         return request<OnCallPreview>('POST', 'tocsin/v1/on-call-preview', { body, signal });
       }),
     );
-    return previews.flatMap(({ absenceWarnings = [] }) => absenceWarnings);
+    return previews.flatMap(({ absenceWarnings = [], invitationWarnings = [] }) => [
+      ...invitationWarnings,
+      ...absenceWarnings,
+    ]);
   });
 }
 

@@ -23,7 +23,7 @@ import {
 import { ColleagueDialog } from './colleague-dialog.tsx';
 import { ComingShifts } from './coming-shifts.tsx';
 import { named } from './names.ts';
-import { useAbsenceWarnings, useComingShifts } from './on-call-now.ts';
+import { useComingShifts, useTurnWarnings } from './on-call-now.ts';
 import { stepsOf } from './own.ts';
 import {
   formLink,
@@ -173,8 +173,8 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   const team: Team = { turns: { people, shift, start, location }, wait };
   const isSaved = JSON.stringify(team) === JSON.stringify(stored);
   const coming = useComingShifts(team.turns, names, cluster);
-  const absences = useAbsenceWarnings(team.turns, names);
-  const canSave = !isBusy && !absences.isBusy && people.length > 0;
+  const turnWarnings = useTurnWarnings(team.turns, names);
+  const canSave = !isBusy && !turnWarnings.isBusy && people.length > 0;
   const running = coming && coming.map(([now]) => now);
   const save = async (): Promise<void> => {
     onSaving();
@@ -286,7 +286,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           />
         )}
         {people.length > 1 && <ComingShifts shifts={coming} secondary={names[1] ?? ''} />}
-        <ServerWarnings warnings={absences.value ?? []} />
+        <ServerWarnings warnings={turnWarnings.value ?? []} />
         {!isSaved && effects.length > 0 && (
           <p class="soft">
             <bdi>{effects.join(' ')}</bdi>

@@ -67,6 +67,7 @@ import {
   type RosterOf,
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
 import { unknownName } from '../../../../service/queries/on-call/schedules.ts';
+import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
 import { badRequest, problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import { clientTime, type HttpModules } from '../../modules.ts';
@@ -328,6 +329,7 @@ function* answerOf(
             `${awayText(config, each)} already, with the cover ${JSON.stringify(each.row.person)}, who is not told of this change ` +
             '(hint: to change the cover, end that absence too)',
         ),
+      ...unopenedInvitationWarnings(before, [cover]),
       ...standInWarnings(config, earlier, cover, absence),
       ...ownBackupTexts(ownBackups, 'choose another cover, or add an override for the backup'),
       ...directStepWarnings(config, person, hasRule(before, 'storedAbsences')),

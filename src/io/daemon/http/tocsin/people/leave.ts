@@ -59,6 +59,7 @@ import {
   withReplacedPeople,
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
 import { unknownName } from '../../../../service/queries/on-call/schedules.ts';
+import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
 import { problem } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
@@ -306,6 +307,7 @@ function* calendarsOf(
     ...backupOffersField(found),
     schedules: yield* resultingCalendars(rosterOf, shown, from, from + CALENDAR_MS),
     warnings: [
+      ...unopenedInvitationWarnings(before, [successor]),
       ...(yield* lostCoverWarnings(config, stored, from)),
       ...(schedules.length === 0 ? [] : standInWarnings(config, absences, successor, year)),
       ...(yield* nextBackupWarnings(rosterOf, shown, successor, from)),

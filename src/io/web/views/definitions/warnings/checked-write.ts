@@ -5,9 +5,13 @@ import { read, RequestError } from '../../../core/request.ts';
 import { dryRun, writeItem } from '../editor/requests.ts';
 import { confirmWarnings, showLateWarnings } from './warnings.tsx';
 
+/** Matches the warning that the guided setup shows beside the turns. It needs no question, because new colleagues always cause it. */
+const UNOPENED_INVITATION = /never opened their invitation/;
+
 /** Works like `writeItem`, but rejects if the user declines to save. */
 export const writeChecked: typeof writeItem = async (kind, name, definition, over) => {
-  const { existing, warnings } = await dryRun(kind, name, { definition }, over);
+  const { existing, warnings: all } = await dryRun(kind, name, { definition }, over);
+  const warnings = all.filter((text) => !UNOPENED_INVITATION.test(text));
   const form =
     warnings.length === 0
       ? undefined
@@ -15,7 +19,7 @@ export const writeChecked: typeof writeItem = async (kind, name, definition, ove
   if (!(await confirmWarnings({ form, warnings }))) throw new RequestError(400, 'Not saved.');
   const saved = await writeItem(kind, name, definition, over);
   await showLateWarnings('Saved, with a warning', { form, warnings: saved.warnings ?? [] }, [
-    ...warnings,
+    ...all,
     ...existing,
   ]);
   return saved;
