@@ -161,6 +161,21 @@ export function entriesOf(routes: Routes): ReadonlyMap<string, readonly ListedRo
   return entries;
 }
 
+/** Returns the subscriptions and the routes of the file that lead to `policies`. `selector` has the labels that a route asks for. */
+export function routesTo(policies: readonly DefinitionItem[], { routes }: RoutingAnswer) {
+  const byId = new Map(routes.map((route) => [route.id, route]));
+  const entries = entriesOf(byId);
+  return policies.flatMap((policy) =>
+    (entries.get(policy.name) ?? []).flatMap((route) => {
+      const matchers = matchersOf(route, byId);
+      const selector = matchers.filter(
+        ({ name, operator }) => name !== 'severity' && operator.startsWith('='),
+      );
+      return route.ownRouteOf === null ? { ...route, matchers, policy, selector } : [];
+    }),
+  );
+}
+
 interface SourcesProps {
   readonly sources: readonly ComponentChildren[];
   /** False if the server has listed only some of its routes, so that another route may lead to the policy. */

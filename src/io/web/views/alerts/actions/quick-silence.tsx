@@ -24,7 +24,7 @@ import { author } from '../../../core/settings.ts';
 import { spanText } from '../../../core/time.ts';
 import { commonLabels, type Row } from '../list/rows.ts';
 import './quick-silence.css';
-import { narrowMatchers } from './silence-link.ts';
+import { narrowMatchers } from './silence-matchers.ts';
 import { scopesOf, withCount, type Scope } from './silence-scopes.ts';
 
 type LabelSet = Readonly<Record<string, string>>;

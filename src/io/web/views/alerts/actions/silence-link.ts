@@ -1,40 +1,11 @@
-/**
- * Builds the link to the form for a new silence that covers the given alerts. A label that they share becomes an
- * equality matcher, and a label that differs becomes a regular expression of its values.
- */
+/** Builds the link to the form for a new silence that covers the given alerts. */
 
-import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
-import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
-import { filtersText, type Filter } from '../../../core/filters.ts';
+import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
-
-/** A label with more distinct values than this gets no matcher, because its regular expression would be unreadable. */
-const VALUES_MAX = 20;
+import { narrowMatchers } from './silence-matchers.ts';
 
 /** Returns the link. Its matchers may also select other alerts; the form shows which. */
 export function silenceLink(alerts: readonly AlertAnswer[]): string {
   return linkTo(['silences', 'new'], { filter: filtersText(narrowMatchers(alerts)) });
-}
-
-/** Returns the narrowest matchers that select all these alerts and are still readable. */
-export function narrowMatchers(alerts: readonly AlertAnswer[]): readonly Filter[] {
-  const [first] = alerts;
-  const filters: Filter[] = [];
-  const names = new Set(Object.keys(first?.labels ?? {}));
-  // Only this label tells the problems of an intake apart. Without its matcher, the silence would cover the whole tool.
-  const needsIds = alerts.some(({ labels }) => isNamedAfterIntake(labels));
-  if (needsIds) names.add('intake_id');
-  for (const name of names) {
-    const values = [...new Set(alerts.map(({ labels }) => labels[name] ?? ''))];
-    const [value = ''] = values;
-    if (values.length === 1) filters.push({ name, operator: '=', value });
-    else if (
-      (name === 'intake_id' && needsIds) ||
-      (values.length <= VALUES_MAX && !values.includes(''))
-    ) {
-      filters.push({ name, operator: '=~', value: values.map(quoteMeta).join('|') });
-    }
-  }
-  return filters;
 }

@@ -17,25 +17,10 @@ import { storedChoice } from '../../setup/choices.ts';
 import { named } from '../../setup/names.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
 import { joined } from '../names.tsx';
-import { entriesOf, matchersOf } from '../policies.tsx';
+import { routesTo } from '../policies.tsx';
 import { useShowMore } from '../show-more.tsx';
 import { matcherWords, WhichAlerts } from '../subscriptions.tsx';
 import { editorLink, Section, singleStepLink, type TeamProps } from './parts.tsx';
-
-/** Returns the subscriptions and the routes of the file that lead to `policies`. `selector` has the labels that a route asks for. */
-function routesTo(policies: readonly DefinitionItem[], { routes }: TeamProps['routing']) {
-  const byId = new Map(routes.map((route) => [route.id, route]));
-  const entries = entriesOf(byId);
-  return policies.flatMap((policy) =>
-    (entries.get(policy.name) ?? []).flatMap((route) => {
-      const matchers = matchersOf(route, byId);
-      const selector = matchers.filter(
-        ({ name, operator }) => name !== 'severity' && operator.startsWith('='),
-      );
-      return route.ownRouteOf === null ? { ...route, matchers, policy, selector } : [];
-    }),
-  );
-}
 
 export function PagedFor({ cluster, policies, routing, schedules, team }: TeamProps) {
   const isOwn = (name: string) =>
